@@ -48,12 +48,12 @@ internal static class ReportedHealth
         var coverage = GetCoverage(status);
         if (coverage == Coverage.WorkersAndShards)
         {
-            AddNodeFindingsAndOverallStatus(status, picture);
+            CheckAddressesAndCompleteVerdict(status, picture);
         }
         else if (coverage == Coverage.Nothing)
         {
-            status.Health = RunBasicChecks(picture, scheduling, status.Counts);
-            AddNodeFindingsAndOverallStatus(status, picture);
+            status.Health = CreateHealthForOldNode(picture, scheduling, status.Counts);
+            CheckAddressesAndCompleteVerdict(status, picture);
 
             // The basic checks are too few to show that a cluster is healthy.
             if (status.Health.Status == ClusterVerdict.Healthy)
@@ -86,7 +86,9 @@ internal static class ReportedHealth
 
     /// <summary>Adds the findings that need no call to the cluster, and marks the cluster as unavailable.</summary>
     /// <param name="status">The response of a local read, which is all there is while the cluster is down.</param>
-    /// <param name="readFailure">Why the linearizable read failed; null if none was tried.</param>
+    /// <param name="readFailure">
+    /// Why the linearizable read failed; empty if it timed out, and null if none was tried.
+    /// </param>
     public static void AddFindingsAndMarkUnavailable(GetClusterStatusResponse status, string? readFailure)
     {
         AddMissingFindings(status, picture: null, scheduling: null);
@@ -104,7 +106,7 @@ internal static class ReportedHealth
         _ => Coverage.Everything,
     };
 
-    private static ClusterHealth RunBasicChecks(
+    private static ClusterHealth CreateHealthForOldNode(
         ClusterPicture? picture, GetSchedulingResponse? scheduling, ClusterCounts counts)
     {
         var health = new ClusterHealth();
@@ -119,7 +121,7 @@ internal static class ReportedHealth
         return health;
     }
 
-    private static void AddNodeFindingsAndOverallStatus(GetClusterStatusResponse status, ClusterPicture? picture)
+    private static void CheckAddressesAndCompleteVerdict(GetClusterStatusResponse status, ClusterPicture? picture)
     {
         // The overall status is derived from the Degrades flags, and every error must make the cluster degraded.
         foreach (var error in status.Health.Findings.Where(Findings.IsError))
@@ -130,6 +132,7 @@ internal static class ReportedHealth
         var workers = picture?.Workers.Values ?? [];
         var addressFindings = AddressCheckers.CheckWorkers(workers.Select(GetAddresses).ToArray());
 
+        // Complete adds the findings about nodes and sets the overall status.
         // Only the caller knows whether the node serves. AddFindingsAndMarkUnavailable handles a node that does not.
         ClusterVerdict.Complete(status, addressFindings, isServing: true);
     }

@@ -8,25 +8,26 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="VectorId">The vector.</param>
-/// <param name="HolderIds">The workers that hold it, with any value.</param>
-/// <param name="LackingIds">The workers that answered that they do not hold it.</param>
-/// <param name="OutvotedIds">The holders whose value lost the vote.</param>
-/// <param name="TiedIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
+/// <param name="HolderWorkerIds">The workers that hold it, with any value.</param>
+/// <param name="LackingWorkerIds">The workers that answered that they do not hold it.</param>
+/// <param name="OutvotedWorkerIds">The holders whose value lost the vote.</param>
+/// <param name="TiedWorkerIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
 /// <param name="IsExistenceUndecided">
 /// Whether the vote leaves open if the vector should exist. Example: of two well-filled copies, only one holds the
 /// vector. The holder may have missed a delete, or the other copy an insert, so the vote blames neither.
 /// </param>
 /// <param name="MayShardBeEmptied">
-/// Whether the lacking copies are blamed only for being empty. Example: worker 1 holds the vector, and the copies on
-/// workers 2 and 3 are empty. The vote blames 2 and 3, but they are right if all vectors of the shard were deleted.
+/// Whether the lacking copies are blamed for being empty, although the holders are too few to outvote them. Example:
+/// worker 1 holds the vector, and the copies on workers 2 and 3 are empty. The vote blames 2 and 3, but they are right
+/// if all vectors of the shard were deleted.
 /// </param>
 internal sealed record Dispute(
     ulong ShardId,
     string VectorId,
-    ImmutableArray<ulong> HolderIds,
-    ImmutableArray<ulong> LackingIds,
-    ImmutableArray<ulong> OutvotedIds,
-    ImmutableArray<ulong> TiedIds,
+    ImmutableArray<ulong> HolderWorkerIds,
+    ImmutableArray<ulong> LackingWorkerIds,
+    ImmutableArray<ulong> OutvotedWorkerIds,
+    ImmutableArray<ulong> TiedWorkerIds,
     bool IsExistenceUndecided,
     bool MayShardBeEmptied)
 {
@@ -40,26 +41,24 @@ internal sealed record Dispute(
         var vote = new ShardVote(voters, reading);
         var holders = voters.Where(voter => reading.IsHeldBy(voter.Position)).ToList();
         var lacking = voters.Where(voter => reading[voter] == VectorReading.Absent).ToList();
-        var areAllLackingBlamed = lacking.TrueForAll(vote.Blames);
 
-        // The vote blames a lacking copy if it is outvoted or empty. Holders that are no majority outvote nobody.
-        var areHoldersMajority = holders.Count > lacking.Count;
-        var areBlamedForBeingEmpty = areAllLackingBlamed && !areHoldersMajority;
+        // A majority for "absent" leaves the existence undecided, because that majority may have lost the insert.
+        var isJudgedToExist = lacking.Count == 0 || lacking.TrueForAll(vote.Blames);
 
-        // Values are judged only if the vector should exist. A vote for "absent" does not show that a value is wrong.
-        var outvoted = areAllLackingBlamed ? holders.FindAll(vote.Blames) : [];
-        var remaining = holders.Except(outvoted).ToList();
-        var remainingValueCount = remaining.DistinctBy(voter => reading[voter]).Count();
-        var tied = remainingValueCount > 1 ? remaining : [];
+        // Values are judged only if the vector exists. A vote for "absent" does not show that a value is wrong.
+        var outvoted = isJudgedToExist ? holders.FindAll(vote.Blames) : [];
+        var notOutvoted = holders.Except(outvoted).ToList();
+        var isTied = notOutvoted.DistinctBy(voter => reading[voter]).Count() > 1;
+        var areHoldersTooFewToOutvote = holders.Count <= lacking.Count;
         return new Dispute(
             shardId,
             reading.Id,
             GetIds(holders),
             GetIds(lacking),
             GetIds(outvoted),
-            GetIds(tied),
-            IsExistenceUndecided: !areAllLackingBlamed,
-            MayShardBeEmptied: areBlamedForBeingEmpty);
+            TiedWorkerIds: isTied ? GetIds(notOutvoted) : [],
+            IsExistenceUndecided: !isJudgedToExist,
+            MayShardBeEmptied: isJudgedToExist && areHoldersTooFewToOutvote);
 
         ImmutableArray<ulong> GetIds(List<Voter> group) =>
             [.. group.Select(voter => workerIds[voter.Position]).Order()];

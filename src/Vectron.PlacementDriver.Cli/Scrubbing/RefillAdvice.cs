@@ -61,8 +61,8 @@ internal static class RefillAdvice
     }
 
     private static List<string> DescribeOutvotedValues(ScrubReport report) => DescribeWithExamples(
-        report.Disputes.Where(dispute => !dispute.OutvotedIds.IsEmpty),
-        dispute => $"The other replicas outvote values of {FormatWorkers(dispute.OutvotedIds)}");
+        report.Disputes.Where(dispute => !dispute.OutvotedWorkerIds.IsEmpty),
+        dispute => $"The other replicas outvote values of {FormatWorkers(dispute.OutvotedWorkerIds)}");
 
     // If one of two well-filled copies lacks a vector, it may have lost an insert, or the other may have missed a
     // delete. The two cases need opposite refills, so the advice then has a plan for each.
@@ -71,8 +71,8 @@ internal static class RefillAdvice
         var stepsIfExisting = DescribeSteps(new RefillPlan(report, assumesDeletes: false));
         var possibleDeleteLines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.IsExistenceUndecided),
-            dispute => $"Ids held by {FormatWorkers(dispute.HolderIds)} "
-                + $"are absent from {FormatWorkers(dispute.LackingIds)}");
+            dispute => $"Ids held by {FormatWorkers(dispute.HolderWorkerIds)} "
+                + $"are absent from {FormatWorkers(dispute.LackingWorkerIds)}");
         if (possibleDeleteLines.Count == 0)
         {
             return [.. stepsIfExisting.Select(Capitalize)];
@@ -92,11 +92,10 @@ internal static class RefillAdvice
 
     private static IEnumerable<string> DescribeSteps(RefillPlan plan)
     {
-        // FindDonor names a donor, or its outlook says why there is none. Targets with the same result share a step.
+        // Targets share a step if they have the same donor, or the same reason for having none.
         foreach (var targetIds in plan.TargetIds.GroupBy(plan.FindDonor))
         {
-            var (outlook, donorId) = targetIds.Key;
-            yield return DescribeStep(FormatWorkers([.. targetIds]), outlook, donorId);
+            yield return DescribeStep(FormatWorkers([.. targetIds]), targetIds.Key.Outlook, targetIds.Key.DonorId);
         }
     }
 
@@ -117,7 +116,7 @@ internal static class RefillAdvice
     {
         var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayShardBeEmptied),
-            dispute => $"Before a refill from {FormatWorkers(dispute.HolderIds)}, "
+            dispute => $"Before a refill from {FormatWorkers(dispute.HolderWorkerIds)}, "
                 + "check the ids that the empty copies lack");
         if (lines.Count > 0)
         {
@@ -131,8 +130,8 @@ internal static class RefillAdvice
     private static List<string> DescribeTies(ScrubReport report)
     {
         var lines = DescribeWithExamples(
-            report.Disputes.Where(dispute => !dispute.TiedIds.IsEmpty),
-            dispute => $"The vote is tied between different values of {FormatWorkers(dispute.TiedIds)}");
+            report.Disputes.Where(dispute => !dispute.TiedWorkerIds.IsEmpty),
+            dispute => $"The vote is tied between different values of {FormatWorkers(dispute.TiedWorkerIds)}");
         if (lines.Count > 0)
         {
             lines.Add("In a tie, the donor must match your source in every shard of the target. If none does, "

@@ -42,7 +42,7 @@ internal sealed class RefillPlan
             // A tie over a vector's value matters only if the vector should still exist.
             if (!CountsAsDeleted(dispute, assumesDeletes))
             {
-                tiedCopies.UnionWith(dispute.TiedIds.Select(id => (dispute.ShardId, id)));
+                tiedCopies.UnionWith(dispute.TiedWorkerIds.Select(id => (dispute.ShardId, id)));
             }
         }
     }
@@ -94,7 +94,9 @@ internal sealed class RefillPlan
     }
 
     private static IEnumerable<ulong> GetWrongWorkerIds(Dispute dispute, bool assumesDeletes) =>
-        CountsAsDeleted(dispute, assumesDeletes) ? dispute.HolderIds : dispute.LackingIds.Concat(dispute.OutvotedIds);
+        CountsAsDeleted(dispute, assumesDeletes)
+            ? dispute.HolderWorkerIds
+            : dispute.LackingWorkerIds.Concat(dispute.OutvotedWorkerIds);
 
     private static bool CountsAsDeleted(Dispute dispute, bool assumesDeletes) =>
         assumesDeletes && dispute.IsExistenceUndecided;

@@ -21,7 +21,7 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
         };
 
         // The marks are part of the Result, which the driver stores only from feature level 5 on.
-        if (outcome.RecordIncludesMarks)
+        if (outcome.DriverTakesMarksInRecord)
         {
             record.Result = CreateResult();
         }

@@ -33,10 +33,10 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     private readonly HashSet<ulong> confirmedWorkerIds = [];
 
     /// <summary>Why some marks were not stored, whether they were sent in a record or separately; or null.</summary>
-    public string? MarkFailure { get; private set; }
+    public string? MarkingError { get; private set; }
 
     /// <summary>Why some records were not stored; or null.</summary>
-    public string? RecordFailure { get; private set; }
+    public string? RecordingError { get; private set; }
 
     /// <summary>Queues an outcome. Safe for concurrent callers.</summary>
     public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
@@ -68,10 +68,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             hasScrubEnded = scrub.IsCompleted;
             while (IsBatchDue(hasScrubEnded))
             {
-                var batch = TakeBatch();
-                var needingSeparateMarks = batch.Where(outcome => !outcome.RecordIncludesMarks);
-                await MarkSeparatelyAsync(needingSeparateMarks, cancellationToken);
-                await RecordAsync(batch, cancellationToken);
+                await SendAsync(TakeBatch(), cancellationToken);
             }
         }
     }
@@ -105,9 +102,16 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         return batch;
     }
 
-    private async Task MarkSeparatelyAsync(IEnumerable<ShardOutcome> outcomes, CancellationToken cancellationToken)
+    private async Task SendAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        var copiesToMark = outcomes.SelectMany(GetCopiesToMark);
+        var separateMarks = batch.Where(outcome => !outcome.DriverTakesMarksInRecord).SelectMany(GetCopiesToMark);
+        var marksInRecords = batch.Where(outcome => outcome.DriverTakesMarksInRecord).SelectMany(GetCopiesToMark);
+        await SendSeparateMarksAsync(separateMarks, cancellationToken);
+        await SendRecordsAsync(batch, [.. marksInRecords], cancellationToken);
+    }
+
+    private async Task SendSeparateMarksAsync(IEnumerable<CopyResult> copiesToMark, CancellationToken cancellationToken)
+    {
         foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))
         {
             try
@@ -123,14 +127,14 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             }
             catch (PlacementDriverException failure)
             {
-                MarkFailure = Describe(failure);
+                MarkingError = Describe(failure);
             }
         }
     }
 
-    private async Task RecordAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
+    private async Task SendRecordsAsync(
+        List<ShardOutcome> batch, CopyResult[] marksInRecords, CancellationToken cancellationToken)
     {
-        var marksInRecords = batch.Where(outcome => outcome.RecordIncludesMarks).SelectMany(GetCopiesToMark).ToArray();
         try
         {
             var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
@@ -147,17 +151,17 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
                 return;
             }
 
-            RecordFailure = Describe(failure);
+            RecordingError = Describe(failure);
             if (marksInRecords.Length > 0)
             {
-                MarkFailure = RecordFailure;
+                MarkingError = RecordingError;
             }
         }
     }
 
-    // Nothing but the record tells the driver about the marks in it, or about a poor search index.
+    // A driver that takes marks in records depends on every record. And only a record can report a poor search index.
     private static bool IsRecordEssential(ShardOutcome outcome) =>
-        outcome.RecordIncludesMarks || outcome.Results.Any(copy => copy.PoorIndex);
+        outcome.DriverTakesMarksInRecord || outcome.Results.Any(copy => copy.PoorIndex);
 
     private static IEnumerable<CopyResult> GetCopiesToMark(ShardOutcome outcome) =>
         outcome.Results.Where(outcome.ShouldMark);

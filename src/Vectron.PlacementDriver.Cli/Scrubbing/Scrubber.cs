@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <list type="bullet">
 /// <item>A connection breaks during a search. The report lists the unfinished shards as unchecked.</item>
 /// <item>A search would go to one of the <see cref="WorkersNotToSearch"/>. The report omits unfinished shards.</item>
-/// <item><see cref="StartsNoShardAfter"/> applies. The running shards finish, and the report omits the rest.</item>
+/// <item><see cref="ShouldStopAfterCopy"/> applies. The running shards finish, and the report omits the rest.</item>
 /// </list>
 /// </remarks>
 /// <param name="client">The driver's client.</param>
@@ -32,7 +32,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private const int CallsPerSecondForOneShard = 200;
 
     /// <summary>Once this returns true for a copy's result, no further shard is started.</summary>
-    public Func<CopyResult, bool> StartsNoShardAfter { get; init; } = _ => false;
+    public Func<CopyResult, bool> ShouldStopAfterCopy { get; init; } = _ => false;
 
     /// <summary>The workers that must not be searched; null for none.</summary>
     public NeededWorkerList? WorkersNotToSearch { get; init; }
@@ -95,7 +95,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var outcomes = new ShardOutcome?[shards.Length];
         try
         {
-            var progress = new ScrubProgress(shards.Length, StartsNoShardAfter, reportRemaining);
+            var progress = new ScrubProgress(shards.Length, ShouldStopAfterCopy, reportRemaining);
             reportRemaining(shards.Length);
             var concurrency = ChooseConcurrency(workerCount: connections.Count);
             var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
@@ -200,7 +200,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.WithCurrentMark);
         var emptyIds = outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId);
         return new ScrubReport(
-            options.DryRun, outcomes.Length, [.. copies], recorder.MarkFailure, recorder.RecordFailure, [.. emptyIds])
+            options.DryRun, outcomes.Length, [.. copies], recorder.MarkingError, recorder.RecordingError, [.. emptyIds])
         {
             Breaks = [.. gate.Breaks],
             SkippedShards = deletedShardCount,
@@ -212,9 +212,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private static IEnumerable<(ulong ShardId, CopyDifference Pair)> GetDifferences(ShardOutcome outcome) =>
         outcome.Differences.Select(pair => (outcome.Shard.ShardId, pair));
 
-    // Counts the finished shards, and applies StartsNoShardAfter to their results. This class is thread-safe.
+    // Counts the finished shards, and applies ShouldStopAfterCopy to their results. This class is thread-safe.
     private sealed class ScrubProgress(
-        int shardCount, Func<CopyResult, bool> startsNoShardAfter, Action<int> reportRemaining)
+        int shardCount, Func<CopyResult, bool> shouldStopAfterCopy, Action<int> reportRemaining)
     {
         // Guards the writes to both fields, and the callbacks, which are not thread-safe.
         private readonly Lock sync = new();
@@ -227,7 +227,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         {
             lock (sync)
             {
-                if (outcome.Results.Any(startsNoShardAfter))
+                if (outcome.Results.Any(shouldStopAfterCopy))
                 {
                     startsNoMoreShards = true;
                 }

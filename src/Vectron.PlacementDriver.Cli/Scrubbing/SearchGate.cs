@@ -14,8 +14,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
-    // Only the holder of the turn may start a search or stop the gate. A stop without the turn could cancel a running
-    // search, and a crash caused by that search would go unnoticed. Whoever stops the gate keeps the turn for ever.
+    // Only the holder of the turn may start a search or stop the gate.
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly ConcurrentQueue<CopySearch> breaks = [];
@@ -40,13 +39,21 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     /// <exception cref="OperationCanceledException">This search or another one broke or was withheld.</exception>
     public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
     {
-        await turn.WaitAsync(Stopped);
-        await StopIfMustNotSendAsync(search);
-        var answer = SendAndRecordBreakAsync(search, send);
-        await WaitAtMostOneTurnAsync(answer);
+        await TakeTurnOrStopAsync(search);
+        var answer = SendAndQueueBreakAsync(search, send);
+        await WaitWithoutThrowing(answer.WaitAsync(MaxTurn, time, Stopped));
         turn.Release();
 
-        return await GetAnswerUnlessAnySearchBrokeAsync(answer);
+        // A slow search goes on without the turn.
+        await WaitWithoutThrowing(answer);
+        if (!breaks.IsEmpty)
+        {
+            // Throw a cancellation instead of the search's own error, which the caller would retry.
+            await turn.WaitAsync(Stopped);
+            await StopAndKeepTurnAsync();
+        }
+
+        return await answer;
     }
 
     /// <inheritdoc/>
@@ -56,26 +63,35 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         stop.Dispose();
     }
 
-    // Stops the gate and throws if any search broke, or if this search is forbidden.
-    private async Task StopIfMustNotSendAsync(CopySearch search)
+    private async Task TakeTurnOrStopAsync(CopySearch search)
     {
+        await turn.WaitAsync(Stopped);
         if (breaks.IsEmpty && NeededWorkers is not null)
         {
             var isAllowed = await NeededWorkers.AllowsAsync(search, Stopped);
             HasWithheldSearch = !isAllowed;
         }
 
-        // Look at the breaks again, because a slow search may have broken during the call above.
+        // A slow search can break at any time, even during the call above.
         if (!breaks.IsEmpty || HasWithheldSearch)
         {
-            await StopAndThrowAsync();
+            await StopAndKeepTurnAsync();
         }
 
         // The caller's token may have been cancelled meanwhile.
         Stopped.ThrowIfCancellationRequested();
     }
 
-    private async Task<T> SendAndRecordBreakAsync<T>(CopySearch search, Func<Task<T>> send)
+    // Always throws. The caller must hold the turn, or the stop could cancel a running search and hide the crash that
+    // it causes. The turn is never released, because no search may follow.
+    private async Task StopAndKeepTurnAsync()
+    {
+        await stop.CancelAsync();
+        throw new OperationCanceledException(Stopped);
+    }
+
+    // A break is only queued here. The next search that starts or finishes sees it, and stops the gate.
+    private async Task<T> SendAndQueueBreakAsync<T>(CopySearch search, Func<Task<T>> send)
     {
         try
         {
@@ -86,29 +102,6 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
             breaks.Enqueue(search);
             throw;
         }
-    }
-
-    private ConfiguredTaskAwaitable WaitAtMostOneTurnAsync<T>(Task<T> answer) =>
-        WaitWithoutThrowing(answer.WaitAsync(MaxTurn, time, Stopped));
-
-    // After a break, this throws a cancellation instead of the search's own error, which the caller would retry.
-    private async Task<T> GetAnswerUnlessAnySearchBrokeAsync<T>(Task<T> answer)
-    {
-        await WaitWithoutThrowing(answer);
-        if (!breaks.IsEmpty)
-        {
-            // Stopping needs the turn, which another search may have taken by now.
-            await turn.WaitAsync(Stopped);
-            await StopAndThrowAsync();
-        }
-
-        return await answer;
-    }
-
-    private async Task StopAndThrowAsync()
-    {
-        await stop.CancelAsync();
-        throw new OperationCanceledException(Stopped);
     }
 
     private static bool IsBreak(RpcException failure) =>

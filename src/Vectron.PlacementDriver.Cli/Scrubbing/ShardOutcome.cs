@@ -9,21 +9,23 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// The result for each copy, in the order in which the driver listed the copies. <see cref="CopyResult.Marked"/> is
 /// still as it was before the scrub.
 /// </param>
-/// <param name="Differences">The pairs of replicas in which one lacks a vector or value that the other holds.</param>
+/// <param name="Differences">
+/// For the driver's record: the pairs of replicas in which one lacks a vector or value that the other holds.
+/// </param>
 internal sealed record ShardOutcome(
     ShardCopies Shard, ImmutableArray<CopyResult> Results, ImmutableArray<CopyDifference> Differences)
 {
-    /// <summary>The ways in which the replicas disagree.</summary>
+    /// <summary>Examples of vectors on which the replicas disagree, for the advice to the operator.</summary>
     public ImmutableArray<Dispute> Disputes { get; init; } = [];
 
     /// <summary>
-    /// Whether the record for the driver includes the marks. Below feature level 5, the driver sends no
-    /// <c>ScrubStart</c>. It then takes marks only in separate calls, and only for lacking copies.
+    /// Whether the driver takes marks as part of a scrub's record. It does from feature level 5 on, where it also sends
+    /// a <c>ScrubStart</c>. Below that level, marks need separate calls.
     /// </summary>
-    public bool RecordIncludesMarks => Shard.ScrubStart is not null;
+    public bool DriverTakesMarksInRecord => Shard.ScrubStart is not null;
 
     /// <summary>Whether the outcome must be recorded without delay.</summary>
-    public bool IsUrgent => IsNeededToRemoveSurplus || MayChangeRoutes;
+    public bool IsUrgent => MayAllowRemoval || MayChangeRoutes;
 
     /// <summary>
     /// Whether the report lists the shard as empty: no replica returned a vector. A shard that is known to be unwritten
@@ -32,13 +34,15 @@ internal sealed record ShardOutcome(
     public bool IsEmpty =>
         !Shard.NeverWritten && Results.All(result => result is { Sampled: 0, Status: CopyStatus.Ok });
 
-    // The driver removes a surplus replica only after a recent scrub. It takes the time of recording for the time of
-    // the scrub, so a delay would make an old scrub look recent. With SurplusCheck.Done, this scrub may still be
-    // needed, because the earlier one may expire before the removal.
-    private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
+    // The driver removes a surplus replica only after a recent scrub, and it dates a scrub by when it is recorded. So a
+    // delay would make an old scrub look recent. A check that is Done counts too: it may expire before the removal.
+    private bool MayAllowRemoval => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
 
     private bool MayChangeRoutes =>
         Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
+
+    // The separate call for marks can only mark a copy as lacking.
+    private bool CanDriverMarkStaleCopies => DriverTakesMarksInRecord;
 
     /// <summary>
     /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are
@@ -62,7 +66,7 @@ internal sealed record ShardOutcome(
     {
         { Marked: true } => false,
         { Status: CopyStatus.Lacking } => true,
-        { Status: CopyStatus.Stale } => RecordIncludesMarks,
+        { Status: CopyStatus.Stale } => CanDriverMarkStaleCopies,
         _ => false,
     };
 

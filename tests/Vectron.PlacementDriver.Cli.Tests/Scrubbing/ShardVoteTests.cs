@@ -63,7 +63,7 @@ public sealed class ShardVoteTests
             [.. found.Select((ids, i) => new Voter(i, true, readings, ids))], readings);
 
         Describe(vote).Should().Be("DDD");
-        vote.Differences.Keys.Should().BeEquivalentTo([(1, 0), (2, 0)]);
+        vote.ExampleIdByPair.Keys.Should().BeEquivalentTo([(1, 0), (2, 0)]);
     }
 
     [Fact]
@@ -71,7 +71,8 @@ public sealed class ShardVoteTests
     {
         var vote = Vote("ooo", ["--1", "112", "111", "111", "111"]);
 
-        vote.Differences.Should().Equal(new Dictionary<(int, int), string> { [(0, 2)] = "0", [(1, 2)] = "0", [(2, 0)] = "1", [(2, 1)] = "1" });
+        vote.ExampleIdByPair.Should().Equal(
+            new Dictionary<(int, int), string> { [(0, 2)] = "0", [(1, 2)] = "0", [(2, 0)] = "1", [(2, 1)] = "1" });
         vote.Findings.Select(findings => (findings.Sampled, findings.HeldPercent)).Should().Equal((4, 100), (4, 100), (4, 60));
     }
 
