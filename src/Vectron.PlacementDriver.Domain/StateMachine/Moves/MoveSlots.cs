@@ -11,18 +11,18 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="running">The moves in progress.</param>
 /// <param name="stalledToBypass">The stalled moves that the new move may bypass; null if there are none.</param>
 /// <param name="isOptional">Whether the new move is only for balance or placement rules.</param>
-/// <param name="reservesRepairSlots">Whether optional moves must leave room for repairs and drains.</param>
+/// <param name="reservesRepairSlots">Whether optional moves may use only three quarters of a limit.</param>
 internal readonly struct MoveSlots(
     IPlacementState state,
-    MovesInFlight running,
-    MovesInFlight? stalledToBypass,
+    MoveCounts running,
+    MoveCounts? stalledToBypass,
     bool isOptional,
     bool reservesRepairSlots)
 {
     /// <summary>Finds a limit without a free slot; null if there is none. An id of 0 stands for no worker.</summary>
     public CodedMessage? FindReachedLimit(ulong leaderId, ulong sourceId, Worker? target)
     {
-        var totalLimit = AdjustLimit(state.Settings.MaxMoves, stalledToBypass?.Total);
+        var totalLimit = GetLimit(state.Settings.MaxMoves, stalledToBypass?.Total ?? 0);
         if (running.Total >= totalLimit)
         {
             return MessageCode.TooManyMoves.With(totalLimit);
@@ -46,75 +46,53 @@ internal readonly struct MoveSlots(
         return CheckWorkerLimit(target.Id) ?? CheckZoneLimit(target.Location);
     }
 
-    private int AdjustLimit(int setting, int? stalledCount)
-    {
-        if (isOptional && reservesRepairSlots)
-        {
-            // Optional moves may use only three quarters of the slots.
-            return Math.Max(setting * 3 / 4, 1);
-        }
+    private int GetLimit(int setting, int stalledCount) =>
+        isOptional ? LeaveRoomForRepairs(setting) : ExtendPastStalledMoves(setting, stalledCount);
 
-        if (stalledCount is not null)
-        {
-            // If stalled moves hold all of 4 slots, the new move gets a fifth. If it stalls too, the next gets a sixth,
-            // and so on up to 8.
-            return Math.Clamp(stalledCount.Value + 1, min: setting, max: 2 * setting);
-        }
+    private int LeaveRoomForRepairs(int setting) => reservesRepairSlots ? Math.Max(setting * 3 / 4, 1) : setting;
 
-        return setting;
-    }
+    // If stalled moves hold all of 4 slots, the new move gets a fifth. If it stalls too, the next gets a sixth, and so
+    // on up to 8.
+    private static int ExtendPastStalledMoves(int setting, int stalledCount) =>
+        Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
 
     private CodedMessage? CheckWorkerLimit(ulong workerId)
     {
-        var limit = AdjustLimit(state.Settings.MaxMovesPerWorker, stalledToBypass?.CountForWorker(workerId));
-        var isReached = running.CountForWorker(workerId) >= limit;
+        var limit = GetLimit(state.Settings.MaxMovesPerWorker, stalledToBypass?.GetWorkerCounts(workerId).Moves ?? 0);
+        var isReached = running.GetWorkerCounts(workerId).Moves >= limit;
         return isReached ? MessageCode.TooManyMovesOfWorker.With(workerId, limit) : null;
     }
 
     private CodedMessage? CheckZoneLimit(WorkerLocation location)
     {
-        var limit = AdjustLimit(state.Settings.MaxMovesPerZone, stalledToBypass?.CountIntoZone(location));
+        var limit = GetLimit(state.Settings.MaxMovesPerZone, stalledToBypass?.CountIntoZone(location) ?? 0);
         var isReached = running.CountIntoZone(location) >= limit;
         return isReached ? MessageCode.TooManyMovesIntoZone.With(location.Zone, limit) : null;
     }
 
     private CodedMessage? CheckLeaderLimit(ulong leaderId)
     {
-        var limit = GetLeaderLimit(leaderId);
-        var isReached = running.CountForLeader(leaderId) >= limit;
-        return isReached ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
+        var setting = state.Settings.MaxMovesPerLeader;
+        var leader = running.GetLeaderCounts(leaderId);
+        var stalledCount = stalledToBypass?.GetLeaderCounts(leaderId).Moves ?? 0;
+        var limit = state.FeatureLevel >= FeatureLevels.ExtraLeaderSlots
+            ? GetLimitWithExtraSlots(setting, leader, stalledCount)
+            : GetLimit(setting, stalledCount);
+        return leader.Moves >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
     }
 
-    private int GetLeaderLimit(ulong leaderId)
+    // A leader gets extra slots, because one worker often leads all shards of a collection, and a move spends most of
+    // its time waiting for reports. The examples assume a setting of 4.
+    private int GetLimitWithExtraSlots(int setting, MoveCounts.LeaderCounts leader, int stalledCount)
     {
-        var setting = state.Settings.MaxMovesPerLeader;
-        if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
+        if (isOptional)
         {
-            return AdjustLimit(setting, stalledToBypass?.CountForLeader(leaderId));
+            // The limit is 6 once two optional moves have added their targets and are not stalled. It never exceeds 8.
+            return setting + Math.Min(leader.OptionalMovesWellUnderWay, setting);
         }
 
-        // A leader gets extra slots, because one worker often leads all shards of a collection, and a move spends most
-        // of its time waiting for reports.
-        return isOptional
-            ? GetLeaderLimitForOptionalMove(setting, leaderId)
-            : GetLeaderLimitForRepairOrDrain(setting, leaderId);
-    }
-
-    // With a setting of 4, the limit is 4 at first. It is 6 once two optional moves have added their targets, and it
-    // never exceeds 8. No slots are reserved here, because repairs and drains get theirs on top.
-    private int GetLeaderLimitForOptionalMove(int setting, ulong leaderId)
-    {
-        var extraSlots = running.CountOptionalForLeader(leaderId).CountPastAddingAndNotStalled;
-        return setting + Math.Min(extraSlots, setting);
-    }
-
-    // A quarter of the setting is always available on top of the optional moves. With a setting of 4 and six optional
-    // moves, the limit is at least 6 + 1.
-    private int GetLeaderLimitForRepairOrDrain(int setting, ulong leaderId)
-    {
-        var adjustedLimit = AdjustLimit(setting, stalledToBypass?.CountForLeader(leaderId));
-        var optionalCount = running.CountOptionalForLeader(leaderId).Count;
+        // Repairs and drains get their room on top of the optional moves. With six of those, the limit is at least 7.
         var quarterRoundedUp = (setting + 3) / 4;
-        return Math.Max(adjustedLimit, optionalCount + quarterRoundedUp);
+        return Math.Max(ExtendPastStalledMoves(setting, stalledCount), leader.OptionalMoves + quarterRoundedUp);
     }
 }
