@@ -21,7 +21,7 @@ public sealed class DeadCopyTests
     public void SurplusReplica_StaysIfTooFewOthersAreLiveAndProven(string fault)
     {
         fixture.Cluster.SetShard(fixture.Shard with { ReplicationFactor = 2 });
-        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.EnoughProven);
+        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.AllowedByProvenOthers);
 
         HarmWorker3(fault);
 
@@ -32,7 +32,7 @@ public sealed class DeadCopyTests
     public void MarkedReplica_StaysIfAllOthersAreDead()
     {
         fixture.MarkIncomplete(1);
-        DecideOnWorker1(Replacement.Proven).Should().Be(RemovalVerdict.Replaced);
+        DecideOnWorker1(Replacement.Proven).Should().Be(RemovalVerdict.AllowedByProvenReplacement);
 
         fixture.Cluster.MarkDown(2, 3);
 
@@ -43,7 +43,7 @@ public sealed class DeadCopyTests
     public void Newcomer_StaysIfAllOthersAreDead()
     {
         fixture.Cluster.SetShard(fixture.Shard with { Newcomers = [1] });
-        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.NeverProven);
+        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.AllowedForNewcomer);
 
         fixture.Cluster.MarkDown(2, 3);
 
@@ -53,7 +53,7 @@ public sealed class DeadCopyTests
     [Fact]
     public void ReplaceableReplica_StaysIfAllOthersAreDead()
     {
-        DecideOnWorker1(Replacement.Assured).Should().Be(RemovalVerdict.Replaceable);
+        DecideOnWorker1(Replacement.Assured).Should().Be(RemovalVerdict.AllowedByAssuredReplacement);
 
         fixture.Cluster.MarkDown(2, 3);
 

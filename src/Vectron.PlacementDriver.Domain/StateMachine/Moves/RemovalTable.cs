@@ -16,21 +16,25 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </remarks>
 internal static class RemovalTable
 {
-    /// <summary>Finds the first row that applies. Only the verdicts named <c>Kept...</c> forbid removal.</summary>
+    /// <summary>Finds the first row that applies.</summary>
     public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
-        { IsDiskLost: true } => RemovalVerdict.DiskLost,
-        _ when IsDiscardableInRollBack(replica) => RemovalVerdict.RolledBack,
-        _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
+        { IsDiskLost: true } => RemovalVerdict.AllowedForLostDisk,
+        _ when IsDiscardableInRollBack(replica) => RemovalVerdict.AllowedForRollBack,
+        _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.AllowedByAcceptedLoss,
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
-        _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
+        _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.AllowedByTrust,
         _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
 
         // From here on, a removal relies on other replicas that are proven and live.
-        { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.NeverProven,
-        _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
-        _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
-        _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.Replaceable,
+        { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.AllowedForNewcomer,
+        _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) =>
+            RemovalVerdict.AllowedByProvenOthers,
+        _ when replacement == Replacement.Proven => RemovalVerdict.AllowedByProvenReplacement,
+        _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) =>
+            RemovalVerdict.AllowedByAssuredReplacement,
+
+        // Nothing proves that the other replicas hold all vectors.
         _ => RemovalVerdict.KeptAsUnproven,
     };
 
@@ -65,16 +69,17 @@ internal static class RemovalTable
             return Level4CopyRule.MayRollBack(replica);
         }
 
-        if (replica.Reason == CopyReason.Doubt)
+        return replica.Reason switch
         {
-            // A copy that is merely in doubt could be the only complete one, so another must remain.
-            return HasCompleteOther(replica);
-        }
+            // A rollback is no excuse to drop a copy that has no reason against it.
+            CopyReason.None => false,
 
-        // A copy with a stronger reason against it may go, because the members from before the move remain. A copy
-        // without any reason is left to the later rows.
-        var hasEvidenceAgainstCopy = replica.Reason > CopyReason.Doubt;
-        return hasEvidenceAgainstCopy;
+            // A copy that is merely in doubt could be the only complete one.
+            CopyReason.Doubt => HasCompleteOther(replica),
+
+            // There is evidence against the copy, and the members from before the move remain.
+            _ => true,
+        };
     }
 
     // A copy is complete if there is no evidence against it.
@@ -94,12 +99,10 @@ internal static class RemovalTable
         return !isExpendable;
     }
 
+    // A surplus replica stays until a fresh scrub shows that the remaining replicas hold all its vectors. A proven
+    // replacement makes that scrub unnecessary.
     private static bool IsKeptForScrub(in Replica replica, Replacement replacement) =>
-        replacement != Replacement.Proven && IsSurplusWithoutApprovingScrub(replica);
-
-    // A surplus replica needs a fresh scrub which shows that the remaining replicas hold all its vectors.
-    private static bool IsSurplusWithoutApprovingScrub(in Replica replica) =>
-        SurplusRule.FindObstacle(replica) is not null;
+        replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null;
 
     private static bool HasProvenOthers(in Replica replica, int atLeast)
     {

@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 internal enum RemovalVerdict
 {
     /// <summary>The replica may go: its disk is lost.</summary>
-    DiskLost,
+    AllowedForLostDisk,
 
     /// <summary>The replica may go: it was never proven, and the move that added it is being rolled back.</summary>
-    RolledBack,
+    AllowedForRollBack,
 
     /// <summary>The replica may go: it is surplus, and an operator has accepted that vectors may be lost.</summary>
-    LossAccepted,
+    AllowedByAcceptedLoss,
 
     /// <summary>
     /// The replica stays: a scrub found a faulty copy of the shard, so any replica may hold vectors that others lack.
@@ -21,7 +21,7 @@ internal enum RemovalVerdict
     KeptForMark,
 
     /// <summary>The replica may go: an operator has set <c>trust_replicas</c>.</summary>
-    Trusted,
+    AllowedByTrust,
 
     /// <summary>
     /// The replica stays: it is surplus, but no fresh scrub shows that the remaining replicas hold all its vectors.
@@ -29,18 +29,18 @@ internal enum RemovalVerdict
     KeptForScrub,
 
     /// <summary>The replica may go: it was never proven, and a proven replica remains.</summary>
-    NeverProven,
+    AllowedForNewcomer,
 
     /// <summary>The replica may go: as many proven replicas remain as the replication factor asks for.</summary>
-    EnoughProven,
+    AllowedByProvenOthers,
 
     /// <summary>The replica may go: its replacement is proven.</summary>
-    Replaced,
+    AllowedByProvenReplacement,
 
     /// <summary>
     /// The replica may go: it is not live, a proven replica remains, and the replacement is certain to get all vectors.
     /// </summary>
-    Replaceable,
+    AllowedByAssuredReplacement,
 
     /// <summary>The replica stays: it may be complete, and no fact shows that the shard can do without it.</summary>
     KeptAsUnproven,
