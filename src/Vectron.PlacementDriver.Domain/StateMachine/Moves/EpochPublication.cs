@@ -19,7 +19,7 @@ internal static class EpochPublication
         {
             // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
             var moveWithEpochSent = move with { ServedLeaderId = leaderId };
-            return shard with { Published = Shard.CurrentMembership, Move = moveWithEpochSent };
+            return shard with { Published = Shard.PublishCurrent, Move = moveWithEpochSent };
         }
 
         // A heartbeat without an epoch does not show whether the earlier response arrived.
@@ -34,7 +34,7 @@ internal static class EpochPublication
             return shard with { Published = FindMembership(move, reportedEpoch) };
         }
 
-        return shard with { Published = Shard.CurrentMembership };
+        return shard with { Published = Shard.PublishCurrent };
     }
 
     // The move's earlier memberships are sorted by epoch. Among the epochs 4 and 6, a search for 5 finds 4. A search

@@ -104,7 +104,7 @@ internal static class MoveSteps
         var updated = ShardLeadership.RemoveLeavingView(shard);
         updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
 
-        // The shard's leader has confirmed the current members.
+        // The shard's leader has confirmed the current members, so it can no longer go by an earlier membership.
         updated = updated with { Move = move.WithoutEarlierMemberships() };
 
         var isTargetYetToStart = move.RemovesFirst && move.HasTarget;
@@ -125,11 +125,18 @@ internal static class MoveSteps
         draft.MarkWorkerListChanged(move.TargetId);
     }
 
-    /// <summary>Ends a move. A target that is still starting is barred from the shard for a while.</summary>
-    public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason) =>
-        Finish(draft, shard, isCompleted, reason, barsTarget: true);
+    /// <summary>
+    /// Ends a move. If the target is still starting, it is barred from this shard for a while. If it does not even run
+    /// the shard, the worker also gets a failed start on its record.
+    /// </summary>
+    public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
+    {
+        ClearMove(draft, shard, isCompleted, barsTarget: true);
+        RecordStartResult(draft, shard.Move!, isCompleted);
+        AddEndToHistory(draft, shard, isCompleted, reason);
+    }
 
-    /// <summary>Ends a move whose target has not joined the group and is not at fault.</summary>
+    /// <summary>Ends a move whose target has not joined the group, without recording a failed start.</summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="reason">Why the move ends.</param>
@@ -138,18 +145,11 @@ internal static class MoveSteps
     /// </param>
     public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
     {
-        var targetBefore = draft.FindWorker(shard.Move!.TargetId);
-        Finish(draft, shard, isCompleted: false, reason, barsTarget);
-        if (targetBefore is not null)
-        {
-            // Finish may record a failed start, which must not count against this target.
-            var target = draft.FindWorker(targetBefore.Id)!;
-            draft.Put(target with { StartFailedUnixMs = targetBefore.StartFailedUnixMs });
-        }
+        ClearMove(draft, shard, isCompleted: false, barsTarget);
+        AddEndToHistory(draft, shard, isCompleted: false, reason);
     }
 
-    private static void Finish(
-        PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason, bool barsTarget)
+    private static void ClearMove(PlacementDraft draft, Shard shard, bool isCompleted, bool barsTarget)
     {
         var move = shard.Move!;
         var updated = shard;
@@ -167,11 +167,7 @@ internal static class MoveSteps
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
         }
 
-        draft.Put(updated with { Move = null, Published = Shard.CurrentMembership, PlacedByHand = placedByHand });
-        RecordStartResult(draft, move, isCompleted);
-        var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
-        var code = isCompleted ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
-        AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
+        draft.Put(updated with { Move = null, Published = Shard.PublishCurrent, PlacedByHand = placedByHand });
     }
 
     private static ImmutableArray<ulong> ListReplicasPlacedByHand(Shard shard, ulong newlyPlacedId)
@@ -197,6 +193,14 @@ internal static class MoveSteps
             // A completed move clears any earlier failure.
             draft.Put(target with { StartFailedUnixMs = 0 });
         }
+    }
+
+    private static void AddEndToHistory(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
+    {
+        var move = shard.Move!;
+        var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
+        var code = isCompleted ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
+        AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
     /// <summary>Starts to undo the move by removing the target, which may already have joined the group.</summary>
@@ -263,7 +267,7 @@ internal static class MoveSteps
     }
 
     private static ShardMove GetMoveInPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
-        shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0));
+        shard.Move!.AtStartOfPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0));
 
     private static void ChangeMembership(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
     {
@@ -281,7 +285,7 @@ internal static class MoveSteps
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
-            Published = Shard.CurrentMembership,
+            Published = Shard.PublishCurrent,
             Move = move,
         };
         draft.Put(changed);

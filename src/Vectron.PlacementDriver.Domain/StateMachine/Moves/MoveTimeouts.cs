@@ -11,13 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
-/// <list type="bullet">
-/// <item>Retry extends the deadline. It costs nothing, because every heartbeat's answer repeats the assignments.</item>
-/// <item>GiveUp ends a move that has added no replica. A target that is starting is barred for a while.</item>
-/// <item>Cancel ends a move whose target is starting, without barring that target.</item>
-/// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
-/// <item>RemoveInstead keeps the source, and removes another replica that has died.</item>
-/// </list>
+/// A retry costs nothing, because every heartbeat's answer repeats the assignments. A rollback is the last resort,
+/// because the removed target can never rejoin the group.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -55,7 +50,7 @@ public static class MoveTimeouts
             MovePhase.Starting => EvaluateStarting(state, shard, move, nowUnixMs),
             MovePhase.Adding or MovePhase.CatchingUp => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
             MovePhase.RemovalDue when move.RemovesFirst => EvaluateDeadSourceRemoval(state, shard, move, nowUnixMs),
-            MovePhase.RemovalDue => EvaluateFinalRemoval(state, shard, move, nowUnixMs),
+            MovePhase.RemovalDue => FinalRemovalReview.Evaluate(state, shard, move, nowUnixMs),
 
             // A removal is never undone once it has been sent to the shard's leader.
             MovePhase.Removing => RetryIfOverdue(move, nowUnixMs),
@@ -66,9 +61,13 @@ public static class MoveTimeouts
     // The target is starting its replica, and is not a member of the group yet.
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
+        // A barred target cannot get this shard for a while. Only this phase can bar a target.
+        const MoveAction EndAndBarTarget = MoveAction.GiveUp;
+        const MoveAction EndWithoutBarring = MoveAction.Cancel;
+
         if (ObsoleteMoves.ExplainWhyObsolete(state, shard) is { } whyObsolete)
         {
-            return new MoveVerdict(MoveAction.Cancel, whyObsolete);
+            return new MoveVerdict(EndWithoutBarring, whyObsolete);
         }
 
         // Check again for basic workers, which cannot report membership changes. The driver can recognize a basic
@@ -76,7 +75,7 @@ public static class MoveTimeouts
         var refusal = FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard);
         if (refusal is not null)
         {
-            return new MoveVerdict(MoveAction.GiveUp, refusal);
+            return new MoveVerdict(EndAndBarTarget, refusal);
         }
 
         foreach (var replicaId in shard.Replicas)
@@ -84,8 +83,7 @@ public static class MoveTimeouts
             if (state.IsDead(shard, replicaId))
             {
                 // The dead replica must be replaced first, and that repair may need this move's target.
-                // So the target is not barred, except at earlier feature levels.
-                var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp;
+                var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? EndWithoutBarring : EndAndBarTarget;
                 return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
         }
@@ -155,83 +153,6 @@ public static class MoveTimeouts
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);
     }
 
-    // Only the source's removal is left. Either the target has joined, or the move has no target, as in a trim.
-    private static MoveVerdict EvaluateFinalRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
-    {
-        var isUnneededTrim = move.Kind == MoveKind.Trim && shard.Replicas.Length <= shard.ReplicationFactor;
-        if (isUnneededTrim && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
-        {
-            var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
-            return new MoveVerdict(MoveAction.GiveUp, reason);
-        }
-
-        foreach (var replicaId in shard.Replicas)
-        {
-            var isOtherDeadReplica = replicaId != move.SourceId && state.IsDead(shard, replicaId);
-            if (isOtherDeadReplica && EvaluateOtherDeadReplica(state, shard, move, replicaId) is { } verdict)
-            {
-                return verdict;
-            }
-        }
-
-        return IsOverdue(move, nowUnixMs)
-            ? EvaluateOverdueFinalRemoval(state, shard, move)
-            : new MoveVerdict(MoveAction.Wait);
-    }
-
-    // A replica other than the source has died during the move, so it may be better to remove that replica.
-    // Returns null if the source remains the replica to remove.
-    private static MoveVerdict? EvaluateOtherDeadReplica(
-        IPlacementState state, Shard shard, ShardMove move, ulong deadId)
-    {
-        if (state.IsDead(shard, move.SourceId))
-        {
-            // The source is dead too, so keeping it would gain nothing.
-            return null;
-        }
-
-        var isInGracePeriod = GracePeriod.FindEndUnixMs(state, shard, deadId) != 0;
-        if (isInGracePeriod)
-        {
-            // The dead replica may be about to return.
-            return null;
-        }
-
-        if (deadId == move.TargetId)
-        {
-            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId));
-        }
-
-        var mayRemoveDeadCopy = CopyRule.MayReplace(state, shard, MoveKind.Repair, deadId, target: null);
-        if (mayRemoveDeadCopy)
-        {
-            var reason = MessageCode.ReplicaDiedInstead.With(deadId, move.SourceId);
-            return new MoveVerdict(MoveAction.RemoveInstead, reason, deadId);
-        }
-
-        return null;
-    }
-
-    // A final removal has no limit on attempts. A timeout aborts it only if the source's copy is still needed.
-    private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
-    {
-        // Keep waiting if the target's copy is or may become proven, because a rollback would lose it for good. For a
-        // move without a target, this check is false.
-        var mayTargetReplaceSource = CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId));
-        if (mayTargetReplaceSource)
-        {
-            return new MoveVerdict(MoveAction.Retry);
-        }
-
-        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } whySourceIsNeeded)
-        {
-            var action = move.HasTarget ? MoveAction.RollBack : MoveAction.GiveUp;
-            return new MoveVerdict(action, whySourceIsNeeded);
-        }
-
-        return new MoveVerdict(MoveAction.Retry);
-    }
-
     private static MoveVerdict RetryOrGiveUp(
         IPlacementState state, Shard shard, ShardMove move, long nowUnixMs, int maxAttempts)
     {
@@ -245,12 +166,10 @@ public static class MoveTimeouts
     }
 
     private static MoveVerdict RetryIfOverdue(ShardMove move, long nowUnixMs) =>
-        IsOverdue(move, nowUnixMs) ? new MoveVerdict(MoveAction.Retry) : new MoveVerdict(MoveAction.Wait);
+        move.IsOverdue(nowUnixMs) ? new MoveVerdict(MoveAction.Retry) : new MoveVerdict(MoveAction.Wait);
 
     private static bool HasLastAttemptExpired(ShardMove move, long nowUnixMs, int maxAttempts) =>
-        IsOverdue(move, nowUnixMs) && move.Attempts >= maxAttempts;
-
-    private static bool IsOverdue(ShardMove move, long nowUnixMs) => nowUnixMs >= move.DeadlineUnixMs;
+        move.IsOverdue(nowUnixMs) && move.Attempts >= maxAttempts;
 
     /// <summary>Explains why the target of a move can no longer get the replica.</summary>
     /// <returns>The reason; null if the target can still get the replica.</returns>

@@ -79,14 +79,14 @@ public sealed record ShardMove
     /// <summary>
     /// When the source was taken out of the routes, by the cluster clock; otherwise null. <see cref="RouteGrace"/>
     /// takes the source out as soon as its removal is safe, so that cached routes expire before the source leaves.
-    /// If the removal becomes unsafe again, this is reset to null.
+    /// This is reset to null if the removal becomes unsafe again, and at the start of each phase.
     /// </summary>
     [SinceLevel(FeatureLevels.Participation)]
     public long? UnroutedSinceUnixMs { get; init; }
 
     /// <summary>
-    /// The shard leader that was sent the newest epoch in a heartbeat response; 0 for none. Each membership change sets
-    /// this anew.
+    /// The shard leader that was sent the newest epoch in a heartbeat response; 0 for none. Each membership change is
+    /// sent to the leader of that moment, and stores its id here.
     /// </summary>
     public ulong ServedLeaderId { get; init; }
 
@@ -121,6 +121,9 @@ public sealed record ShardMove
 
         return new ReplicaEvidence(workerId, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
     }
+
+    /// <summary>Whether the deadline of the current phase has been reached.</summary>
+    internal bool IsOverdue(long nowUnixMs) => nowUnixMs >= DeadlineUnixMs;
 
     /// <summary>Whether a worker's last heartbeat during this move reported the shard as running.</summary>
     internal bool IsReportedRunningBy(ulong workerId) => GetEvidence(workerId).RunningSinceUnixMs != 0;
@@ -171,8 +174,8 @@ public sealed record ShardMove
         return highest;
     }
 
-    /// <summary>Returns a copy of the move in the given phase, with a new deadline.</summary>
-    internal ShardMove WithPhase(MovePhase phase, long unixMs, long timeoutMs) => this with
+    /// <summary>Returns a copy of the move in the given phase, with all that belongs to one phase reset.</summary>
+    internal ShardMove AtStartOfPhase(MovePhase phase, long unixMs, long timeoutMs) => this with
     {
         Phase = phase,
         PhaseSinceUnixMs = unixMs,

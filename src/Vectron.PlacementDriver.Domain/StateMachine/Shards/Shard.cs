@@ -12,9 +12,6 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <remarks>Snapshots store the properties in the order of their declaration, so that order cannot change.</remarks>
 public sealed record Shard
 {
-    /// <summary>The value of <see cref="Published"/> that gives gateways the current epoch and replicas.</summary>
-    internal const Membership? CurrentMembership = null;
-
     /// <summary>The shard's id, starting at 1. Ids are unique across collections and never reused.</summary>
     public required ulong Id { get; init; }
 
@@ -117,10 +114,13 @@ public sealed record Shard
     public ShardMove? Move { get; init; }
 
     /// <summary>
-    /// The membership that gateways get. Normally this is <see cref="CurrentMembership"/>, which is stored as null. It
-    /// is an older membership while the leader has yet to report the newest epoch.
+    /// The membership that gateways get. Null stands for the current one. This is an older membership while the leader
+    /// has yet to report the newest epoch.
     /// </summary>
     public Membership? Published { get; init; }
+
+    /// <summary>The value of <see cref="Published"/> that gives gateways the current epoch and replicas.</summary>
+    internal const Membership? PublishCurrent = null;
 
     /// <summary>The workers that used to host the shard, in the order in which they left.</summary>
     public ImmutableArray<FormerHost> FormerHosts { get; init; } = [];

@@ -42,7 +42,7 @@ internal static class ReshapeEvidence
 
             if (origin.HasUnpublishedEpoch && origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
-                draft.Put(origin with { Published = Shard.CurrentMembership });
+                draft.Put(origin with { Published = Shard.PublishCurrent });
             }
         }
     }

@@ -88,7 +88,7 @@ internal static class ReshapeSteps
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
-            ShardRetirement.Start(draft, origin with { ReshapeId = 0, Published = Shard.CurrentMembership });
+            ShardRetirement.Start(draft, origin with { ReshapeId = 0, Published = Shard.PublishCurrent });
         }
 
         var elapsedSeconds = (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000;
@@ -120,7 +120,7 @@ internal static class ReshapeSteps
             {
                 // Unsealing raises the epoch too. Unlike in Seal, gateways get the new epoch at once.
                 Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
-                Published = Shard.CurrentMembership,
+                Published = Shard.PublishCurrent,
                 Sealed = false,
                 ReshapeId = 0,
                 ReshapeFailedUnixMs = draft.ClockUnixMs,
