@@ -10,9 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// to the shard, so it is removed in steps:</para>
 /// <list type="number">
 /// <item>The shard's epoch is raised, which invalidates the cached routes. The shard stays in the lists.</item>
-/// <item>Each worker "releases" the shard by reporting the new epoch, and the shard leaves that worker's list. If a
-/// worker does not run the shard, or is a basic worker, its release is assumed after a timeout. A sealed shard stays
-/// listed until step 3, as does every shard below the feature level PromptDeletion.</item>
+/// <item>Each worker releases the shard (see <see cref="ShardRelease"/>), and the shard leaves that worker's list. A
+/// sealed shard stays listed until step 3, as does every shard below the feature level PromptDeletion.</item>
 /// <item>Once all healthy hosts have released the shard, it leaves the state. No tombstone is needed: an allocated id
 /// without a shard means that the shard was deleted.</item>
 /// </list>
@@ -124,25 +123,23 @@ internal static class ShardRetirement
     }
 
     /// <summary>Evaluates what a worker's heartbeat says about the retiring shards in its list.</summary>
-    public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBeforeHeartbeat, RecordHeartbeat heartbeat)
     {
-        if (worker.LastShard is not null)
+        if (workerBeforeHeartbeat.LastShard is not null)
         {
             // This step stores the worker, so it must not lose what earlier steps of the heartbeat have changed.
-            var currentWorker = draft.FindWorker(worker.Id)!;
-            LastShardKeeper.ForgetIfReplaced(draft, currentWorker);
+            LastShardKeeper.ForgetIfReplaced(draft, draft.FindWorker(workerBeforeHeartbeat.Id)!);
         }
 
-        if (worker.RetiringShards.IsEmpty)
+        if (!workerBeforeHeartbeat.RetiringShards.IsEmpty)
         {
-            return;
+            ShardRelease.ApplyHeartbeat(draft, workerBeforeHeartbeat, heartbeat);
         }
-
-        ReleaseShardsAtNewEpoch(draft, worker, heartbeat);
-        ReleaseTimedOutShards(draft, worker, heartbeat);
     }
 
-    /// <summary>Stops waiting for a worker that is no longer healthy.</summary>
+    /// <summary>
+    /// Removes the retiring shards that waited only for this worker. The caller must have stored it as unhealthy.
+    /// </summary>
     public static void StopWaitingFor(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.RetiringShards)
@@ -154,76 +151,8 @@ internal static class ShardRetirement
         }
     }
 
-    private static void ReleaseShardsAtNewEpoch(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
-    {
-        foreach (var progress in heartbeat.Progress)
-        {
-            var shard = draft.FindShard(progress.ShardId);
-            if (shard is { Retiring: true } && progress.ShardEpoch >= shard.Epoch)
-            {
-                Release(draft, shard, worker.Id);
-            }
-        }
-    }
-
-    private static void ReleaseTimedOutShards(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
-    {
-        // The timeout is for shards whose new epoch the worker will not report: those that it does not run, and all
-        // shards of a basic worker.
-        SortedSet<ulong> shardsThatReportEpochs = worker.IsBasic ? [] : new(heartbeat.RunningShards);
-        foreach (var id in worker.RetiringShards)
-        {
-            if (shardsThatReportEpochs.Contains(id))
-            {
-                continue;
-            }
-
-            var shard = draft.FindShard(id);
-            if (shard is null || !HasReleaseTimedOut(draft, worker, shard))
-            {
-                continue;
-            }
-
-            // A worker deletes only the folders of shards that it runs. Only a basic worker may still run this shard.
-            var isKnownNotToRun = !worker.IsBasic;
-            if (isKnownNotToRun)
-            {
-                // Record skips the hosts that have released the shard, so it must come before the release.
-                LeftFolders.Record(draft, shard, [worker.Id]);
-            }
-
-            Release(draft, shard, worker.Id);
-        }
-    }
-
-    // The timeout outlasts the gateways' route caches.
-    private static bool HasReleaseTimedOut(PlacementDraft draft, Worker worker, Shard shard)
-    {
-        // A restart begins the wait again, because a worker's first heartbeat never lists running shards.
-        var waitingSinceUnixMs = Math.Max(worker.RegisteredUnixMs, shard.RetiringSinceUnixMs);
-        return draft.ClockUnixMs - waitingSinceUnixMs >= draft.Settings.UnhealthyAfterMs;
-    }
-
-    private static void Release(PlacementDraft draft, Shard shard, ulong workerId)
-    {
-        if (!shard.IsHost(workerId) || shard.ReleasedBy.Contains(workerId))
-        {
-            return;
-        }
-
-        var released = shard with { ReleasedBy = shard.ReleasedBy.Add(workerId) };
-        draft.Put(released);
-        var leavesListOnRelease = !IsListed(draft, released, workerId);
-        if (leavesListOnRelease)
-        {
-            LastShardKeeper.KeepIfLast(draft, released, workerId);
-            draft.MarkWorkerListChanged(workerId);
-        }
-
-        RemoveUnlessAwaitingRelease(draft, released);
-    }
-
-    private static void RemoveUnlessAwaitingRelease(PlacementDraft draft, Shard shard)
+    /// <summary>Removes a retiring shard from the state, unless a healthy host has yet to release it.</summary>
+    public static void RemoveUnlessAwaitingRelease(PlacementDraft draft, Shard shard)
     {
         if (IsWaitingForHealthyHost(draft, shard))
         {
@@ -242,7 +171,7 @@ internal static class ShardRetirement
 
         LastShardKeeper.KeepIfLastInCluster(draft, shard);
 
-        // The shard's folder may stay on the hosts' disks. Record skips the hosts that have released the shard.
+        // The shard's folder may stay on the disks of the hosts that have not released it.
         LeftFolders.Record(draft, shard, shard.Hosts);
         draft.RemoveShard(shard);
         draft.MarkHostListsChanged(shard, requiresAction: true);
