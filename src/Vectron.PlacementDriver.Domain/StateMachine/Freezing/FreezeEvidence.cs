@@ -35,7 +35,7 @@ internal static class FreezeEvidence
             // Keep the sender's id from being given to another worker.
             draft.ReserveUnregisteredId(heartbeat.WorkerId);
 
-            // An unregistered sender counts only during a restore, when it may be one of the workers in the backup.
+            // An unregistered sender counts only while a backup is arriving, because that backup may list it.
             var isRestoring = draft.IncomingBackup is not null;
             if (!isRestoring)
             {
@@ -66,14 +66,14 @@ internal static class FreezeEvidence
     }
 
     private static bool IsRegistered(PlacementDraft draft, ulong workerId) =>
-        IsListedAndNotRetired(draft, workerId) || IsOnlyForgotten(draft, workerId);
+        IsListedAndNotRetired(draft, workerId) || IsForgottenButNotRemoved(draft, workerId);
 
     // A retired worker stays listed until its last replica is gone.
     private static bool IsListedAndNotRetired(PlacementDraft draft, ulong workerId) =>
         draft.FindWorker(workerId) is { IsRetired: false };
 
     // A forgotten worker is listed again by its next heartbeat.
-    private static bool IsOnlyForgotten(PlacementDraft draft, ulong workerId) =>
+    private static bool IsForgottenButNotRemoved(PlacementDraft draft, ulong workerId) =>
         draft.FindAbsentWorker(workerId) is { Removed: false };
 
     // A single worker may be wrong, or belong to another cluster. So a freeze begins only if a second worker also shows
@@ -94,6 +94,7 @@ internal static class FreezeEvidence
                 continue;
             }
 
+            // The flag comes from an earlier heartbeat of this other worker.
             if (worker.ShowsLaterState == true)
             {
                 return true;

@@ -36,8 +36,8 @@ public static class RestoreRule
     public static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Explains, for a dry run, that a cluster is not initialized or not new; otherwise null. A dry run does not check
-    /// for an import in progress.
+    /// Explains why the dry run of a restore fails; null if it passes. The cluster must be initialized and new. Unlike
+    /// a real restore, a dry run ignores an import in progress.
     /// </summary>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         ExplainUnlessInitializedAndNew(state.Identity, state.FeatureLevel, NextIds.Of(state));

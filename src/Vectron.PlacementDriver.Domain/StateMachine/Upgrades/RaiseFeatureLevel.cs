@@ -35,37 +35,29 @@ public sealed record RaiseFeatureLevel(int Level) : Command
         return CommandOutcome.Accepted((ulong)draft.FeatureLevel);
     }
 
-    // Some levels need the stored state to be converted. The command may pass several such levels at once.
-    // A conversion follows the rules of the draft's current level, so the level is raised in steps between them.
+    // Levels 4 and 5 need the stored state to be converted, and one command may pass both. A conversion applies the
+    // rules of the draft's level, so it matters whether it comes before or after a raise.
     private void RaiseLevelAndConvertState(PlacementDraft draft)
     {
-        var previousLevel = draft.FeatureLevel;
-        bool IsNewlyReached(int level) => previousLevel < level && level <= Level;
+        const int Level4 = FeatureLevels.ProvenRemovals;
+        const int Level5 = FeatureLevels.CopyReasons;
 
-        if (IsNewlyReached(FeatureLevels.SearchCopies))
+        if (draft.FeatureLevel < Level4 && Level >= Level4)
         {
-            // To level 4. This conversion runs at the previous level.
             SearchCopies.HandleUpgrade(draft);
+            draft.RaiseFeatureLevel(Level4);
+            Level3Copies.HandleUpgrade(draft); // Converts the copies from level 3 to level 4.
         }
 
-        if (IsNewlyReached(FeatureLevels.ProvenRemovals))
+        if (draft.FeatureLevel < Level5 && Level >= Level5)
         {
-            // To level 4. This conversion updates the copies of level 3, and needs the draft at level 4 already.
-            draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
-            Level3Copies.HandleUpgrade(draft);
-        }
-
-        if (IsNewlyReached(FeatureLevels.CopyReasons))
-        {
-            // To level 5. This conversion reads the copies by the rules of level 4, so it must precede the final raise.
-            Level4Upgrade.ConvertToReasons(draft);
-        }
-
-        draft.RaiseFeatureLevel(Level);
-        if (IsNewlyReached(FeatureLevels.PromptDeletion))
-        {
-            // To level 5. This conversion applies the new level's rules, so it must follow the raise.
+            Level4Upgrade.ConvertToReasons(draft); // Converts the copies from level 4 to level 5.
+            draft.RaiseFeatureLevel(Level);
             ShardRetirement.HandleUpgrade(draft);
+        }
+        else
+        {
+            draft.RaiseFeatureLevel(Level);
         }
     }
 }
