@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Saves and lists the backup files of one node. <see cref="BackupRetention"/> deletes the old ones. The folder may
-/// also hold other nodes' backups and unrelated files, so only files with this node's name pattern are touched.
+/// also hold other nodes' backups and unrelated files, so only files with this node's name pattern are touched. A
+/// backup is either <em>scheduled</em>, or an <em>extra</em> one that was taken between two scheduled ones.
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="nodeId">This node's id.</param>
@@ -16,10 +17,10 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>
-    /// How much the last failed <see cref="Save"/> wrote. On a full volume, that is the room that was left. Unlike the
-    /// volume's free space, this number also reflects a quota.
+    /// The room that was left when <see cref="Save"/> last failed on a full volume. It is the size that the unfinished
+    /// file reached. Unlike the volume's free space, that size also reflects a quota.
     /// </summary>
-    public long BytesWrittenByFailedSave { get; private set; }
+    public long FreeBytesAtFailedSave { get; private set; }
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -45,7 +46,7 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         catch
         {
             var unfinished = new FileInfo(temporaryPath);
-            BytesWrittenByFailedSave = unfinished.Exists ? unfinished.Length : 0;
+            FreeBytesAtFailedSave = unfinished.Exists ? unfinished.Length : 0;
             File.Delete(temporaryPath);
             throw;
         }
@@ -55,28 +56,28 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     /// Returns the time of this node's newest scheduled backup of the given state or an earlier state; null if there is
     /// none. Backups with a time in the future do not count, because their age is unknown.
     /// </summary>
-    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now)
+    public DateTimeOffset? FindNewestScheduledTime(PlacementSnapshot state, DateTimeOffset now)
     {
-        var backups = SortNewestFirst(ListUpToIndexOf(state), now);
+        var backups = SortNewestFirst(ListByNameUpTo(state), now);
         var scheduled = backups.Where(backup => !BackupFileNames.IsExtra(backup.Path));
         return scheduled.FirstOrDefault(backup => backup.Time <= now)?.Time;
     }
 
-    /// <summary>Whether some backup was saved after the last change of the state's workers and assignments.</summary>
-    public bool HasPlacementOf(PlacementSnapshot state, DateTimeOffset now)
+    /// <summary>Whether some backup has the same workers and assignments as the state.</summary>
+    public bool HasBackupWithPlacementOf(PlacementSnapshot state, DateTimeOffset now)
     {
-        var backups = SortNewestFirst(ListUpToIndexOf(state), now);
+        var backups = SortNewestFirst(ListByNameUpTo(state), now);
         return backups.Any(backup => BackupContent.HasPlacementOf(backup.Path, state));
     }
 
-    /// <summary>Lists the paths of this node's backups of the given state and earlier states, newest first.</summary>
+    /// <summary>Lists the files that <see cref="BackupRetention"/> may delete, newest first.</summary>
     /// <remarks>
-    /// After the cluster was reset to older data, a backup of a later state may be the only record of the lost changes.
-    /// Such a backup is not listed, so it is never deleted.
+    /// Backups of states later than the given one are left out. After the cluster was reset to older data, such a
+    /// backup may be the only record of the lost changes.
     /// </remarks>
-    public List<string> ListFilesUpTo(PlacementSnapshot state, DateTimeOffset now)
+    public List<string> ListForRetention(PlacementSnapshot state, DateTimeOffset now)
     {
-        var backups = SortNewestFirst(ListUpToIndexOf(state), now);
+        var backups = SortNewestFirst(ListByNameUpTo(state), now);
         var filesOfCluster = backups
             .Select(backup => backup.Path)
             .Where(file => BackupContent.BelongsTo(file, state.Identity!));
@@ -122,7 +123,8 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         return options;
     }
 
-    private List<ListedBackup> ListUpToIndexOf(PlacementSnapshot state)
+    // Lists this node's backups whose names show the state's log index or an earlier one. It opens no file.
+    private List<ListedBackup> ListByNameUpTo(PlacementSnapshot state)
     {
         if (!Directory.Exists(path))
         {

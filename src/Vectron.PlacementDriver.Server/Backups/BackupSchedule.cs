@@ -14,6 +14,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// changes between two scheduled backups, the node also saves an extra backup. Otherwise a restored state would lack
 /// the new shards, and workers would have to delete them.
 /// </summary>
+/// <remarks>BackupSchedule.Reporting.cs has the methods that report hangs and failures.</remarks>
 internal sealed partial class BackupSchedule : BackgroundService
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -96,8 +97,37 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Decide from memory first. Only a backup that seems due needs an up-to-date state and a look at the folder.
-        if (PollDueKind() is not { } kind || HasFailedRecently(kind))
+        if (IsScheduledBackupDue())
+        {
+            await TrySaveAsync(
+                BackupKind.Scheduled, state => SaveScheduledIfStillDue(folder, state), cancellationToken);
+            return;
+        }
+
+        extraTrigger.NoteChanges(replication.Current);
+        if (extraTrigger.IsDue())
+        {
+            await TrySaveAsync(BackupKind.Extra, state => SaveExtraIfStillDue(folder, state), cancellationToken);
+        }
+    }
+
+    private bool IsScheduledBackupDue()
+    {
+        if (newestScheduledTime is not { } newest)
+        {
+            return true;
+        }
+
+        var age = time.GetUtcNow() - newest;
+        var wasClockSetBack = age < TimeSpan.Zero;
+        return age >= options.BackupInterval || wasClockSetBack;
+    }
+
+    // Reads an up-to-date state and passes it to the save action, which runs on a thread of its own.
+    private async Task TrySaveAsync(
+        BackupKind kind, Action<PlacementSnapshot> save, CancellationToken cancellationToken)
+    {
+        if (HasFailedRecently(kind))
         {
             return;
         }
@@ -106,7 +136,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         {
             var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
             var hangTime = GetHangTime(state.Shards.Count);
-            await RunAndReportHangAsync(() => ResumeThenSave(folder, state, kind), hangTime, cancellationToken);
+            await RunAndReportHangAsync(() => save(state), hangTime, cancellationToken);
         }
         catch (ReplicationException)
         {
@@ -127,37 +157,6 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    // Returns null if no backup is due.
-    private BackupKind? PollDueKind()
-    {
-        if (IsScheduledBackupDue())
-        {
-            return BackupKind.Scheduled;
-        }
-
-        return PollExtraTrigger(replication.Current) ? BackupKind.Extra : null;
-    }
-
-    private bool IsScheduledBackupDue()
-    {
-        if (newestScheduledTime is not { } newest)
-        {
-            // No backup is known. This is also so after a restart, until ResumeThenSave has looked at the folder.
-            return true;
-        }
-
-        var age = time.GetUtcNow() - newest;
-        var wasClockSetBack = age < TimeSpan.Zero;
-        return age >= options.BackupInterval || wasClockSetBack;
-    }
-
-    // Lets the trigger note the changes in a state, and returns whether an extra backup is due.
-    private bool PollExtraTrigger(PlacementSnapshot state)
-    {
-        extraTrigger.NoteChanges(state);
-        return extraTrigger.IsDue();
-    }
-
     private bool HasFailedRecently(BackupKind kind)
     {
         if (lastFailure is not { } failure)
@@ -170,33 +169,50 @@ internal sealed partial class BackupSchedule : BackgroundService
         return isSameKind && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
     }
 
-    private void ResumeThenSave(BackupFolder backups, PlacementSnapshot state, BackupKind kind)
+    private void SaveScheduledIfStillDue(BackupFolder backups, PlacementSnapshot state)
     {
+        // A node that has just started knows of no backup, so one seems due. But the folder may hold a recent one.
         var now = time.GetUtcNow();
         if (newestScheduledTime is null)
         {
-            // The folder may hold backups from before the node started.
-            ResumeFromExistingFiles(backups, state, now);
+            LoadNewestBackupTime(backups, state, now);
         }
 
+        if (MaySave(state) && IsScheduledBackupDue())
+        {
+            var file = SaveMakingRoom(backups, state, now, BackupKind.Scheduled);
+            extraTrigger.Reset(state, isSaved: true);
+            newestScheduledTime = now;
+            reportedAge.CountFrom(now);
+            Log.Saved(logger, file, state.Revision);
+            BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
+        }
+    }
+
+    private void SaveExtraIfStillDue(BackupFolder backups, PlacementSnapshot state)
+    {
+        var now = time.GetUtcNow();
         if (!MaySave(state))
         {
             return;
         }
 
-        // Check again, because the folder may have turned out to hold a recent backup.
-        var isStillDue = kind == BackupKind.Extra ? PollExtraTrigger(state) : IsScheduledBackupDue();
-        if (isStillDue)
+        // This state may be newer than the one that made the backup due.
+        extraTrigger.NoteChanges(state);
+        if (extraTrigger.IsDue())
         {
-            SaveAndDeleteOldBackups(backups, state, now, kind);
+            var file = SaveMakingRoom(backups, state, now, BackupKind.Extra);
+            extraTrigger.Reset(state, isSaved: true);
+            Log.SavedExtra(logger, file, state.Revision);
+            BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
         }
     }
 
     // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
     // would either prevent backups, or create so many that all the older backups would be deleted.
-    private void ResumeFromExistingFiles(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
+    private void LoadNewestBackupTime(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
     {
-        if (backups.FindNewestBackupTime(state, now) is not { } newestFileTime)
+        if (backups.FindNewestScheduledTime(state, now) is not { } newestFileTime)
         {
             return;
         }
@@ -205,7 +221,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         reportedAge.CountFrom(newestFileTime);
 
         // If the node stopped shortly after a change, no file has the current placement, and an extra backup is needed.
-        extraTrigger.Reset(state, isSaved: backups.HasPlacementOf(state, now));
+        extraTrigger.Reset(state, isSaved: backups.HasBackupWithPlacementOf(state, now));
     }
 
     private bool MaySave(PlacementSnapshot state)
@@ -221,25 +237,6 @@ internal sealed partial class BackupSchedule : BackgroundService
         return !isNodeStopping;
     }
 
-    private void SaveAndDeleteOldBackups(
-        BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, BackupKind kind)
-    {
-        var file = SaveMakingRoom(backups, state, now, kind);
-        extraTrigger.Reset(state, isSaved: true);
-        if (kind == BackupKind.Extra)
-        {
-            Log.SavedExtra(logger, file, state.Revision);
-        }
-        else
-        {
-            newestScheduledTime = now;
-            reportedAge.CountFrom(now);
-            Log.Saved(logger, file, state.Revision);
-        }
-
-        BackupRetention.DeleteReplacedBackups(backups.ListFilesUpTo(state, now), file, options.BackupKeep);
-    }
-
     // On a full volume, a scheduled backup deletes old files and tries again, until no more files may be deleted.
     private string SaveMakingRoom(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, BackupKind kind)
     {
@@ -252,8 +249,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             }
             catch (IOException failure) when (kind == BackupKind.Scheduled && IsVolumeFull(failure))
             {
-                var oldFiles = backups.ListFilesUpTo(state, now);
-                var freeBytes = backups.BytesWrittenByFailedSave;
+                var oldFiles = backups.ListForRetention(state, now);
+                var freeBytes = backups.FreeBytesAtFailedSave;
                 var deletedCount = BackupRetention.MakeRoom(oldFiles, state, freeBytes, options.BackupKeep);
                 if (deletedCount == 0)
                 {

@@ -13,8 +13,8 @@ using Vectron.PlacementDriver.Server.Rpc.Collections;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Performs reads and writes for a gRPC call. Honours the call's deadline, consistency and idempotency key. Reports
-/// the applied index in a response trailer.
+/// Performs reads, writes and planning for a gRPC call. Honours the call's deadline, consistency and idempotency key.
+/// Reports the applied index in a response trailer.
 /// </summary>
 internal sealed class ReplicationCalls(
     IReplicationHost replication, StaleReads staleReads, FirstRoutes firstRoutes, ForecastRunner forecasts,
@@ -68,26 +68,36 @@ internal sealed class ReplicationCalls(
         ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? awaitedCollection = null)
         where TResponse : class
     {
-        PlacementSnapshot? snapshot = null;
-        var canFallBackToStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
-        if (canFallBackToStale)
+        var acceptsStaleAnswer = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
+        if (acceptsStaleAnswer)
         {
-            // Try a linearizable read that does not wait for an election, and then this node's own state.
-            snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
-            if (snapshot is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
+            if (await staleReads.TryReadLinearizablyAsync(GetDeadlineToken(call)) is { } confirmedState)
+            {
+                return await AnswerLinearizablyAsync(call, confirmedState, answer, awaitedCollection);
+            }
+
+            if (staleReads.TryAnswer(call, answer) is { } staleResponse)
             {
                 return staleResponse;
             }
         }
-        else if (RpcMetadata.IsLocalReadRequested(call))
+
+        if (RpcMetadata.IsLocalReadRequested(call))
         {
             var localState = ReadLocalState();
             AppliedIndexTrailer.Set(call, localState);
             return answer(localState);
         }
 
-        // From here on, the answer is linearizable. If the call has no state yet, it waits for a leader.
-        snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        // If there is no leader, this read waits for one.
+        var state = await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        return await AnswerLinearizablyAsync(call, state, answer, awaitedCollection);
+    }
+
+    private async ValueTask<TResponse> AnswerLinearizablyAsync<TResponse>(
+        ServerCallContext call, PlacementSnapshot snapshot, Func<PlacementSnapshot, TResponse> answer,
+        string? awaitedCollection)
+    {
         if (awaitedCollection is not null)
         {
             snapshot = await firstRoutes.WaitAsync(snapshot, awaitedCollection, call);
@@ -98,8 +108,8 @@ internal sealed class ReplicationCalls(
     }
 
     /// <summary>
-    /// Proposes a command and returns its outcome, even if the command is rejected. In a dry run (see
-    /// <see cref="DryRunContext"/>), the command runs on a copy of the state.
+    /// Proposes a command and returns its outcome, even if the command is rejected. Records no warnings. In a dry run
+    /// (see <see cref="DryRunContext"/>), the command runs on a copy of the state.
     /// </summary>
     public async ValueTask<CommittedCommand> ProposeAsync(Command command, IMessage request, ServerCallContext call)
     {

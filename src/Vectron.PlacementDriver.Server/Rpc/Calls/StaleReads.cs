@@ -23,7 +23,7 @@ internal sealed class StaleReads : BackgroundService
     private readonly TimeProvider time;
     private readonly TimeSpan maxAge;
 
-    // When the last successful read of TryConfirmAsync began.
+    // When the last successful read of TryReadLinearizablyAsync began.
     private long confirmedTimestamp = Never;
     private long answerCount;
 
@@ -51,7 +51,7 @@ internal sealed class StaleReads : BackgroundService
 
     /// <summary>Makes a linearizable read that does not wait for an election.</summary>
     /// <returns>Null if no leader confirmed the read.</returns>
-    public async ValueTask<PlacementSnapshot?> TryConfirmAsync(CancellationToken cancellationToken)
+    public async ValueTask<PlacementSnapshot?> TryReadLinearizablyAsync(CancellationToken cancellationToken)
     {
         if (replication.Role is not (RaftRole.Leader or RaftRole.Follower))
         {
@@ -112,7 +112,7 @@ internal sealed class StaleReads : BackgroundService
         {
             try
             {
-                await TryConfirmAsync(stoppingToken);
+                await TryReadLinearizablyAsync(stoppingToken);
             }
             catch (Exception exception) when (exception is OperationCanceledException or InvalidOperationException)
             {

@@ -7,23 +7,32 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>
-/// Keeps a <see cref="RouteHoldTracker"/> for each new collection, which decides whether its routes are held back.
-/// Every hold ends at the latest when the collection is no longer new.
+/// Tells whether requests for a new collection's routes must wait. Such a wait is a <em>hold</em>, and has two causes:
+/// <list type="bullet">
+/// <item>The collection's shards are still starting, so writes would fail.</item>
+/// <item>Workers still run a <em>namesake</em>, a deleted collection of the same name, so searches would find its
+/// vectors.</item>
+/// </list>
+/// Each new collection has a <see cref="RouteHoldTracker"/>. Once the collection is no longer new, it has no hold.
 /// </summary>
 /// <remarks>
 /// The decision uses only the replicated state, so it does not matter which nodes the workers and gateways call.
 /// </remarks>
 internal sealed class NewCollections
 {
-    // Routes may wait longer for deleted shards to stop than for new shards to start. A worker needs one more heartbeat
-    // to release a deleted shard than to learn of a new shard.
-    private const long ExtraHoldForDeletionMs = 5_000;
+    // A worker needs one more heartbeat to release a namesake's shard than to learn of a new shard.
+    private const long ExtraHoldForNamesakeMs = 5_000;
+
+    // The longest hold for starting shards: -first-routes-wait.
+    private readonly long maxStartingHoldMs;
+
+    // The age at which a collection stops being new. That is also the longest hold for a namesake.
+    private readonly long maxAgeMs;
 
     // The key is the collection's lowest shard id, because a later collection can reuse the name.
     private readonly ConcurrentDictionary<ulong, RouteHoldTracker> trackers = [];
-    private readonly long maxStartingHoldMs;
 
-    // A snapshot's ClockUnixMs stands still between log entries. This clock keeps running, so it decides about holds.
+    // The cluster clock, which here keeps running between log entries.
     private readonly RunningClusterClock runningClock;
 
     // From this time on, no collection is new. OnStateChanged postpones it when collections change, and calls read it.
@@ -31,29 +40,22 @@ internal sealed class NewCollections
 
     private long nextPruningUnixMs;
 
-    /// <summary>Subscribes to this node's state changes, unless the wait is turned off.</summary>
+    /// <summary>Subscribes to this node's state changes, unless holds are turned off.</summary>
     public NewCollections(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time)
     {
         runningClock = new RunningClusterClock(time);
         maxStartingHoldMs = (long)options.FirstRoutesWait.TotalMilliseconds;
+        maxAgeMs = maxStartingHoldMs + ExtraHoldForNamesakeMs;
         if (maxStartingHoldMs > 0)
         {
             replication.Observe(OnStateChanged);
         }
     }
 
-    // The age at which a collection stops being new.
-    private long MaxAgeMs => maxStartingHoldMs + ExtraHoldForDeletionMs;
-
     /// <summary>Finds why a collection's routes must wait now. Costs one comparison while no collection is new.</summary>
     public RouteHold FindHold(PlacementSnapshot snapshot, string name)
     {
-        if (!MayHaveNewCollections(snapshot))
-        {
-            return RouteHold.None;
-        }
-
-        if (snapshot.FindCollection(name) is { } collection && IsNew(collection))
+        if (MayHaveNewCollections(snapshot) && snapshot.FindCollection(name) is { } collection && IsNew(collection))
         {
             return GetOrAddTracker(collection).UpdateHold(snapshot, collection);
         }
@@ -61,11 +63,11 @@ internal sealed class NewCollections
         return RouteHold.None;
     }
 
-    // The snapshot's clock may lag, so this shortcut may stay true for too long. That only costs a call of IsNew.
+    // A cheap first check, by the time of the snapshot's last log entry. IsNew makes the exact check.
     private bool MayHaveNewCollections(PlacementSnapshot snapshot) =>
         snapshot.ClockUnixMs < Volatile.Read(ref allHoldsEndUnixMs);
 
-    private bool IsNew(Collection collection) => runningClock.NowUnixMs < collection.CreatedUnixMs + MaxAgeMs;
+    private bool IsNew(Collection collection) => runningClock.NowUnixMs < collection.CreatedUnixMs + maxAgeMs;
 
     private RouteHoldTracker GetOrAddTracker(Collection collection)
     {
@@ -82,24 +84,24 @@ internal sealed class NewCollections
         var mayHaveAddedCollection = changes is null || !changes.Collections.IsEmpty;
         if (mayHaveAddedCollection)
         {
-            Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + MaxAgeMs);
+            Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + maxAgeMs);
         }
 
         if (MayHaveNewCollections(state) && changes is not null)
         {
-            RecordDropsOfDeletedNamesakes(state, changes);
+            RecordDropsOfNamesakes(state, changes);
         }
 
         if (state.ClockUnixMs >= nextPruningUnixMs)
         {
-            nextPruningUnixMs = state.ClockUnixMs + MaxAgeMs;
+            nextPruningUnixMs = state.ClockUnixMs + maxAgeMs;
             PruneTrackers(state.ClockUnixMs);
         }
     }
 
     // Example: "docs" is deleted and created again. The routes of the new "docs" wait until shortly after the last
     // shard of the old "docs" was dropped from a worker's list. The state lacks that time, so the tracker keeps it.
-    private void RecordDropsOfDeletedNamesakes(PlacementSnapshot state, StateChanges changes)
+    private void RecordDropsOfNamesakes(PlacementSnapshot state, StateChanges changes)
     {
         foreach (var name in CollectionStart.FindNamesWithDroppedShards(state, changes))
         {
@@ -114,7 +116,7 @@ internal sealed class NewCollections
     {
         foreach (var entry in trackers)
         {
-            if (nowUnixMs >= entry.Value.CreatedUnixMs + MaxAgeMs)
+            if (nowUnixMs >= entry.Value.CreatedUnixMs + maxAgeMs)
             {
                 trackers.TryRemove(entry);
             }
