@@ -45,7 +45,7 @@ internal sealed class GroupReplica
     public ulong RaftLogStart { get; set; }
 
     /// <summary>The ranges of writes that the replica will never receive.</summary>
-    public ImmutableArray<LogGap> Gaps { get; set; } = [];
+    public ImmutableArray<WriteRange> Gaps { get; set; } = [];
 
     /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>
     public ulong? HungAtIndex { get; set; }

@@ -5,6 +5,10 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// instead. If that snapshot contains no vectors, the replica is left with a <em>gap</em>: writes that it never gets.
 /// It still reports the same log index as a complete replica, and may become leader.
 /// </summary>
+/// <remarks>
+/// Gaps are measured in writes, and the log in Raft indexes. The two differ, because an entry can hold several writes
+/// or none.
+/// </remarks>
 internal sealed partial class ShardGroup
 {
     // Catches a replica up with the leader. A restarted member continues where it stopped, and a new member starts
@@ -16,9 +20,9 @@ internal sealed partial class ShardGroup
         {
             // This replica won the election because it has the most writes. So if it lacks any writes, no other
             // member can supply them.
-            AddGapUpTo(replica, WriteCount);
+            LoseUnappliedWrites(replica, upToWriteCount: WriteCount);
         }
-        else if (NeedsCompactedEntries(replica, leader))
+        else if (NeedsSnapshot(replica, leader))
         {
             InstallSnapshot(replica, leader);
         }
@@ -26,16 +30,23 @@ internal sealed partial class ShardGroup
         replica.FollowsLog = true;
     }
 
-    private bool NeedsCompactedEntries(GroupReplica replica, GroupReplica leader)
+    // For example, a replica that has applied 5 writes loses writes 6 to 8 if upToWriteCount is 8.
+    private static void LoseUnappliedWrites(GroupReplica replica, int upToWriteCount)
     {
-        // A leader that once installed a snapshot has no earlier entries.
-        if (replica.RaftLogEndAtStop < leader.RaftLogStart)
+        var lostWrites = new WriteRange(From: replica.AppliedWritesAtStop, To: upToWriteCount);
+        if (!lostWrites.IsEmpty)
         {
-            return true;
+            replica.Gaps = replica.Gaps.Add(lostWrites);
         }
+    }
 
-        // Compaction keeps only the last CompactionOverhead entries before the newest snapshot.
-        return replica.RaftLogEndAtStop + CompactionOverhead < SnapshotIndex;
+    // The leader's log lacks the entries that compaction removed, and those before a snapshot that it once installed.
+    private bool NeedsSnapshot(GroupReplica replica, GroupReplica leader)
+    {
+        var lastIndexOfReplica = replica.RaftLogEndAtStop;
+        var isBehindLeadersLogStart = lastIndexOfReplica < leader.RaftLogStart;
+        var isBehindCompaction = lastIndexOfReplica + EntriesKeptBeforeSnapshot < SnapshotIndex;
+        return isBehindLeadersLogStart || isBehindCompaction;
     }
 
     private void InstallSnapshot(GroupReplica replica, GroupReplica leader)
@@ -47,18 +58,10 @@ internal sealed partial class ShardGroup
         }
         else
         {
-            AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
+            var writeCountInSnapshot = CountWritesUpTo(SnapshotIndex);
+            LoseUnappliedWrites(replica, upToWriteCount: writeCountInSnapshot);
         }
 
         replica.RaftLogStart = SnapshotIndex;
-    }
-
-    // Of the group's first writeCount writes, the replica skips those that it has not applied.
-    private static void AddGapUpTo(GroupReplica replica, int writeCount)
-    {
-        if (replica.AppliedWritesAtStop < writeCount)
-        {
-            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedWritesAtStop, writeCount));
-        }
     }
 }

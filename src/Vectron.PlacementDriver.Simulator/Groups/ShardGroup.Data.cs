@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>Tracks the group's writes, and which of them each replica holds.</summary>
 /// <remarks>
-/// A <em>position</em> is an offset in <see cref="writes"/>, and a <em>gap</em> is a range of positions that a replica
-/// lacks. An <em>index</em> is a place in the Raft log, which also has entries for elections and membership changes.
+/// A <em>position</em> is an offset in <see cref="writes"/>. A replica has an empty disk until it gets its <em>first
+/// copy</em> of the group's data. A <em>gap</em> is a range of writes that the replica will never get.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
@@ -38,7 +38,7 @@ internal sealed partial class ShardGroup
         if (wasEachKeyWrittenOnce)
         {
             // A shortcut: no write replaces another, so each missing write is one missing vector.
-            var missingCount = GetGapsAndUnappliedWrites(workerId).Sum(gap => gap.Length);
+            var missingCount = GetGapsAndUnappliedWrites(workerId).Sum(range => range.Length);
             return Math.Max(0, writes.Count - missingCount);
         }
 
@@ -48,7 +48,7 @@ internal sealed partial class ShardGroup
     /// <summary>Whether a replica has applied the newest write of a key.</summary>
     public bool HasLatestWrite(ulong workerId, ulong key) =>
         latestPositionByKey.TryGetValue(key, out var position)
-        && !IsInAnyGap(GetGapsAndUnappliedWrites(workerId), position);
+        && !IsInAnyRange(GetGapsAndUnappliedWrites(workerId), position);
 
     /// <summary>
     /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
@@ -77,50 +77,6 @@ internal sealed partial class ShardGroup
     public void SetSendsVectors(ulong workerId, bool sendsVectors) =>
         GetOrAddReplica(workerId).SendsVectors = sendsVectors;
 
-    /// <summary>Makes a replica's state machine hang if it is the leader. It stays leader but does no work.</summary>
-    public void HangIfLeader(ulong workerId)
-    {
-        if (replicas.TryGetValue(workerId, out var replica) && workerId == Leader)
-        {
-            replica.HungAtIndex = LastWriteIndex;
-        }
-    }
-
-    /// <summary>Lets a replica's state machine work again.</summary>
-    public void StopHanging(ulong workerId)
-    {
-        if (replicas.TryGetValue(workerId, out var replica))
-        {
-            replica.HungAtIndex = null;
-        }
-    }
-
-    /// <summary>Whether a replica's state machine hangs.</summary>
-    public bool IsHanging(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HungAtIndex: not null };
-
-    /// <summary>The last index that a replica has applied; 0 until it has its first copy.</summary>
-    public ulong GetAppliedIndex(ulong workerId)
-    {
-        if (!HasFirstCopy(workerId))
-        {
-            return 0;
-        }
-
-        return replicas[workerId].HungAtIndex ?? LastWriteIndex;
-    }
-
-    /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong GetIndexOnDisk(ulong workerId)
-    {
-        if (!replicas.TryGetValue(workerId, out var replica))
-        {
-            return 0;
-        }
-
-        var appliedWriteCount = CountAppliedWrites(replica);
-        return GetRaftIndexAfter(appliedWriteCount);
-    }
-
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
     public bool CanServe(ulong workerId) => CanCommit && IsLiveMember(workerId) && !IsHanging(workerId);
 
@@ -130,7 +86,7 @@ internal sealed partial class ShardGroup
     private bool IsAnyWriteMissingOnAllMembers()
     {
         // Start with all writes, and keep only the parts that each member in turn is missing.
-        List<LogGap> missingEverywhere = [new LogGap(From: 0, To: writes.Count)];
+        List<WriteRange> missingEverywhere = [new WriteRange(From: 0, To: writes.Count)];
         foreach (var workerId in memberIds)
         {
             missingEverywhere = FindOverlaps(missingEverywhere, GetGapsAndUnappliedWrites(workerId));
@@ -143,14 +99,14 @@ internal sealed partial class ShardGroup
         return true;
     }
 
-    private static List<LogGap> FindOverlaps(List<LogGap> gaps, LogGap[] otherGaps)
+    private static List<WriteRange> FindOverlaps(List<WriteRange> ranges, WriteRange[] otherRanges)
     {
-        var overlaps = new List<LogGap>();
-        foreach (var gap in gaps)
+        var overlaps = new List<WriteRange>();
+        foreach (var range in ranges)
         {
-            foreach (var otherGap in otherGaps)
+            foreach (var otherRange in otherRanges)
             {
-                var overlap = gap.Intersect(otherGap);
+                var overlap = range.Intersect(otherRange);
                 if (!overlap.IsEmpty)
                 {
                     overlaps.Add(overlap);
@@ -169,14 +125,14 @@ internal sealed partial class ShardGroup
     }
 
     // A gap is permanent. The newest writes, which the replica has not applied yet, may still arrive.
-    private LogGap[] GetGapsAndUnappliedWrites(ulong workerId)
+    private WriteRange[] GetGapsAndUnappliedWrites(ulong workerId)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
         {
-            return [new LogGap(From: 0, To: writes.Count)];
+            return [new WriteRange(From: 0, To: writes.Count)];
         }
 
-        var notYetApplied = new LogGap(From: CountAppliedWrites(replica), To: writes.Count);
+        var notYetApplied = new WriteRange(From: CountAppliedWrites(replica), To: writes.Count);
         return [.. replica.Gaps, notYetApplied];
     }
 

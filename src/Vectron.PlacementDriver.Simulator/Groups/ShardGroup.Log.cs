@@ -8,9 +8,9 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     // The real worker's Raft library, dragonboat, takes a snapshot once it has applied more than SnapshotEntries (100)
-    // entries since the last one. It then keeps CompactionOverhead entries before that snapshot.
+    // entries since the last one. Its CompactionOverhead is the number of older entries that it then keeps.
     private const ulong SnapshotInterval = 101;
-    private const ulong CompactionOverhead = 50;
+    private const ulong EntriesKeptBeforeSnapshot = 50;
 
     // The Raft index of each write, oldest first. The writes of a batch share an index, as in [5, 5, 6].
     private readonly List<ulong> writeIndexes = [];
@@ -26,6 +26,29 @@ internal sealed partial class ShardGroup
 
     // The Raft index of the newest snapshot; 0 before the first.
     private ulong SnapshotIndex => SnapshotCount * SnapshotInterval;
+
+    /// <summary>The applied index of a running replica; 0 until it has its first copy. A hang stops it.</summary>
+    public ulong GetAppliedIndex(ulong workerId)
+    {
+        if (!HasFirstCopy(workerId))
+        {
+            return 0;
+        }
+
+        return replicas[workerId].HungAtIndex ?? LastWriteIndex;
+    }
+
+    /// <summary>The last index on a replica's disk; 0 for a new replica. A hang does not affect it.</summary>
+    public ulong GetIndexOnDisk(ulong workerId)
+    {
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            return 0;
+        }
+
+        var appliedWriteCount = CountAppliedWrites(replica);
+        return GetRaftIndexAfter(appliedWriteCount);
+    }
 
     // Appends an entry that is not a write, and returns its index.
     private ulong AppendControlEntry() => ++lastRaftIndex;

@@ -7,14 +7,15 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 /// <remarks>
 /// A <em>complete replica</em> runs, has its first copy of the group's data, and has no gaps in that copy. Gaps arise,
-/// for example, when it installs a snapshot without vectors.
+/// for example, when it installs a snapshot without vectors. A <em>reliable</em> member is complete, or the driver
+/// could not know otherwise when it made its request.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
     // Long enough for a driver to have noticed that a member is down.
     private static readonly TimeSpan FailureDetectionTime = TimeSpan.FromSeconds(90);
 
-    // Tracks how many complete replicas the driver must keep.
+    // Tracks how many complete replicas the driver must keep. The floor sinks when a replica stops or loses its disk.
     private readonly RedundancyFloor redundancyFloor = new();
 
     private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
@@ -67,14 +68,13 @@ internal sealed partial class ShardGroup
     // The group has already committed the removal, so memberIds has only the remaining members.
     private string? FindRemovalProblem(ulong removedId, DateTimeOffset requestedAt)
     {
-        var remainingComplete = memberIds.Count(memberId => CouldDriverRelyOn(memberId, requestedAt));
+        var reliableCount = memberIds.Count(memberId => WasReliable(memberId, requestedAt));
         return IsRunning(removedId)
-            ? FindRunningRemovalProblem(removedId, remainingComplete, requestedAt)
-            : FindStoppedRemovalProblem(removedId, remainingComplete);
+            ? FindProblemRemovingRunningReplica(removedId, reliableCount, requestedAt)
+            : FindProblemRemovingStoppedReplica(removedId, reliableCount);
     }
 
-    // A remaining member counts as complete if it is, or if the driver could not know otherwise at its request.
-    private bool CouldDriverRelyOn(ulong memberId, DateTimeOffset requestedAt)
+    private bool WasReliable(ulong memberId, DateTimeOffset requestedAt)
     {
         if (!replicas.TryGetValue(memberId, out var replica))
         {
@@ -83,7 +83,7 @@ internal sealed partial class ShardGroup
 
         if (!replica.IsRunning)
         {
-            // The driver may not have noticed the stop yet.
+            // The driver may not have noticed the stop yet, even if the replica has lost its disk since.
             return replica.HasEverHadCopy && !WasKnownDown(memberId, requestedAt);
         }
 
@@ -92,14 +92,14 @@ internal sealed partial class ShardGroup
             return true;
         }
 
-        // The driver could not foresee what a replica would lose in a later restart.
+        // The driver could not foresee that a later restart would cost the replica some writes or its disk.
         return replica.HasEverHadCopy && HasStartedAfter(replica, requestedAt);
     }
 
     private static bool HasStartedAfter(GroupReplica replica, DateTimeOffset time) => replica.StartedAt > time;
 
-    // A complete replica may be removed only if enough others remain.
-    private string? FindRunningRemovalProblem(ulong removedId, int remainingComplete, DateTimeOffset requestedAt)
+    // A complete replica may be removed only if the reliable members still reach the floor.
+    private string? FindProblemRemovingRunningReplica(ulong removedId, int reliableCount, DateTimeOffset requestedAt)
     {
         if (!IsComplete(removedId))
         {
@@ -112,9 +112,9 @@ internal sealed partial class ShardGroup
             return null;
         }
 
-        if (remainingComplete < redundancyFloor.MinCompleteReplicas)
+        if (reliableCount < redundancyFloor.MinCompleteReplicas)
         {
-            var remaining = Plural.Of(remainingComplete, "complete replica");
+            var remaining = Plural.Of(reliableCount, "complete replica");
             return $"shard {shardId} lost its replica on worker {removedId} "
                 + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
         }
@@ -123,12 +123,12 @@ internal sealed partial class ShardGroup
     }
 
     // A stopped replica may come back. It must stay if the shard is short of copies and cannot make a new one.
-    private string? FindStoppedRemovalProblem(ulong removedId, int remainingComplete)
+    private string? FindProblemRemovingStoppedReplica(ulong removedId, int reliableCount)
     {
-        // The shard should have as many copies as at first, unless an operator has set a lower replication factor.
-        // MinCompleteReplicas would ask for too few, because each stop of a replica can lower it.
+        // The replica's own stop may have lowered the floor, so the floor would ask for too few. The shard should have
+        // as many copies as at first, unless an operator has set a lower replication factor.
         var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.OperatorReplicationFactor);
-        if (remainingComplete < wantedCount && IsIrreplaceableCopy(removedId))
+        if (reliableCount < wantedCount && IsIrreplaceableCopy(removedId))
         {
             return $"shard {shardId} removed worker {removedId}, whose complete copy cannot be sent to a new member";
         }

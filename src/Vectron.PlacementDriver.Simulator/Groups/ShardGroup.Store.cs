@@ -16,7 +16,7 @@ internal sealed partial class ShardGroup
     /// <summary>
     /// Returns the vectors that a copy would hold if it had missed all writes before the given position.
     /// </summary>
-    public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new LogGap(0, position)]);
+    public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new WriteRange(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
     public StoredVector? FindVector(ulong workerId, ulong key) =>
@@ -57,7 +57,7 @@ internal sealed partial class ShardGroup
         {
             // Say the donor has applied 5 writes and the replica 8. The replica loses the last 3 for good, because its
             // Raft state still marks them as applied.
-            var lostWrites = new LogGap(From: donor.AppliedWritesAtStop, To: replica.AppliedWritesAtStop);
+            var lostWrites = new WriteRange(From: donor.AppliedWritesAtStop, To: replica.AppliedWritesAtStop);
             replica.Gaps = replica.Gaps.Add(lostWrites);
         }
         else if (donor.AppliedWritesAtStop > replica.AppliedWritesAtStop)
@@ -78,19 +78,20 @@ internal sealed partial class ShardGroup
         var position = GetLatestPosition(key);
         while (position != VectorWrite.NoPosition)
         {
-            if (!IsInAnyGap(missing, position))
+            if (!IsInAnyRange(missing, position))
             {
                 var replica = replicas[workerId];
-                replica.Gaps = replica.Gaps.Add(new LogGap(From: position, To: position + 1));
+                replica.Gaps = replica.Gaps.Add(new WriteRange(From: position, To: position + 1));
             }
 
             position = writes[position].PreviousPosition;
         }
     }
 
-    private static bool IsInAnyGap(LogGap[] gaps, int position) => Array.Exists(gaps, gap => gap.Contains(position));
+    private static bool IsInAnyRange(WriteRange[] ranges, int position) =>
+        Array.Exists(ranges, range => range.Contains(position));
 
-    private StoredVector[] GetVectorsExcluding(LogGap[] missing)
+    private StoredVector[] GetVectorsExcluding(WriteRange[] missing)
     {
         var vectors = new List<StoredVector>();
         foreach (var write in GetEffectiveWrites(missing))
@@ -106,7 +107,7 @@ internal sealed partial class ShardGroup
     }
 
     // Returns each key's newest write outside the missing ranges, unless that write deletes the vector.
-    private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing)
+    private IEnumerable<VectorWrite> GetEffectiveWrites(WriteRange[] missing)
     {
         foreach (var key in latestPositionByKey.Keys)
         {
@@ -117,12 +118,12 @@ internal sealed partial class ShardGroup
         }
     }
 
-    private VectorWrite? FindLatestAppliedWrite(ulong key, LogGap[] missing)
+    private VectorWrite? FindLatestAppliedWrite(ulong key, WriteRange[] missing)
     {
         var position = GetLatestPosition(key);
         while (position != VectorWrite.NoPosition)
         {
-            if (!IsInAnyGap(missing, position))
+            if (!IsInAnyRange(missing, position))
             {
                 return writes[position];
             }
