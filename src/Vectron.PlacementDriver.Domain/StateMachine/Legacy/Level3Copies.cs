@@ -73,9 +73,10 @@ internal static class Level3Copies
             return false;
         }
 
-        // A worker announces its capabilities when it registers, and only its latest registration is stored. So that
-        // registration must be the worker's first, or be older than the shard's collection.
-        if (firstRegistrations.Contains((workerId, worker.RegisteredUnixMs)))
+        // Only the worker's latest registration is stored, and an earlier one may have lacked full snapshots. That is
+        // harmless if there was no earlier one, or if it was replaced before the shard's collection existed.
+        var hasRegisteredOnlyOnce = firstRegistrations.Contains((workerId, worker.RegisteredUnixMs));
+        if (hasRegisteredOnlyOnce)
         {
             return true;
         }
@@ -99,16 +100,15 @@ internal static class Level3Copies
         return updated;
     }
 
-    // A move with SentVectors claims that every snapshot sent to its target had all vectors. Any other member may have
-    // sent a snapshot, so the claim is kept only if all other members are proven.
+    // SentVectors means that every snapshot sent to a move's target had all vectors. Any other member may have been the
+    // sender, so the flag stays only if all of them are proven.
     private static void ReviewMoves(PlacementDraft draft)
     {
         foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
         {
             var target = draft.GetReplica(shard, shard.Move!.TargetId);
-            var isClaimSafe = AreOtherMembersProven(draft, shard, target.WorkerId);
-            var reviewedShard = isClaimSafe ? WithTargetProvenIfPossible(target) : WithClaimWithdrawn(shard);
-            draft.Put(reviewedShard);
+            var areAllSendersProven = AreOtherMembersProven(draft, shard, target.WorkerId);
+            draft.Put(areAllSendersProven ? WithTargetProvenIfPossible(target) : WithoutSentVectors(shard));
         }
     }
 
@@ -130,6 +130,6 @@ internal static class Level3Copies
             ? Level4Proof.ProveIfPossible(target)
             : target.Shard;
 
-    private static Shard WithClaimWithdrawn(Shard shard) =>
+    private static Shard WithoutSentVectors(Shard shard) =>
         shard with { Move = shard.Move! with { SentVectors = false } };
 }

@@ -13,7 +13,9 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// that log entries of these levels have the same effect on every node. Never change them.
 /// </summary>
 /// <remarks>
-/// A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
+/// The rules ask whether the shard can do without the source's copy. If it cannot, <see cref="Level3Replacement"/> says
+/// whether the new replica may be empty. With <c>trust_replicas</c>, or at a level that predates proofs,
+/// <see cref="CopyProof.IsRequired"/> is false, and only a scrub's marks can keep a replica.
 /// <para>
 /// A copy that is <em>recorded as complete</em> is in the shard's list of complete copies. <c>IsComplete</c> asks for
 /// more: it also rules out a mark, a lost disk and a recent restart.
@@ -46,11 +48,11 @@ internal static class Level3CopyRule
             return false;
         }
 
-        // A live source leaves after its replacement is added. Any other source leaves first.
-        // A trim adds no replacement, but must pass the same test.
-        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
-            ? NewReplicaMayBeEmpty(state, shard, target)
-            : NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, target);
+        // A trim adds no replacement, but it too is allowed only if a new replica would get all vectors.
+        var canAddBeforeSourceLeaves = state.IsLive(shard, sourceId);
+        var mayReplacementBeEmpty = canAddBeforeSourceLeaves
+            ? Level3Replacement.MayBeEmptyIfAddedNow(state, shard, target)
+            : Level3Replacement.MayBeEmptyIfAddedLater(state, shard, target);
         return !mayReplacementBeEmpty;
     }
 
@@ -65,7 +67,7 @@ internal static class Level3CopyRule
         }
 
         return !IsDispensable(state, shard, workerId)
-            && NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, target: null);
+            && Level3Replacement.MayBeEmptyIfAddedLater(state, shard, target: null);
     }
 
     /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
@@ -93,38 +95,6 @@ internal static class Level3CopyRule
         }
 
         return FindRiskOfEmptyReplacement(state, shard, move);
-    }
-
-    private static CodedMessage? FindRiskOfLosingLastCopy(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (!IsLastCopyOfVectors(state, shard, move.SourceId))
-        {
-            return null;
-        }
-
-        return move.HasTarget
-            ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-            : MessageCode.CopyUnproven.With(shard.Id);
-    }
-
-    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
-    private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
-    {
-        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
-        if (hasCompleteTarget)
-        {
-            return null;
-        }
-
-        // A live source waits for its replacement to become complete. Any other source would leave first.
-        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
-        {
-            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
-        }
-
-        return NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, state.FindWorker(move.TargetId))
-            ? MessageCode.CopyUnproven.With(shard.Id)
-            : null;
     }
 
     /// <summary>Whether the marks on a shard's replicas, if there are any, allow one replica to be removed.</summary>
@@ -156,20 +126,13 @@ internal static class Level3CopyRule
         }
 
         var otherCompleteCount = state.GetReplicas(shard).Count(other => other.IsComplete, exceptId: workerId);
-        var isWorseThanAnother = otherCompleteCount > 0 && !MayHoldAllVectors(replica);
+
+        // An initial member that starts late is no longer recorded as complete, but may still have received the whole
+        // log. So it does not count as worse while it is offline.
+        var isWorseThanAnother = otherCompleteCount > 0
+            && !replica.HasDiskAndIsRecordedAsComplete
+            && replica is not { IsInitialMember: true, IsLive: false };
         return isWorseThanAnother || otherCompleteCount >= shard.ReplicationFactor;
-    }
-
-    private static bool MayHoldAllVectors(in Replica replica)
-    {
-        if (replica.HasDiskAndIsRecordedAsComplete)
-        {
-            return true;
-        }
-
-        // An initial member that starts late no longer counts as complete, but may still have received the whole log.
-        // So an initial member is kept while it is offline.
-        return replica is { IsInitialMember: true, IsLive: false };
     }
 
     // Whether a new replica could get all vectors only from this replica: neither another copy nor the log has them.
@@ -185,57 +148,38 @@ internal static class Level3CopyRule
             return false;
         }
 
-        return !IsLogWhole(state, shard, CopyEvidence.CompactionStartIndex);
+        return !Level3Replacement.IsLogWhole(state, shard, CopyEvidence.CompactionStartIndex);
     }
 
-    /// <summary>
-    /// Whether a new replica that is added right now might lack vectors, or might never be proven complete.
-    /// </summary>
-    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
+    private static CodedMessage? FindRiskOfLosingLastCopy(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (!MayGetEmptySnapshot(state, shard, target, logIsWholeBelowIndex: CopyEvidence.CompactionStartIndex))
+        if (!IsLastCopyOfVectors(state, shard, move.SourceId))
         {
-            return false;
+            return null;
         }
 
-        // Equal vector counts can prove the new replica, unless such a proof has already failed for this shard.
-        var hasProofFailed = shard.CopyFailedUnixMs is not null;
-        var canCountsProve = !hasProofFailed && CopyProof.HasReferenceVectorCount(state, shard);
-        return !canCountsProve;
+        return move.HasTarget
+            ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
+            : MessageCode.CopyUnproven.With(shard.Id);
     }
 
-    // If the source leaves first, the new replica is added only later, and the test is stricter in two ways. The log
-    // must be shorter, because it grows in the meantime. Vector counts cannot help, because they can only be compared
-    // once the new replica exists.
-    private static bool NewReplicaMayBeEmptyIfSourceLeavesFirst(IPlacementState state, Shard shard, Worker? target)
+    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
+    private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
     {
-        const ulong SafeReplacementIndex = 50;
-        return MayGetEmptySnapshot(state, shard, target, logIsWholeBelowIndex: SafeReplacementIndex);
-    }
-
-    private static bool MayGetEmptySnapshot(
-        IPlacementState state, Shard shard, Worker? target, ulong logIsWholeBelowIndex)
-    {
-        if (!CopyProof.IsRequired(state))
+        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
+        if (hasCompleteTarget)
         {
-            return false;
+            return null;
         }
 
-        if (IsLogWhole(state, shard, logIsWholeBelowIndex))
+        // A live source waits for its replacement to become complete. Any other source would leave first.
+        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
         {
-            return false;
+            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
         }
 
-        // Without a given target, only the leader's side of the snapshot is checked.
-        var targetLacksFullSnapshots = target is { HasFullSnapshots: false };
-        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || targetLacksFullSnapshots;
-    }
-
-    // Whether a new replica is assumed to find every write in the log.
-    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong logIsWholeBelowIndex)
-    {
-        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
-        var isKnownToBeShort = highestIndex > 0 && highestIndex < logIsWholeBelowIndex;
-        return isKnownToBeShort || CopyProof.WasNeverWrittenTo(state, shard);
+        return Level3Replacement.MayBeEmptyIfAddedLater(state, shard, state.FindWorker(move.TargetId))
+            ? MessageCode.CopyUnproven.With(shard.Id)
+            : null;
     }
 }

@@ -37,7 +37,7 @@ internal static class Level4Distrust
             // claim that its target was sent all vectors.
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
             var move = isSender ? shard.Move! with { SentVectors = false } : shard.Move;
-            draft.Put(shard.WithCopyDistrusted(draft, workerId) with { Move = move });
+            draft.Put(shard.WithLegacyDistrust(draft, workerId) with { Move = move });
         }
     }
 
@@ -165,7 +165,7 @@ internal static class Level4Distrust
             && Level4Progress.WasCreatedAfterWorkerStart(replica);
         if (hasNeverRun && !ReceivesFullSnapshots(replica))
         {
-            draft.Put(shard.WithCopyDistrusted(draft, worker.Id));
+            draft.Put(shard.WithLegacyDistrust(draft, worker.Id));
         }
     }
 }

@@ -39,6 +39,24 @@ internal static class Level4Evidence
         ProveReportedCopies(draft, after, runningShardIds);
     }
 
+    /// <summary>
+    /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
+    /// received snapshots without vectors. So before the new capability takes effect, this method distrusts the
+    /// recently restarted replicas of the worker's shards that are far behind.
+    /// </summary>
+    public static void HandleGainOfFullSnapshots(PlacementDraft draft, Worker upgrading)
+    {
+        foreach (var worker in draft.AllWorkers.Where(candidate => candidate.EarlierIndexes is not null).ToArray())
+        {
+            var earlierIndexes = worker.EarlierIndexes!.Value;
+            var indexesOfSharedShards = earlierIndexes.Where(index => upgrading.Shards.Contains(index.ShardId));
+            foreach (var (shardId, appliedIndex) in indexesOfSharedShards)
+            {
+                Level4Distrust.DistrustIfFarBehind(draft, worker.Id, shardId, appliedIndex);
+            }
+        }
+    }
+
     // Whether this is the usual case, in which no rule has anything to do.
     private static bool IsSettled(
         PlacementDraft draft, Worker before, Worker after, ImmutableArray<ulong> runningShardIds)
@@ -74,7 +92,7 @@ internal static class Level4Evidence
         {
             if (draft.FindShard(id) is { } shard)
             {
-                PutIfChanged(draft, shard, Level4Proof.RevokeIfWritesWereMissed(draft, shard, before));
+                PutIfChanged(draft, shard, Level4Revocation.RevokeIfWritesWereMissed(draft, shard, before));
             }
         }
     }
@@ -83,8 +101,8 @@ internal static class Level4Evidence
     {
         if (Level4RestartCheck.IsDue(draft, after))
         {
-            // This step puts indexes from before the restart back into the draft. "after" does not get them, and the
-            // rules below must go on using it, because old log entries were applied that way.
+            // Finish stores a newer version of the worker in the draft. The rules below must still use "after",
+            // because old log entries were applied that way.
             Level4RestartCheck.Finish(draft, after);
         }
 
@@ -131,24 +149,6 @@ internal static class Level4Evidence
         if (!ReferenceEquals(shard, updated))
         {
             draft.Put(updated);
-        }
-    }
-
-    /// <summary>
-    /// Handles a worker that has restarted with support for full snapshots. Its previous process may have sent or
-    /// received snapshots without vectors. So before the new capability takes effect, this method distrusts the
-    /// recently restarted replicas of the worker's shards that are far behind.
-    /// </summary>
-    public static void HandleGainOfFullSnapshots(PlacementDraft draft, Worker upgrading)
-    {
-        foreach (var restarted in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
-        {
-            var earlierIndexes = restarted.EarlierIndexes!.Value;
-            var indexesOfSharedShards = earlierIndexes.Where(index => upgrading.Shards.Contains(index.ShardId));
-            foreach (var (shardId, appliedIndex) in indexesOfSharedShards)
-            {
-                Level4Distrust.DistrustIfFarBehind(draft, restarted.Id, shardId, appliedIndex);
-            }
         }
     }
 }

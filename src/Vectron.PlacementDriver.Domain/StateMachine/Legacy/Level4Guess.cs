@@ -63,22 +63,24 @@ internal static class Level4Guess
             return false;
         }
 
-        // A copy that is recorded as complete shows how many vectors there should be. If the shard has no such copy,
-        // any replica could hold the most vectors.
-        var hasReference = replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsComplete);
-        return hasReference
-            ? ReachesCountsOfCompleteCopies(replica, vectorCount)
+        // Copies that are recorded as complete show how many vectors there should be. Only if the shard has no such
+        // record at all could any replica hold the most vectors.
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        var isAnyRecordedAsComplete = replicas.Any(candidate => candidate.IsRecordedAsComplete);
+        return isAnyRecordedAsComplete
+            ? ReachesCountsOfReferences(replica, vectorCount)
             : ReachesCountsOfAllOthers(replica, vectorCount);
     }
 
-    // True if no other complete copy has more vectors, and at least one of them has a current count.
-    private static bool ReachesCountsOfCompleteCopies(in Replica replica, long vectorCount)
+    // A reference is another copy that is complete right now: a mark, a lost disk or a recent restart rules it out.
+    // Without a reference that has a current count, the answer is no.
+    private static bool ReachesCountsOfReferences(in Replica replica, long vectorCount)
     {
-        var isAnyCountCurrent = false;
+        var hasCurrentReference = false;
         foreach (var other in replica.State.GetReplicas(replica.Shard))
         {
-            // IsComplete asks for more than the record: it also rules out a mark, a lost disk and a recent restart.
-            if (other.WorkerId == replica.WorkerId || !other.IsComplete)
+            var isReference = other.WorkerId != replica.WorkerId && other.IsComplete;
+            if (!isReference)
             {
                 continue;
             }
@@ -88,10 +90,10 @@ internal static class Level4Guess
                 return false;
             }
 
-            isAnyCountCurrent |= HasCurrentCount(other);
+            hasCurrentReference |= HasCurrentCount(other);
         }
 
-        return isAnyCountCurrent;
+        return hasCurrentReference;
     }
 
     // True if there are other replicas, none of them has more vectors, and all of them have current counts.

@@ -18,18 +18,14 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <item>Its shard was still unwritten after it had joined.</item>
 /// <item>An operator has confirmed it.</item>
 /// </list>
-/// <see cref="Level4Guess"/> has the weaker evidence that is good enough for routes.
-/// <para>
-/// <c>IsRecordedAsProven</c> and <c>IsRecordedAsComplete</c> read only the shard's lists. <c>IsProven</c> also rules
-/// out a mark, a lost disk and a recent restart.
-/// </para>
+/// <see cref="Level4Revocation"/> takes proofs away. <see cref="Level4Guess"/> has the weaker evidence that is good
+/// enough for routes.
 /// </remarks>
 internal static class Level4Proof
 {
     /// <summary>
-    /// Records a proof for a replica that has caught up. If no fact proves the replica but it is probably complete,
-    /// records that guess instead. Either also clears <c>CopyFailedUnixMs</c>, so plans no longer expect the next
-    /// proof to fail. Returns the updated shard.
+    /// Returns the shard with a proof for a replica that has caught up or, failing that, with the guess that it is
+    /// complete. In both cases the copying has worked, so the shard forgets its last failed attempt.
     /// </summary>
     public static Shard ProveIfPossible(in Replica replica)
     {
@@ -41,23 +37,27 @@ internal static class Level4Proof
             return shard;
         }
 
-        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        if (recordsProofs && (IsProvenByMove(replica) || IsProvenByCount(replica)))
+        if (HasListOfProofs(state) && (IsProvenByMove(replica) || IsProvenByCount(replica)))
         {
             return shard.WithLegacyProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         if (!replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica))
         {
-            return shard.WithCopyCompleteButUnproven(state, replica.WorkerId) with { CopyFailedUnixMs = null };
+            return shard.WithLegacyDoubt(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         return shard;
     }
 
-    // A move proves its target by sending it only full snapshots from proven leaders. Those leaders may have lost their
-    // proofs since, so the shard must still have a proven replica.
-    private static bool IsProvenByMove(in Replica replica) =>
+    // Level 4 adds that list. Earlier levels can record only a guess.
+    private static bool HasListOfProofs(IPlacementState state) => state.FeatureLevel >= FeatureLevels.ProvenRemovals;
+
+    /// <summary>
+    /// Whether a move has sent the replica only full snapshots from proven leaders. Those leaders may have lost their
+    /// proofs since, so the shard must still have a proven replica.
+    /// </summary>
+    public static bool IsProvenByMove(in Replica replica) =>
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsProven);
 
     private static bool IsProvenByCount(Replica replica)
@@ -68,12 +68,15 @@ internal static class Level4Proof
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.IsRecordedAsProven))
+        var hasAnyRecordedProof = replicas.Any(other => other.IsRecordedAsProven);
+        if (hasAnyRecordedProof)
         {
+            // The record alone is not enough for a comparison. IsProven also rules out a mark, a lost disk and a
+            // recent restart.
             return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
         }
 
-        // No replica is proven, so no better copy exists. It is enough that all replicas report the same count.
+        // No better copy exists, so it is enough that all replicas report the same count.
         bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
         return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
     }
@@ -86,8 +89,7 @@ internal static class Level4Proof
     {
         var state = reporter.State;
         var shard = reporter.Shard;
-        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        var needsProofs = recordsProofs && CopyProof.IsRequired(state);
+        var needsProofs = HasListOfProofs(state) && CopyProof.IsRequired(state);
         if (!needsProofs || AreAllProven(state, shard))
         {
             return shard;
@@ -130,65 +132,4 @@ internal static class Level4Proof
 
         return true;
     }
-
-    /// <summary>
-    /// Revokes a replica's proof if it missed a write while it was away: stopped, restarting, hung or cut off. The copy
-    /// stays recorded as complete, so routes may still use it. Returns the updated shard.
-    /// </summary>
-    /// <param name="state">The state, which already contains the applied indexes from the worker's heartbeat.</param>
-    /// <param name="shard">The replica's shard.</param>
-    /// <param name="workerBefore">The replica's worker before that heartbeat.</param>
-    public static Shard RevokeIfWritesWereMissed(IPlacementState state, Shard shard, Worker workerBefore)
-    {
-        var before = state.GetReplica(shard, workerBefore);
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(state, before))
-        {
-            return shard;
-        }
-
-        if (!before.IsRecordedAsProven || shard.Retiring)
-        {
-            return shard;
-        }
-
-        // Even one missed write may arrive as a snapshot without vectors: elections also fill the log until it is
-        // compacted, and no heartbeat shows them.
-        var shardIndexNow = CopyProof.GetHighestAppliedIndex(state, shard);
-        var hasMissedWrites = shardIndexNow > before.HighestAppliedIndex;
-        if (!hasMissedWrites || CopyProof.ReceivesFullSnapshots(before, IsProvenSender))
-        {
-            return shard;
-        }
-
-        return shard.WithCopyCompleteButUnproven(state, before.WorkerId);
-    }
-
-    private static bool WasAway(IPlacementState state, in Replica before)
-    {
-        if (before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true })
-        {
-            return true;
-        }
-
-        // A replica that waits for its first start is exempt here, because Level4Distrust handles a late start.
-        if (before.IsStopped && !AwaitsFirstStart(before))
-        {
-            return true;
-        }
-
-        var namedLeader = before.LeaderView != 0;
-        if (namedLeader)
-        {
-            return false;
-        }
-
-        // A replica that named no leader was cut off from its group if it has applied nothing since.
-        var now = state.GetReplica(before.Shard, before.WorkerId);
-        return now.AppliedIndex == before.AppliedIndex;
-    }
-
-    private static bool AwaitsFirstStart(in Replica replica) =>
-        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.WasCreatedAfterWorkerStart(replica);
-
-    private static bool IsProvenSender(Replica replica) => replica.IsRecordedAsProven || IsProvenByMove(replica);
 }

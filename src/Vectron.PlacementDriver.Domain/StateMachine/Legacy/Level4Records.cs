@@ -7,9 +7,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Reads and updates the three lists in which a shard records its copies below feature level 5. A <em>complete</em>
-/// copy probably holds all vectors, a <em>proven</em> copy is known to, and a <em>marked</em> copy failed a scrub.
-/// While the list of complete copies is null, the initial members count as complete and proven.
+/// Reads and updates the three lists in which a shard records its copies up to feature level 4. A copy is recorded as
+/// <em>complete</em> if it probably holds all vectors, as <em>proven</em> if it is known to, and as <em>marked</em> if
+/// it failed a scrub.
 /// </summary>
 /// <remarks>
 /// Level 4 (<see cref="FeatureLevels.ProvenRemovals"/>) adds the list of proven copies. Level 5
@@ -17,6 +17,39 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </remarks>
 internal static class Level4Records
 {
+    // Until the list is first written, the initial members count as complete.
+    private static ImmutableArray<ulong> GetCompleteIds(Shard shard) => shard.CompleteCopies ?? shard.BootstrapMembers;
+
+    /// <summary>The workers whose copies are recorded as proven.</summary>
+    public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state) =>
+        shard.ProvenCopies ?? InferProvenIds(shard, state);
+
+    private static ImmutableArray<ulong> InferProvenIds(Shard shard, IPlacementState state)
+    {
+        if (shard.CompleteCopies is not { } completeIds)
+        {
+            return shard.BootstrapMembers;
+        }
+
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        {
+            // These levels treat every complete copy as proven.
+            return completeIds;
+        }
+
+        if (shard.WasRestoredOrImported)
+        {
+            // An import records even late joiners as initial members, and a restored shard looks like an imported one.
+            return [];
+        }
+
+        // The list was written before the upgrade to level 4, so it may hold guesses about the members added later.
+        return KeepInitialMembers(shard, completeIds);
+    }
+
+    private static ImmutableArray<ulong> KeepInitialMembers(Shard shard, ImmutableArray<ulong> workerIds) =>
+        workerIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
+
     extension(Replica replica)
     {
         /// <summary>
@@ -64,44 +97,16 @@ internal static class Level4Records
         }
     }
 
-    /// <summary>The workers whose copies are recorded as proven.</summary>
-    public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state)
-    {
-        if (shard.ProvenCopies is { } provenIds)
-        {
-            return provenIds;
-        }
-
-        if (shard.CompleteCopies is not { } completeIds)
-        {
-            // Neither list has been written yet.
-            return shard.BootstrapMembers;
-        }
-
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
-        {
-            // These levels keep no list of proven copies, and treat every complete copy as proven.
-            return completeIds;
-        }
-
-        // The list of complete copies was written below level 4, so it may hold guesses. Only true initial members
-        // count as proven. An import records even late joiners as initial members, so it leaves no copy proven.
-        return shard.WasRestoredOrImported ? [] : KeepInitialMembers(shard, completeIds);
-    }
-
-    private static ImmutableArray<ulong> KeepInitialMembers(Shard shard, ImmutableArray<ulong> workerIds) =>
-        workerIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
-
-    /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
+    /// <summary>Returns the shard with a replica recorded as complete and proven, and no longer a newcomer.</summary>
     public static Shard WithLegacyProof(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
 
-    /// <summary>Returns the shard with a replica recorded as complete. A proof that it had is dropped.</summary>
-    public static Shard WithCopyCompleteButUnproven(this Shard shard, IPlacementState state, ulong workerId) =>
+    /// <summary>Returns the shard with a replica recorded as complete but not proven, whatever it was before.</summary>
+    public static Shard WithLegacyDoubt(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: true, isProven: false);
 
     /// <summary>Returns the shard with a replica recorded as neither complete nor proven.</summary>
-    public static Shard WithCopyDistrusted(this Shard shard, IPlacementState state, ulong workerId) =>
+    public static Shard WithLegacyDistrust(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: false, isProven: false);
 
     /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
@@ -122,8 +127,6 @@ internal static class Level4Records
             ProvenCopies = shard.ProvenCopies?.Remove(workerId),
         };
     }
-
-    private static ImmutableArray<ulong> GetCompleteIds(Shard shard) => shard.CompleteCopies ?? shard.BootstrapMembers;
 
     private static Shard WithStatus(
         this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven)

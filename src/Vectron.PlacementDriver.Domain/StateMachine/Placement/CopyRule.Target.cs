@@ -1,0 +1,64 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Placement;
+
+// Tells an overdue move whether its new replica may still be proven, or has failed.
+internal static partial class CopyRule
+{
+    // How often a move's phase may time out while it waits for its new replica to be proven. The proof may never come:
+    // vector counts can be compared only in a pause between writes, which a busy shard may never have.
+    private const int MaxProofTimeouts = 2;
+
+    /// <summary>
+    /// Whether a move's new replica is already proven, or may still be proven. An overdue move then keeps waiting,
+    /// because a rollback would remove the replica from its group for good.
+    /// </summary>
+    public static bool IsOrMayBecomeProven(in Replica target)
+    {
+        if (IsAtMostLevel4(target.State))
+        {
+            return Level4CopyRule.IsOrMayBecomeProven(target, MaxProofTimeouts);
+        }
+
+        if (target.IsDiskLost)
+        {
+            return false;
+        }
+
+        if (target.Reason == CopyReason.None)
+        {
+            return true;
+        }
+
+        var isProvable = target.Reason switch
+        {
+            // A clean scrub can clear a doubt.
+            CopyReason.Doubt => true,
+
+            // Equal vector counts can prove a late copy.
+            CopyReason.Late => target.VectorCount is not null,
+            _ => false,
+        };
+
+        // Attempts counts how often the current phase has timed out.
+        return isProvable && target.Shard.Move!.Attempts < MaxProofTimeouts;
+    }
+
+    /// <summary>
+    /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.
+    /// </summary>
+    public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!CopyProof.IsRequired(state) || move.Phase != MovePhase.RemovalDue)
+        {
+            return false;
+        }
+
+        var target = state.GetReplica(shard, move.TargetId);
+        return IsAtMostLevel4(state) ? Level4CopyRule.IsUnproven(target) : target.Reason != CopyReason.None;
+    }
+}
