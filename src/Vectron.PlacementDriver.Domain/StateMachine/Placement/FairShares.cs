@@ -90,27 +90,26 @@ internal sealed class FairShares
         // An even spread of 3 replicas puts at most 2 into each of two domains, or 1 into each of three or more.
         var maxPerDomain = (uint)DivideRoundingUp((uint)replicationFactor, (uint)namedDomainCount);
 
-        // The domains take their shares from a pool, by capacity, and the largest goes first. A named domain that would
-        // get more than the maximum leaves the pool with exactly the maximum, which raises the shares of later domains.
-        // For example, take 3 replicas and zones of capacity 6, 2, 1 and 1. The first zone would get 1.8, so it leaves
-        // with 1. The rest stay, and share 2 as 1, 0.5 and 0.5.
-        var poolReplicas = (uint)replicationFactor;
-        var poolCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
+        // Shares follow capacity, but a named domain is capped at the maximum. The domains after it share the rest.
+        // For example, take 3 replicas and zones of capacity 6, 2, 1 and 1. The first zone would get 1.8, so it is
+        // capped at 1. The others share the remaining 2 as 1, 0.5 and 0.5.
+        var remainingReplicas = (uint)replicationFactor;
+        var remainingCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
         foreach (var domain in domains.OrderByDescending(domain => domain.Capacity))
         {
-            // The domain would get poolReplicas * domain.Capacity / poolCapacity. Cross-multiplying avoids rounding.
-            var exceedsMaximum = poolReplicas * domain.Capacity > maxPerDomain * poolCapacity;
+            // This compares the domain's share of the remaining replicas with the maximum, without a division.
+            var exceedsMaximum = remainingReplicas * domain.Capacity > maxPerDomain * remainingCapacity;
             if (domain.IsNamed && exceedsMaximum)
             {
                 SetProportionalShares(domain.Workers, maxPerDomain, domain.Capacity);
-                poolReplicas -= maxPerDomain;
-                poolCapacity -= domain.Capacity;
+                remainingReplicas -= maxPerDomain;
+                remainingCapacity -= domain.Capacity;
             }
             else
             {
-                // Once a named domain stays, all smaller ones stay too, so the pool no longer changes. An unnamed
-                // domain stays whatever its size. Its share is not raised if a smaller domain leaves after it.
-                SetProportionalShares(domain.Workers, poolReplicas, poolCapacity);
+                // Nothing is subtracted, because the uncapped domains all divide the same remainder. An unnamed
+                // domain is never capped, and its share is not raised if a smaller domain is capped after it.
+                SetProportionalShares(domain.Workers, remainingReplicas, remainingCapacity);
             }
         }
     }

@@ -32,18 +32,19 @@ internal static class InitialWorkers
         }
 
         var fallbacks = FindFallbacks(state, eligible, rules);
-        var chosen = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
-        if (chosen.Exists(CanStart))
+        var startableFirst = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
+        var canAnyStart = startableFirst.Exists(CanStart);
+        if (!canAnyStart)
         {
-            return KeepStartableMajority(chosen);
+            // Use the eligible workers although they are all suspect. They have probably not all crashed, and no other
+            // choice would start the shards sooner.
+            return eligible;
         }
 
-        // An unsuspected worker could start, so all eligible workers must be suspect. Use them anyway: they have
-        // probably not all crashed, and no other choice would start the shards sooner.
-        return eligible;
+        return KeepStartableMajority(startableFirst);
     }
 
-    // Whether the worker can start a new shard right now.
+    // Whether the worker can start a new shard right now. An eligible worker can, unless it is suspect.
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
     private static List<Worker> FindFallbacks(

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// size counts only the vectors. It is a lower bound, so it can reject a move. The <em>estimated</em> size comes from
 /// the disk usage of the shard's workers. It may be too high, so it can only make a move wait.
 /// </remarks>
-internal sealed class DiskSpaceDecider : IDecider
+internal sealed partial class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
     private const int WholeDiskMilliPercent = 100_000;
@@ -67,42 +67,6 @@ internal sealed class DiskSpaceDecider : IDecider
         return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
     }
 
-    /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
-    public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
-    {
-        var state = context.State;
-        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
-        {
-            return false;
-        }
-
-        if (worker.Load.DiskMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance))
-        {
-            return true;
-        }
-
-        // A disk that was recently full gets one replica at a time, and only if an average replica still fits.
-        return worker.DiskWasFull == true && MayFillUpWithOneMoreReplica(context, worker);
-    }
-
-    private static bool MayFillUpWithOneMoreReplica(PlacementContext context, Worker worker)
-    {
-        // The reported disk usage does not yet show the effect of a move in progress, so assume the worst.
-        if (context.InFlight.CountForWorker(worker.Id) > 0)
-        {
-            return true;
-        }
-
-        if (worker.Shards.IsEmpty)
-        {
-            return false;
-        }
-
-        long usedMilliPercent = worker.Load.DiskMilliPercent;
-        var averageReplicaMilliPercent = usedMilliPercent / worker.Shards.Count;
-        return usedMilliPercent + averageReplicaMilliPercent >= context.State.Settings.DiskHighWaterMilliPercent;
-    }
-
     // The disk usage that a move must stay below.
     private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
     {
@@ -146,12 +110,13 @@ internal sealed class DiskSpaceDecider : IDecider
         return allFit ? Verdict.Yes : Verdict.No;
     }
 
-    // Returns 0 if the disk's size is unknown, because bytes then cannot be converted to a percentage.
+    // Bytes are ignored for a disk of unknown size, so the work of computing them is skipped.
     private static long GetReportedBytes(PlacementContext context, Worker worker, Shard shard) =>
         IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
 
     private static Int128 GetMilliPercentAfterAdding(Worker worker, long bytes)
     {
+        // Without the size of the disk, bytes cannot be converted to a percentage.
         if (bytes == 0 || !IsDiskSizeKnown(worker))
         {
             return worker.Load.DiskMilliPercent;
@@ -162,20 +127,4 @@ internal sealed class DiskSpaceDecider : IDecider
     }
 
     private static bool IsDiskSizeKnown(Worker worker) => worker.Resources.DiskBytes > 0;
-
-    /// <summary>
-    /// Computes the value of <see cref="Worker.DiskWasFull"/> after a heartbeat, for <see cref="IsTooFullToBalance"/>.
-    /// The flag is set at the high-water mark, and stays set until the disk usage falls below half of that mark.
-    /// </summary>
-    public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent)
-    {
-        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
-        {
-            return false;
-        }
-
-        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
-        var threshold = worker.DiskWasFull == true ? highWaterMark / 2 : highWaterMark;
-        return usedMilliPercent >= threshold;
-    }
 }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// </summary>
 /// <remarks>
 /// There are three rules:
-/// <list type="number">
+/// <list type="bullet">
 /// <item>For an hour after a failed start, balancing gives the worker no shard at all.</item>
 /// <item>For ten minutes after an aborted move, no kind of move gives the worker the same shard.</item>
 /// <item>
@@ -58,16 +58,16 @@ internal sealed class FailedStartDecider : IDecider
 
         var shardId = request.Shard!.Id;
         var sameShardMinutes = AbortedMoveCooldownMs / 60_000;
-        var explainsEveryRejectionAsFailedStart = state.FeatureLevel < FeatureLevels.ManualMoves;
-        if (explainsEveryRejectionAsFailedStart || HasRecentFailedStart(worker, state.ClockUnixMs))
+
+        // Earlier feature levels have only one message for both kinds of rejection.
+        var hasMessageForAbortedMove = state.FeatureLevel >= FeatureLevels.ManualMoves;
+        if (hasMessageForAbortedMove && !HasRecentFailedStart(worker, state.ClockUnixMs))
         {
-            // This message states both rule 1 and rule 2.
-            var balancingMinutes = FailedStartCooldownMs / 60_000;
-            return MessageCode.DeciderStartFailed.With(worker.Id, shardId, sameShardMinutes, balancingMinutes);
+            return MessageCode.DeciderMoveEndedLately.With(worker.Id, shardId, sameShardMinutes);
         }
 
-        // Without a failed start, only rule 2 can have rejected the worker.
-        return MessageCode.DeciderMoveEndedLately.With(worker.Id, shardId, sameShardMinutes);
+        var balancingMinutes = FailedStartCooldownMs / 60_000;
+        return MessageCode.DeciderStartFailed.With(worker.Id, shardId, sameShardMinutes, balancingMinutes);
     }
 
     /// <summary>Whether other workers should be preferred, because this one recently failed to start a shard.</summary>
