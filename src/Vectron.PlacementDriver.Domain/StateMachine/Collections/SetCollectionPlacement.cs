@@ -64,7 +64,7 @@ public sealed record SetCollectionPlacement(
             {
                 // Scrubs from before this change cannot justify the removal of a surplus replica.
                 var withNewFactor = shard with { ReplicationFactor = ReplicationFactor };
-                draft.Put(SurplusRule.RequireNewScrub(draft, withNewFactor));
+                draft.Put(SurplusConditions.RequireNewScrub(draft, withNewFactor));
             }
         }
 
@@ -93,9 +93,7 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                // A removal needs either a new scrub or an accepted loss. This call stores both conditions.
-                var withNewChoice = SurplusRule.RequireNewScrub(draft, shard, acceptsLoss);
-                draft.Put(withNewChoice);
+                draft.Put(SurplusConditions.RequireNewScrubOrAcceptLoss(draft, shard, acceptsLoss));
                 updatedShardCount++;
             }
         }

@@ -3,8 +3,6 @@ using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -14,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// reason to distrust the copy, and <see cref="LaggingCopy"/> decides which reason is recorded, if any. A weaker
 /// reason never replaces a stronger one, so proposing Doubt cannot undo Late.
 /// </summary>
-internal static class CopyEvidence
+internal static partial class CopyEvidence
 {
     /// <summary>The log index at which workers start to compact a group's log.</summary>
     public const ulong CompactionStartIndex = 100;
@@ -40,7 +38,7 @@ internal static class CopyEvidence
             var isFirstStart = replica is { AppliedIndex: 0, LeaderView: 0 };
             var proposedReason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
             var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, replica.AppliedIndex, proposedReason);
-            PutIfChanged(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, shard));
+            PutIfChanged(draft, replica.Shard, SurplusConditions.RequireNewScrub(draft, shard));
         }
     }
 
@@ -73,103 +71,6 @@ internal static class CopyEvidence
 
             PutIfChanged(draft, upgraded.Shard, shard);
         }
-    }
-
-    /// <summary>
-    /// Updates the reasons against a worker's copies after a heartbeat. The draft must already hold the applied indexes
-    /// from the heartbeat, but not yet the leaders that the heartbeat names.
-    /// </summary>
-    public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBefore, RecordHeartbeat heartbeat)
-    {
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            Level4Evidence.ApplyHeartbeat(draft, workerBefore, heartbeat.RunningShards);
-            return;
-        }
-
-        var worker = draft.FindWorker(workerBefore.Id)!;
-        List<ulong>? shardIdsWithOldIndex = null;
-        foreach (var replica in GetNonRetiringReplicas(draft, worker))
-        {
-            // A move's target keeps its reason while it catches up, because it is expected to be behind.
-            if (replica is { IsCatchingUp: true, Reason: not CopyReason.None })
-            {
-                continue;
-            }
-
-            var replicaBefore = draft.GetReplica(replica.Shard, workerBefore);
-            UpdateReasons(draft, replica, replicaBefore);
-            if (MayLagComeFromOldIndex(replica, replicaBefore))
-            {
-                shardIdsWithOldIndex ??= [];
-                shardIdsWithOldIndex.Add(replica.Shard.Id);
-            }
-        }
-
-        // Each lag has now been judged. If a replica reports no index, its stored index may stay at 10 while the others
-        // are at 200, and every heartbeat would find that lag again. So 200 is stored for it, if it names a leader.
-        if (shardIdsWithOldIndex is not null)
-        {
-            draft.Put(ReplicaIndexes.RaiseForRestartedReplicas(draft, worker, shardIdsWithOldIndex, heartbeat));
-        }
-    }
-
-    private static void UpdateReasons(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
-    {
-        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore);
-
-        // A running replica's report may also prove copies, which clears their reasons.
-        var isAnyCopyDistrusted = shard.CopyRecords is not null;
-        if (isAnyCopyDistrusted && !replica.IsStopped)
-        {
-            shard = CopyProof.ApplyReport(draft.GetReplica(shard, replica.Worker!));
-        }
-
-        PutIfChanged(draft, replica.Shard, shard);
-    }
-
-    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
-    {
-        // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
-        // if the replica has caught up through a snapshot.
-        var wasAway = WasAway(replicaBefore);
-        var index = wasAway ? replicaBefore.AppliedIndex : replica.AppliedIndex;
-
-        // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any
-        // other lag is only a doubt, because the replica's report may just be old.
-        var isStoppedWithoutWrites = replica is { IsStopped: true, AppliedIndex: 0 };
-        var proposedReason = isStoppedWithoutWrites ? CopyReason.Late : CopyReason.Doubt;
-        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, proposedReason);
-
-        // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
-        // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
-        var isReturningTarget = wasAway && shard.Move?.TargetId == replica.WorkerId;
-        if (isReturningTarget && replica.Reason == CopyReason.None && LaggingCopy.MayGetIncompleteSnapshot(replica))
-        {
-            return shard.WithReason(draft, replica.WorkerId, CopyReason.Doubt);
-        }
-
-        return shard;
-    }
-
-    private static bool WasAway(in Replica replicaBefore)
-    {
-        if (replicaBefore is { TakesPart: true, IsHung: false })
-        {
-            return false;
-        }
-
-        // During the normal start of a new shard, a replica takes no part yet, but misses no writes.
-        return !FirstReplicaStart.IsInTime(replicaBefore);
-    }
-
-    private static bool MayLagComeFromOldIndex(in Replica replica, in Replica replicaBefore)
-    {
-        // A replica that has restarted reports no index until the next write. The stored index may also date from
-        // before a restore, an import or the end of a freeze. NeedsScrub is true from such an event to the next scrub.
-        var isIndexUnknown = replica.AppliedIndex == 0;
-        var mayIndexBeOutdated = !replicaBefore.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
-        return mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex);
     }
 
     /// <summary>

@@ -3,8 +3,6 @@ using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -17,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// A proof comes from the snapshots that a move sent, from equal vector counts, from the fact that the shard was never
 /// written to, or from a scrub (<see cref="ScrubProof"/>).
 /// </remarks>
-internal static class CopyProof
+internal static partial class CopyProof
 {
     /// <summary>Whether replicas have to be proven at all.</summary>
     public static bool IsRequired(IPlacementState state) =>
@@ -52,11 +50,13 @@ internal static class CopyProof
     private static bool IsProvable(in Replica replica) =>
         IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
 
-    // The senders had no reason against them when they sent, but may have turned out to be incomplete since. So full
-    // snapshots prove a move's target only while some copy still has no reason, even if that copy's disk is now lost.
-    private static bool IsProvenByMove(in Replica replica) =>
-        replica.WasSentFullSnapshots
-        && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
+    // A copy that sent the snapshots may have been distrusted since. So the shard must still have a copy without a
+    // reason, even if that copy's disk is now lost.
+    private static bool IsProvenByMove(in Replica target) =>
+        target.WasSentFullSnapshots && HasCopyWithoutReason(target.State, target.Shard);
+
+    private static bool HasCopyWithoutReason(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.None);
 
     // Equal vector counts prove only a copy that joined late. A copy that was away may have the right number of
     // vectors, but with old values.
@@ -108,19 +108,19 @@ internal static class CopyProof
 
     /// <summary>
     /// Tries to prove a running replica that has just reported. If the report shows that the shard was never written
-    /// to, no member can have missed a vector, so every unmarked member that is in contact with the group is proven.
-    /// Returns the updated shard.
+    /// to, it proves other members too. Returns the updated shard.
     /// </summary>
     public static Shard ApplyReport(in Replica reporter)
     {
         var state = reporter.State;
         var shard = ProveIfPossible(reporter);
         var reportShowsNoWrite = WouldKnowOfAnyWrite(reporter) && GetHighestAppliedIndex(state, shard) == 0;
-        if (!reportShowsNoWrite)
-        {
-            return shard;
-        }
+        return reportShowsNoWrite ? ProveMembersOfUnwrittenShard(state, shard) : shard;
+    }
 
+    // No member can have missed a vector, so every unmarked member that is in contact with the group is proven.
+    private static Shard ProveMembersOfUnwrittenShard(IPlacementState state, Shard shard)
+    {
         foreach (var replica in state.GetReplicas(shard))
         {
             // A replica that names a leader is in contact with its group.
@@ -137,61 +137,6 @@ internal static class CopyProof
         return shard;
     }
 
-    /// <summary>
-    /// Whether nothing was ever written to a shard: no replica reports a write, and at least one replica would know of
-    /// any write.
-    /// </summary>
-    public static bool WasNeverWrittenTo(IPlacementState state, Shard shard)
-    {
-        var replicas = state.GetReplicas(shard);
-        var hasReportedWrite = replicas.Any(replica => replica.HighestAppliedIndex != 0);
-        return !hasReportedWrite && replicas.Any(replica => WouldKnowOfAnyWrite(replica));
-    }
-
-    /// <summary>Whether a replica would know of any write to its shard.</summary>
-    public static bool WouldKnowOfAnyWrite(in Replica replica)
-    {
-        if (replica is not { IsInitialMember: true, IsLive: true, Worker: { } worker })
-        {
-            return false;
-        }
-
-        // A worker reports only the writes since its start.
-        var hasBeenPresentForAllWrites = replica.Shard.Replicas.Contains(worker.Id)
-            && ReplicaIndexes.AreTracked(worker)
-            && replica.WasCreatedAfterWorkerStart;
-        if (!hasBeenPresentForAllWrites)
-        {
-            return false;
-        }
-
-        // An extended worker always reports its writes.
-        if (worker.Protocol == WorkerProtocol.Extended)
-        {
-            return true;
-        }
-
-        // A basic worker never reports writes. A worker whose protocol is not known yet is assumed to report them,
-        // unless one of the shard's hosts is basic.
-        var hasBasicHost = BasicWorkers.FindBasicHost(replica.State, replica.Shard) != 0;
-        return !hasBasicHost;
-    }
-
-    /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
-    public static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
-    {
-        ulong highest = 0;
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (replica.WorkerId != exceptId)
-            {
-                highest = Math.Max(highest, replica.HighestAppliedIndex);
-            }
-        }
-
-        return highest;
-    }
-
     /// <summary>Whether a scrub that finds nothing wrong with a copy clears its reason.</summary>
     public static bool CanScrubProve(in Replica replica) => replica.Reason switch
     {
@@ -200,64 +145,4 @@ internal static class CopyProof
             replica.Shard.Replicas.Length > 1 && HaveAllFullSnapshots(replica.State, replica.Shard),
         _ => false,
     };
-
-    /// <summary>Whether the workers of all replicas that have their disks announce full snapshots.</summary>
-    public static bool HaveAllFullSnapshots(IPlacementState state, Shard shard)
-    {
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (replica is { IsDiskLost: false, Worker.HasFullSnapshots: false })
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>Whether a replica would send all vectors to a new member if it led the group.</summary>
-    public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false };
-
-    /// <summary>
-    /// Whether any snapshot that a replica may have received had all vectors. All workers of the shard must announce
-    /// full snapshots, and every possible sender must be unmarked and have all vectors.
-    /// </summary>
-    /// <param name="receiver">The replica that may have received a snapshot.</param>
-    /// <param name="hasAllVectors">The test of a possible sender's copy, such as <see cref="IsProvenSender"/>.</param>
-    public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
-    {
-        // The sender is normally the leader. If the receiver now leads, any other replica may have been the sender.
-        var leaderId = receiver.Shard.LeaderId;
-        var isSenderUnknown = receiver.WorkerId == leaderId;
-        foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
-        {
-            if (replica.Worker is not { HasFullSnapshots: true })
-            {
-                return false;
-            }
-
-            var isOtherReplica = replica.WorkerId != receiver.WorkerId;
-            var isLeader = replica.WorkerId == leaderId;
-            var mayBeSender = isOtherReplica && (isLeader || isSenderUnknown);
-            if (!mayBeSender)
-            {
-                continue;
-            }
-
-            if (replica.IsMarked || !hasAllVectors(replica))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Whether the snapshots that a replica has sent came from a proven copy. A move's target counts even before its
-    /// move records the proof. A lost disk does not matter, because the replica sent its snapshots before the loss.
-    /// </summary>
-    public static bool IsProvenSender(Replica replica) =>
-        replica.Reason == CopyReason.None || IsProvenByMove(replica);
 }

@@ -15,29 +15,31 @@ internal static class FirstReplicaStart
     private const long MaxGatewayWaitMs = 7_000;
 
     /// <summary>Whether an initial member is starting for the first time, before gateways begin to write.</summary>
-    /// <param name="replica">The replica as it was before the heartbeat that is being applied.</param>
-    public static bool IsInTime(in Replica replica)
+    public static bool StartsBeforeFirstWrites(in Replica beforeHeartbeat)
     {
-        if (!IsFirstStart(replica) || replica.Worker is not { IsSuspect: false })
+        if (!IsFirstStart(beforeHeartbeat) || beforeHeartbeat.Worker is not { IsSuspect: false } worker)
         {
             return false;
         }
 
-        var previousHeartbeatUnixMs = replica.Worker.LastHeartbeatUnixMs;
-        if (!WereGatewaysWaiting(replica, atUnixMs: previousHeartbeatUnixMs))
+        var previousHeartbeatUnixMs = worker.LastHeartbeatUnixMs;
+        if (!WereGatewaysWaiting(beforeHeartbeat, atUnixMs: previousHeartbeatUnixMs))
         {
             return false;
         }
 
-        if (!replica.IsStopped)
+        var ranWhileGatewaysWaited = !beforeHeartbeat.IsStopped;
+        if (ranWhileGatewaysWaited)
         {
             return true;
         }
 
-        // The previous heartbeat lacked the shard. That is normal only once: for the heartbeat whose answer tells the
-        // worker about the shard.
-        var hasJustGotShard = replica.StoppedSinceUnixMs == previousHeartbeatUnixMs;
-        return hasJustGotShard && !DidWritesBeginEarly(replica, gotShardUnixMs: previousHeartbeatUnixMs);
+        // The previous heartbeat lacked the shard. That is normal only for the first such heartbeat, because its answer
+        // tells the worker about the shard.
+        var firstHeartbeatWithoutShardUnixMs = beforeHeartbeat.StoppedSinceUnixMs;
+        var hasJustGotShard = firstHeartbeatWithoutShardUnixMs == previousHeartbeatUnixMs;
+        var routesDueUnixMs = previousHeartbeatUnixMs + FirstRoutesDelayMs;
+        return hasJustGotShard && !WereManyWritesReportedBefore(beforeHeartbeat, routesDueUnixMs);
     }
 
     private static bool IsFirstStart(in Replica replica)
@@ -59,16 +61,18 @@ internal static class FirstReplicaStart
         return atUnixMs - createdUnixMs <= MaxGatewayWaitMs;
     }
 
-    // Writes began early if a replica reported many of them before gateways were due to get their routes.
-    private static bool DidWritesBeginEarly(in Replica starting, long gotShardUnixMs)
+    // Such a report shows that gateways did not wait for this replica.
+    private static bool WereManyWritesReportedBefore(in Replica starting, long routesDueUnixMs)
     {
-        var routesDueUnixMs = gotShardUnixMs + FirstRoutesDelayMs;
         foreach (var replica in starting.State.GetReplicas(starting.Shard))
         {
-            var hasReportedManyWrites = replica.AppliedIndex > CopyEvidence.MaxMissedEntries;
-            if (hasReportedManyWrites && replica.Worker!.LastHeartbeatUnixMs < routesDueUnixMs)
+            if (replica.AppliedIndex > CopyEvidence.MaxMissedEntries)
             {
-                return true;
+                var reportedAtUnixMs = replica.Worker!.LastHeartbeatUnixMs;
+                if (reportedAtUnixMs < routesDueUnixMs)
+                {
+                    return true;
+                }
             }
         }
 

@@ -4,6 +4,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Decides how far to distrust the copy of a replica that may have to catch up from a Raft snapshot.</summary>
+/// <remarks>
+/// A <em>possible</em> loss of vectors is enough for a doubt. Late and Gap take the copy out of the routes, so they
+/// need a <em>likely</em> loss.
+/// </remarks>
 internal static class LaggingCopy
 {
     /// <summary>Returns the shard, with a reason against the copy if the lag may have cost it vectors.</summary>
@@ -16,7 +20,7 @@ internal static class LaggingCopy
     public static Shard DistrustIfFarBehind(
         PlacementDraft draft, in Replica replica, ulong index, CopyReason proposedReason)
     {
-        var isLossPossible = CopyEvidence.IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
+        var isLossPossible = CopyEvidence.IsFarBehind(replica, index) && MayGetSnapshotLackingVectors(replica);
         if (!isLossPossible)
         {
             return replica.Shard;
@@ -24,8 +28,12 @@ internal static class LaggingCopy
 
         var reason = ChooseReason(replica, index, proposedReason);
         var shard = replica.Shard.WithReason(draft, replica.WorkerId, reason);
-        return SurplusRule.RequireNewScrub(draft, shard);
+        return SurplusConditions.RequireNewScrub(draft, shard);
     }
+
+    /// <summary>True unless the replica is certain to get a full snapshot from a proven copy.</summary>
+    public static bool MayGetSnapshotLackingVectors(in Replica replica) =>
+        !CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: CopyProof.IsProvenSender);
 
     private static CopyReason ChooseReason(in Replica replica, ulong index, CopyReason proposedReason)
     {
@@ -37,13 +45,7 @@ internal static class LaggingCopy
             return CopyReason.Gap;
         }
 
-        // So far, a loss is only possible. Late and Gap take the copy out of the routes, so they need a likely loss.
-        if (proposedReason > CopyReason.Doubt && IsLossLikely(replica, index))
-        {
-            return proposedReason;
-        }
-
-        return CopyReason.Doubt;
+        return proposedReason > CopyReason.Doubt && IsLossLikely(replica, index) ? proposedReason : CopyReason.Doubt;
     }
 
     private static bool IsLossLikely(in Replica replica, ulong index)
@@ -62,17 +64,9 @@ internal static class LaggingCopy
             return false;
         }
 
-        return !GetsFullSnapshotFromCompleteCopy(replica);
+        // A sender that is only in doubt probably has all vectors.
+        var probablyGetsAllVectors =
+            CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: sender => sender.Reason <= CopyReason.Doubt);
+        return !probablyGetsAllVectors;
     }
-
-    /// <summary>Whether a snapshot for the replica may lack vectors, which makes a loss possible.</summary>
-    public static bool MayGetIncompleteSnapshot(in Replica replica) => !GetsFullSnapshotFromProvenCopy(replica);
-
-    // Such a snapshot makes a loss impossible.
-    private static bool GetsFullSnapshotFromProvenCopy(in Replica replica) =>
-        CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: CopyProof.IsProvenSender);
-
-    // Such a snapshot makes a loss unlikely, because its sender is at worst in doubt.
-    private static bool GetsFullSnapshotFromCompleteCopy(in Replica replica) =>
-        CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: sender => sender.Reason <= CopyReason.Doubt);
 }

@@ -3,14 +3,18 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>
-/// What a shard remembers of its scrubs. Every scrub is a <em>visit</em>. It is also a <em>comparison</em> if it read every
-/// replica that has its disk, and the members did not change meanwhile. A comparison is <em>clean</em> if it leaves
-/// no difference and marks no replica.
-/// </summary>
+/// <summary>What a shard remembers of its scrubs. Every scrub is a <em>visit</em>, and two kinds are special.</summary>
 /// <remarks>
-/// An <em>empty visit</em> found no vectors in any replica. It is not a comparison, because replicas that have lost
-/// their search indexes also look empty. Each kind of scrub updates these properties:
+/// <list type="bullet">
+/// <item>
+/// A <em>comparison</em> read every replica that has its disk, while the members stayed the same. It is clean if it
+/// leaves no difference and marks no replica.
+/// </item>
+/// <item>
+/// An <em>empty visit</em> found no vectors in any replica. It proves nothing, because replicas that have lost their
+/// search indexes also look empty. It is clean if it leaves no difference, no evidence and no poor index.
+/// </item>
+/// </list>
 /// <code>
 ///                              comparison     empty visit    other visit
 /// VisitRevision, VisitUnixMs   set            set            set
@@ -41,10 +45,7 @@ public sealed record ScrubRecord
     /// <summary>When a visit was last recorded, by the cluster clock.</summary>
     public long VisitUnixMs { get; init; }
 
-    /// <summary>
-    /// When a clean comparison or a clean empty visit was last recorded, by the cluster clock; 0 for never. An empty
-    /// visit is clean if it leaves no difference, no evidence against a copy and no poor index.
-    /// </summary>
+    /// <summary>When a clean scrub of either kind was last recorded, by the cluster clock; 0 for never.</summary>
     public long CleanUnixMs { get; init; }
 
     /// <summary>

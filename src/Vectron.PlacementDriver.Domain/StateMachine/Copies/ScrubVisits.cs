@@ -13,34 +13,32 @@ internal static class ScrubVisits
     /// <summary>Returns the shard with a visit recorded. A comparison may also prove copies.</summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard as it is now.</param>
-    /// <param name="scrubbed">Which workers the scrub checked, and the shard's epoch at that time.</param>
+    /// <param name="coverage">Which workers the scrub checked, and the shard's epoch at that time.</param>
     /// <param name="result">What the scrub found.</param>
     /// <param name="isComparison">Whether the scrub read all replicas with a disk, and no member changed.</param>
     public static Shard WithVisit(
-        PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
+        PlacementDraft draft, Shard shard, ScrubbedShard coverage, ScrubResult result, bool isComparison)
     {
-        var stored = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
-        var record = UnresolvedDifferences.Update(draft, shard, stored, result, scrubbed.CheckedWorkerIds) with
+        var record = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
+        record = UnresolvedDifferences.Update(draft, shard, record, result, coverage.CheckedWorkerIds);
+        record = record with
         {
-            VisitRevision = Math.Max(stored.VisitRevision, result.Revision),
+            VisitRevision = Math.Max(record.VisitRevision, result.Revision),
             VisitUnixMs = draft.ClockUnixMs,
             WasEmpty = null,
         };
 
-        // A scrub that found no vectors is a plain visit if the members have changed, or a newer comparison is stored.
         var foundNoVectors = result.IsEmpty == true;
-        var hasSameMembers = scrubbed.Epoch == shard.Epoch;
-        if (foundNoVectors && hasSameMembers && !IsSuperseded(result, record))
+        var hasSameMembers = coverage.Epoch == shard.Epoch;
+        var isEmptyVisit = foundNoVectors && hasSameMembers && !IsSuperseded(result, record);
+        if (isEmptyVisit)
         {
-            // Such a scrub lists no checked workers, so the update above has resolved no difference. But every replica
-            // has answered, so all of them count as checked now.
-            record = UnresolvedDifferences.Update(draft, shard, record, result, checkedIds: shard.Replicas);
             return ApplyEmptyVisit(draft, shard, record, result);
         }
 
         if (isComparison)
         {
-            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds);
+            return ApplyComparison(draft, shard, record, result, coverage.CheckedWorkerIds);
         }
 
         return shard with { Scrub = record };
@@ -54,16 +52,18 @@ internal static class ScrubVisits
     // longer counts. Replicas that have lost their search indexes also return nothing.
     private static Shard ApplyEmptyVisit(PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result)
     {
-        const long NoComparison = 0;
+        // An empty result lists no checked workers. But every replica has answered, so all of them count as checked.
+        record = UnresolvedDifferences.Update(draft, shard, record, result, checkedWorkerIds: shard.Replicas);
+
         var isClean = record.Differences is null && !HasFlawedReplica(draft, shard);
         var cleanUnixMs = isClean ? draft.ClockUnixMs : record.CleanUnixMs;
         var emptyRecord = record with
         {
             WasEmpty = true,
-            ComparedRevision = NoComparison,
+            ComparedRevision = 0,
             CleanUnixMs = cleanUnixMs,
 
-            // These two values are needed to schedule the next scrub.
+            // The schedule of scrubs needs to know which replicas were read, and at which index.
             ComparedIds = shard.Replicas,
             AppliedIndex = result.AppliedIndex,
         };

@@ -7,14 +7,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Tracks which copies on search-only workers can be complete. Such a worker gets only the writes that are made while
-/// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
-/// before the shard's first write or an operator has confirmed it, and nobody has restarted since. Workers with the
-/// Backfill capability are exempt. The class also chooses the replica that search-only workers copy from.
+/// Tracks which copies on search-only workers count as complete, and chooses the replica that they copy from. Such a
+/// worker gets only the writes that are made while it is connected, and loses them when it or a replica restarts.
 /// </summary>
 /// <remarks>
-/// <see cref="Shard.SearchCopies"/> lists the workers whose copies count as complete. Most shards have no list (null).
-/// Then the <em>default rule</em> applies: a copy counts if its worker has run since the shard's creation.
+/// A copy starts to count if it is there before the shard's first write, or when an operator confirms it. It stops
+/// counting at the next restart. <see cref="Shard.SearchCopies"/> stores the result:
+/// <code>
+/// null     the default rule: a copy counts if its worker has run since the shard's creation
+/// [4, 7]   the copies of workers 4 and 7 count
+/// []       no copy counts
+/// </code>
 /// </remarks>
 internal static class SearchCopies
 {
@@ -24,7 +27,7 @@ internal static class SearchCopies
         && !state.GetReplica(shard, worker).IsMarked
         && CanBeComplete(state, shard, worker);
 
-    /// <summary>Whether a search-only worker can have received all writes to a shard.</summary>
+    /// <summary>Whether a search-only worker's copy counts as complete: it can have received all writes.</summary>
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
     {
         if (state.FeatureLevel < FeatureLevels.SearchCopies)
@@ -50,7 +53,8 @@ internal static class SearchCopies
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
     public static Shard WithCopyCountedComplete(PlacementDraft draft, Shard shard, Worker worker)
     {
-        if (CanBeComplete(draft, shard, worker))
+        var countsAlready = CanBeComplete(draft, shard, worker);
+        if (countsAlready)
         {
             return shard;
         }
@@ -136,12 +140,12 @@ internal static class SearchCopies
         {
             if (draft.FindShard(shardId) is { } shard)
             {
-                DistrustCopiesAfterRestart(draft, shard, worker);
+                StopCountingAfterRestart(draft, shard, worker);
             }
         }
     }
 
-    private static void DistrustCopiesAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
+    private static void StopCountingAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
     {
         if (restarted.IsSearchOnly && shard.SearchCopies is { } listedIds && listedIds.Contains(restarted.Id))
         {
@@ -150,11 +154,11 @@ internal static class SearchCopies
         }
         else if (shard.Replicas.Contains(restarted.Id))
         {
-            DistrustAllCopies(draft, shard);
+            StopCountingAllCopies(draft, shard);
         }
     }
 
-    private static void DistrustAllCopies(PlacementDraft draft, Shard shard)
+    private static void StopCountingAllCopies(PlacementDraft draft, Shard shard)
     {
         var countedIds = GetIdsByListOrDefaultRule(draft, shard);
         if (!countedIds.IsEmpty)

@@ -11,117 +11,12 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// of all copies must show that the remaining replicas hold everything that the leaving replicas hold. The scrub is
 /// needed because a copy can lose vectors without any heartbeat showing it.
 /// </summary>
-/// <remarks>
-/// <see cref="Shard.Surplus"/> holds the conditions for such a removal: the revision from which scrubs count, and
-/// whether an operator accepts a loss, which waives the scrub.
-/// </remarks>
+/// <remarks><see cref="SurplusConditions"/> stores which scrubs count, and whether the scrub is waived.</remarks>
 internal static class SurplusRule
 {
     // How long a scrub of a busy shard stays fresh. This is enough for one removal, which needs a plan, a heartbeat
     // from each member, and another heartbeat from the leader.
     private const long ScrubLifetimeMs = 20_000;
-
-    /// <summary>
-    /// Whether a shard has surplus replicas that may be removed only after a scrub. A replica that the current move has
-    /// added does not count, because that move is about to remove a replica too.
-    /// </summary>
-    public static bool NeedsScrub(IPlacementState state, Shard shard)
-    {
-        if (!HasSurplusApartFromMove(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            return false;
-        }
-
-        var isWaived = shard.Surplus is { AcceptsLoss: true } || !CopyProof.IsRequired(state);
-        if (isWaived)
-        {
-            return false;
-        }
-
-        var areCopiesSafe = CopyProof.HaveAllFullSnapshots(state, shard) || CopyProof.WasNeverWrittenTo(state, shard);
-        return !areCopiesSafe;
-    }
-
-    private static bool HasSurplusApartFromMove(Shard shard)
-    {
-        var count = shard.Replicas.Length;
-        if (shard.Move is { } move)
-        {
-            // In a rollback, the added replica has become the move's source.
-            var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
-            if (shard.Replicas.Contains(addedId))
-            {
-                count--;
-            }
-        }
-
-        return count > shard.ReplicationFactor;
-    }
-
-    private static bool HasSurplusIncludingMove(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
-
-    /// <summary>
-    /// Returns the shard with its earlier scrubs no longer counting for removals, for example because a replica has
-    /// restarted. An operator's choice of whether to accept a loss stays as it is.
-    /// </summary>
-    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard) =>
-        RequireNewScrub(draft, shard, acceptsLoss: shard.Surplus is { AcceptsLoss: true });
-
-    /// <summary>
-    /// Returns the shard with its earlier scrubs no longer counting for removals, and with an operator's choice of
-    /// whether to accept a loss. A shard without surplus replicas has nothing to remove, so it stores neither.
-    /// </summary>
-    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool acceptsLoss)
-    {
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons || !HasSurplusIncludingMove(shard))
-        {
-            return shard.Surplus is null ? shard : shard with { Surplus = null };
-        }
-
-        // Every scrub so far began before the next revision.
-        var scrubsCountFromRevision = draft.CurrentRevision + 1;
-        return shard with { Surplus = new Surplus(scrubsCountFromRevision, acceptsLoss) };
-    }
-
-    /// <summary>
-    /// Whether a scrub has compared all replicas that have their disks. If a new scrub was required, only a scrub that
-    /// began after that counts.
-    /// </summary>
-    public static bool WasCompared(IPlacementState state, Shard shard)
-    {
-        if (shard.Scrub is not { } scrub)
-        {
-            return false;
-        }
-
-        var scrubsCountFromRevision = shard.Surplus?.Revision ?? 0;
-        var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
-        return scrub.Covers(scrubsCountFromRevision, workerIdsWithDisk);
-    }
-
-    /// <summary>Whether a scrub has compared the replicas, and is recent or was followed by few writes.</summary>
-    public static bool HasFreshScrub(IPlacementState state, Shard shard)
-    {
-        if (!WasCompared(state, shard))
-        {
-            return false;
-        }
-
-        // A copy can lose vectors after the scrub if it falls so far behind that it gets an empty Raft snapshot.
-        // Within MaxMissedEntries writes, it can still catch up from the log instead.
-        var scrub = shard.Scrub!;
-        var lastFreshIndex = scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
-        if (CopyProof.GetHighestAppliedIndex(state, shard) <= lastFreshIndex)
-        {
-            return true;
-        }
-
-        // A busy shard passes that index at once. So a scrub also stays fresh for the time that one removal takes,
-        // including the wait for the gateways' cached routes to expire.
-        var lifetimeMs = ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
-        var ageMs = state.ClockUnixMs - scrub.ComparedUnixMs;
-        return ageMs <= lifetimeMs;
-    }
 
     /// <summary>
     /// Explains why a surplus replica may not leave: there is no fresh scrub, or a scrub found that vectors would be
@@ -143,6 +38,57 @@ internal static class SurplusRule
         }
 
         return HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
+    }
+
+    /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
+    public static bool NeedsScrub(IPlacementState state, Shard shard)
+    {
+        if (!HasSurplus(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return false;
+        }
+
+        var isWaived = shard.Surplus is { AcceptsLoss: true } || !CopyProof.IsRequired(state);
+        if (isWaived)
+        {
+            return false;
+        }
+
+        var areCopiesSafe = CopyProof.HaveAllFullSnapshots(state, shard) || CopyProof.WasNeverWrittenTo(state, shard);
+        return !areCopiesSafe;
+    }
+
+    // A replica that the current move has added does not count, because that move is about to remove a replica too.
+    private static bool HasSurplus(Shard shard)
+    {
+        var count = shard.Replicas.Length;
+        if (shard.Move is { } move)
+        {
+            // In a rollback, the added replica has become the move's source.
+            var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
+            if (shard.Replicas.Contains(addedId))
+            {
+                count--;
+            }
+        }
+
+        return count > shard.ReplicationFactor;
+    }
+
+    /// <summary>
+    /// Whether a scrub has compared all replicas that have their disks. If a new scrub was required, only a scrub that
+    /// began after that counts.
+    /// </summary>
+    public static bool WasCompared(IPlacementState state, Shard shard)
+    {
+        if (shard.Scrub is not { } scrub)
+        {
+            return false;
+        }
+
+        var scrubsCountFromRevision = shard.Surplus?.Revision ?? 0;
+        var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
+        return scrub.Covers(scrubsCountFromRevision, workerIdsWithDisk);
     }
 
     // Finds a remaining replica that lacks something that a leaving replica holds.
@@ -186,13 +132,37 @@ internal static class SurplusRule
         return replica.Shard.Replicas.Count(holderId => scrub.Lacks(replica.WorkerId, holderId));
     }
 
+    /// <summary>Whether a scrub has compared the replicas, and is recent or was followed by few writes.</summary>
+    public static bool HasFreshScrub(IPlacementState state, Shard shard)
+    {
+        if (!WasCompared(state, shard))
+        {
+            return false;
+        }
+
+        // A copy can lose vectors after the scrub if it falls so far behind that it gets an empty Raft snapshot.
+        // Within MaxMissedEntries writes, it can still catch up from the log instead.
+        var scrub = shard.Scrub!;
+        var lastFreshIndex = scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
+        if (CopyProof.GetHighestAppliedIndex(state, shard) <= lastFreshIndex)
+        {
+            return true;
+        }
+
+        // A busy shard passes that index at once. So a scrub also stays fresh for the time that one removal takes,
+        // including the wait for the gateways' cached routes to expire.
+        var lifetimeMs = ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
+        var ageMs = state.ClockUnixMs - scrub.ComparedUnixMs;
+        return ageMs <= lifetimeMs;
+    }
+
     /// <summary>
     /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. Copies that are likely to lack vectors
     /// (<see cref="Replica.HasEvidence"/>) must leave before any other copy may.
     /// </summary>
     public static bool IsLossAccepted(in Replica replica)
     {
-        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplusApartFromMove(replica.Shard))
+        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplus(replica.Shard))
         {
             return false;
         }

@@ -5,22 +5,31 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Maintains <see cref="ScrubRecord.Differences"/>. A scrub knows the differences that were stored when it began, and
-/// reads their vectors again from the workers that it checks. A difference stays until a scrub has done that.
+/// Maintains <see cref="ScrubRecord.Differences"/>. A difference stays until a scrub has <em>rechecked</em> it, which
+/// means that the scrub has read its vector again from both workers.
 /// </summary>
+/// <remarks>
+/// A scrub rechecks only the differences that it knew when it began. If the newest one is stored at revision 8, then
+/// <see cref="ScrubRecord.DifferencesRevision"/> is 8, and a scrub that began at revision 7 resolves none of them.
+/// </remarks>
 internal static class UnresolvedDifferences
 {
     /// <summary>
-    /// Returns the record with the differences that a scrub has found, plus the stored ones that it has not read again.
+    /// Returns the record with the differences that a scrub has found, plus the stored ones that it has not rechecked.
     /// Only differences between replicas that have their disks are kept.
     /// </summary>
     public static ScrubRecord Update(
-        PlacementDraft draft, Shard shard, ScrubRecord stored, ScrubResult result, ImmutableArray<ulong> checkedIds)
+        PlacementDraft draft,
+        Shard shard,
+        ScrubRecord stored,
+        ScrubResult result,
+        ImmutableArray<ulong> checkedWorkerIds)
     {
         bool HasDisk(ulong id) => shard.Replicas.Contains(id) && !draft.GetReplica(shard, id).IsDiskLost;
 
+        var notRechecked = GetNotRechecked(stored, scrubStartRevision: result.Revision, checkedWorkerIds);
         var differences = result.Differences
-            .Concat(GetUnread(stored, result, checkedIds))
+            .Concat(notRechecked)
             .Where(difference => HasDisk(difference.WorkerId) && HasDisk(difference.HolderId))
             .DistinctBy(difference => (difference.WorkerId, difference.HolderId))
             .ToImmutableArray();
@@ -29,28 +38,20 @@ internal static class UnresolvedDifferences
             return stored with { Differences = null, DifferencesRevision = null };
         }
 
-        var areAllFromEarlierScrubs = result.Differences.IsEmpty;
-        if (areAllFromEarlierScrubs)
-        {
-            return stored with { Differences = differences };
-        }
-
-        // A scrub that has already begun does not know the new differences.
-        var knownFromRevision = draft.CurrentRevision + 1;
+        var hasFoundDifferences = !result.Differences.IsEmpty;
+        var knownFromRevision = hasFoundDifferences ? draft.CurrentRevision + 1 : stored.DifferencesRevision;
         return stored with { Differences = differences, DifferencesRevision = knownFromRevision };
     }
 
-    private static ImmutableArray<CopyDifference> GetUnread(
-        ScrubRecord stored, ScrubResult result, ImmutableArray<ulong> checkedIds)
+    private static ImmutableArray<CopyDifference> GetNotRechecked(
+        ScrubRecord stored, long scrubStartRevision, ImmutableArray<ulong> checkedWorkerIds)
     {
+        bool WereBothChecked(CopyDifference difference) =>
+            checkedWorkerIds.Contains(difference.WorkerId) && checkedWorkerIds.Contains(difference.HolderId);
+
         var differences = stored.Differences ?? [];
         var wereKnownToScrub =
-            stored.DifferencesRevision is { } knownFromRevision && result.Revision >= knownFromRevision;
-        if (!wereKnownToScrub)
-        {
-            return differences;
-        }
-
-        return differences.RemoveAll(pair => checkedIds.Contains(pair.WorkerId) && checkedIds.Contains(pair.HolderId));
+            stored.DifferencesRevision is { } knownFromRevision && scrubStartRevision >= knownFromRevision;
+        return wereKnownToScrub ? differences.RemoveAll(WereBothChecked) : differences;
     }
 }
