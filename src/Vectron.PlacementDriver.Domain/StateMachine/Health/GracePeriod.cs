@@ -21,8 +21,8 @@ internal static class GracePeriod
 
     /// <summary>Returns the time, on the cluster clock, at which the grace period for a dead replica ends.</summary>
     /// <returns>
-    /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> if the
-    /// shard has no live majority.
+    /// 0 if the repair need not wait: the period has ended, the disk is lost, or the feature level has no such period.
+    /// <see cref="long.MaxValue"/> if the shard has no live majority.
     /// </returns>
     public static long FindEndUnixMs(IPlacementState state, Shard shard, ulong deadWorkerId)
     {
@@ -37,31 +37,31 @@ internal static class GracePeriod
             return LongAgo;
         }
 
-        var diedUnixMs = deadReplica.DeathDeadlineUnixMs;
-        var backLongEnoughTimes =
-            shard.Replicas.Select(id => GetBackLongEnoughAtUnixMs(state.GetReplica(shard, id), diedUnixMs));
+        var declaredDeadUnixMs = deadReplica.DeathDeadlineUnixMs;
+        var memberGraceEnds =
+            shard.Replicas.Select(id => GetGraceEndUnixMs(state.GetReplica(shard, id), declaredDeadUnixMs));
 
         // For example, of the times 10:01, 10:05 and Never, the first two make a majority, so the period ends at 10:05.
         var majority = (shard.Replicas.Length / 2) + 1;
-        var endUnixMs = backLongEnoughTimes.Order().ElementAt(majority - 1);
+        var endUnixMs = memberGraceEnds.Order().ElementAt(majority - 1);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : LongAgo;
     }
 
-    private static long GetBackLongEnoughAtUnixMs(in Replica replica, long diedUnixMs)
+    // When one member has been back long enough.
+    private static long GetGraceEndUnixMs(in Replica member, long otherDeclaredDeadUnixMs)
     {
-        if (!replica.IsLive)
+        if (!member.IsLive)
         {
             return Never;
         }
 
-        if (replica.Worker!.LastReturn is not { } lastReturn)
+        if (member.Worker!.LastReturn is not { } lastReturn)
         {
             return LongAgo;
         }
 
-        // This worker's outage delays the repair only if it began before the dead replica died. Otherwise a flapping
-        // member could delay the repair forever.
-        var beganBeforeDeath = lastReturn.SilentFromUnixMs < diedUnixMs;
-        return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : LongAgo;
+        // A later silence does not count, because a flapping member could then delay the repair forever.
+        var fellSilentBeforeOtherWasDead = lastReturn.SilentFromUnixMs < otherDeclaredDeadUnixMs;
+        return fellSilentBeforeOtherWasDead ? lastReturn.GraceUntilUnixMs : LongAgo;
     }
 }

@@ -4,10 +4,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
-// How far the replica's copy can be trusted. From best to worst:
-// - IsProven: the copy has its disk and no reason against it. Removals rely on it.
-// - IsComplete: the copy is proven or only in doubt. Routes use it.
-// - HasEvidence: the copy has a stronger reason against it, or its disk is lost.
+// How far the replica's copy can be trusted. Each property builds on those above it.
 public readonly partial struct Replica
 {
     /// <summary>Why the copy may not hold all vectors. A lost disk is not among the reasons.</summary>
@@ -51,23 +48,21 @@ public readonly partial struct Replica
         }
     }
 
-    /// <summary>
-    /// Whether there is evidence against the copy, so that <see cref="Copy"/> is Unverified or Incomplete.
-    /// </summary>
+    /// <summary>Whether there is evidence against the copy: it is unverified or incomplete.</summary>
     public bool HasEvidence => Copy != CopyHealth.Complete;
 
-    /// <summary>Whether routes may use the copy. A doubt does not prevent that.</summary>
-    public bool IsComplete => Copy == CopyHealth.Complete && !AwaitsLegacyRestartCheck;
+    /// <summary>
+    /// Whether routes may use the copy: there is no evidence against it. Below feature level 5, a restarted replica
+    /// must also wait until the driver knows which writes it missed.
+    /// </summary>
+    public bool IsComplete => !HasEvidence && !AwaitsLegacyRestartCheck;
 
-    // Only below feature level 5: after a restart, routes avoid the copy until the driver knows which writes it missed.
     // HasJustRestarted is an extension property of Level4Records.
     private bool AwaitsLegacyRestartCheck => this.HasJustRestarted && IsProofRequired;
 
     /// <summary>
-    /// Whether there is not even a doubt about the copy. Removals rely only on such replicas. If no proof is required,
-    /// as with <c>trust_replicas</c>, every complete copy counts as proven.
+    /// Whether removals may rely on the copy: it is complete, and there is not even a doubt about it. If no proof is
+    /// required, every complete copy counts as proven.
     /// </summary>
-    public bool IsProven => IsComplete && !AwaitsProof;
-
-    private bool AwaitsProof => Reason != CopyReason.None && IsProofRequired;
+    public bool IsProven => IsComplete && (Reason == CopyReason.None || !IsProofRequired);
 }

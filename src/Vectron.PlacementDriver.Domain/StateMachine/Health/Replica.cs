@@ -89,8 +89,8 @@ public readonly partial struct Replica
     }
 
     /// <summary>
-    /// Whether the worker's process has run without a restart since the shard was created. The replica itself need not
-    /// have started. After a restore or import, which the raised epoch reveals, this is unknown, so it is false.
+    /// Whether the shard's collection was created after the worker last registered, so that the worker has run ever
+    /// since. The replica itself need not have started. False after a restore or import, because it is then unknown.
     /// </summary>
     internal bool WasCreatedAfterWorkerStart
     {
@@ -135,7 +135,10 @@ public readonly partial struct Replica
     // Below feature level 5, marks are kept in a list of their own.
     private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
-    /// <summary>Whether the copy is marked, but had at least 90 % of its last sample right.</summary>
+    /// <summary>
+    /// Whether the copy has its disk, and its mark says that at least 90 % of its last sample was right. False for an
+    /// unmarked copy, because only a mark records this.
+    /// </summary>
     public bool IsNearlyComplete => !IsDiskLost && Shard.FindReasonRecord(WorkerId) is { HeldMost: true };
 
     /// <summary>Whether a scrub found that searches miss many of the vectors that the replica stores.</summary>
