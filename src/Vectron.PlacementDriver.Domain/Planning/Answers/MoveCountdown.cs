@@ -13,7 +13,7 @@ internal static class MoveCountdown
     public static string FormatTimeUntilStart(PlacementSnapshot snapshot, long dueUnixMs)
     {
         // A new leader of the driver starts no move until it has had time to notice silent workers.
-        var startUnixMs = DelayAfterElection(snapshot, dueUnixMs, waitMs: snapshot.Settings.UnhealthyAfterMs);
+        var startUnixMs = NotBeforeElectionPlus(snapshot.Settings.UnhealthyAfterMs, snapshot, dueUnixMs);
         var remainingMs = startUnixMs - snapshot.ClockUnixMs;
         return Wording.FormatDuration(Math.Max(remainingMs, MinShownMs));
     }
@@ -26,7 +26,7 @@ internal static class MoveCountdown
         // A silent worker must first be marked down, and a new leader counts the silence only from its election.
         var dueUnixMs = worker.IsServing
             ? countsAsDeadUnixMs
-            : DelayAfterElection(snapshot, countsAsDeadUnixMs, waitMs: snapshot.Settings.EffectiveDownAfterMs);
+            : NotBeforeElectionPlus(snapshot.Settings.EffectiveDownAfterMs, snapshot, countsAsDeadUnixMs);
 
         var isOverdue = dueUnixMs <= snapshot.ClockUnixMs;
         if (isOverdue)
@@ -37,8 +37,8 @@ internal static class MoveCountdown
         }
 
         var countdown = $"Unless it returns, repair starts in {FormatTimeUntilStart(snapshot, dueUnixMs)}";
-        var isDelayedByElection = dueUnixMs > countsAsDeadUnixMs;
-        if (isDelayedByElection)
+        var isSilenceCountedAnew = dueUnixMs > countsAsDeadUnixMs;
+        if (isSilenceCountedAnew)
         {
             return $"{countdown}, because the driver's new leader began the wait anew.";
         }
@@ -49,7 +49,7 @@ internal static class MoveCountdown
     }
 
     // Returns the given time, or the end of a wait that began with the last election, whichever is later.
-    private static long DelayAfterElection(PlacementSnapshot snapshot, long unixMs, long waitMs)
+    private static long NotBeforeElectionPlus(long waitMs, PlacementSnapshot snapshot, long unixMs)
     {
         var isElectionTimeKnown = snapshot.LeaderSinceUnixMs != 0;
         return isElectionTimeKnown ? Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs) : unixMs;

@@ -30,19 +30,17 @@ internal static class MoveFindings
     public static (string[] Lines, bool NeedsMoves) DescribeHypothetical(PlacementSnapshot snapshot)
     {
         var findings = HealthReport.Of(snapshot, ConcernsMoves).Findings;
-        var lasting = findings.Where(finding => !NeedsMove(finding) || AreMovesObstructed(finding));
+        var lasting = findings.Where(finding => !WouldBeFixedByMoves(finding));
         return (Lines: [.. lasting.Select(DescribeAsAssumption)], NeedsMoves: findings.Any(NeedsMove));
     }
 
-    /// <summary>Returns a note in place of the findings. Since nothing is checked, moves count as needed.</summary>
-    public static (string[] Lines, bool NeedsMoves) ReplaceWith(string note) => (Lines: [note], NeedsMoves: true);
-
     private static bool ConcernsMoves(Checker checker) => checker.FixedBy is not null || checker.CanBlockMoves;
 
-    // A finding has an outlook if the driver plans moves for it, or waits to do so.
+    // The outlook is a text that says which moves the driver plans for a finding, or why they wait.
     private static bool NeedsMove(Finding finding) => !string.IsNullOrEmpty(finding.Outlook);
 
-    private static bool AreMovesObstructed(Finding finding) => !string.IsNullOrEmpty(finding.Obstacles);
+    private static bool WouldBeFixedByMoves(Finding finding) =>
+        NeedsMove(finding) && string.IsNullOrEmpty(finding.Obstacles);
 
     private static string DescribeAsFact(Finding finding) =>
         $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd();

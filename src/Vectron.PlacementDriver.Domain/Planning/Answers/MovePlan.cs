@@ -18,11 +18,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
-    /// <summary>
-    /// Whether planning used up its budget. A plan of all moves then stops, and is partial. A plan of the next moves
-    /// still finishes.
-    /// </summary>
-    internal bool IsBudgetExhausted { get; init; }
+    /// <summary>Whether planning left no budget for the health findings that explain why replicas stay.</summary>
+    internal bool IsTooCostlyToExplain { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(
@@ -33,6 +30,17 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     public static MovePlan CreateForAllMoves(
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
         Create(snapshot, enforcesMoveLimits: false, cancellationToken);
+
+    /// <summary>
+    /// Returns the input for a "what if" plan: a state in which the given workers are draining or down. Unknown ids
+    /// are ignored.
+    /// </summary>
+    public static PlacementSnapshot CreateHypotheticalState(
+        PlacementSnapshot snapshot, IReadOnlyCollection<ulong> drainingIds, IReadOnlyCollection<ulong> downIds)
+    {
+        var withDraining = HypotheticalState.WithDrainingWorkers(snapshot, drainingIds);
+        return HypotheticalState.WithDownWorkers(withDraining, downIds);
+    }
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
     public static ImmutableArray<string> DescribeChange(
@@ -45,30 +53,21 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
-    /// <param name="hypothetical">
-    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. For a dry run,
-    /// pass the state after the change as both arguments.
-    /// </param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
-    {
-        if (hypothetical is null)
+    /// <param name="hypothetical">The state that the plan was made for, if that is not the real state.</param>
+    /// <example>
+    /// <code>
+    /// plan.Describe(current);                    // the real plan
+    /// plan.Describe(current, withWorker3Down);   // "what if worker 3 were down?"
+    /// plan.Describe(afterDryRun, afterDryRun);   // a dry run, in which even the current state is not real
+    /// </code>
+    /// </example>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null) =>
+        hypothetical switch
         {
-            return MovePlanDescriber.DescribeReal(this, snapshot);
-        }
-
-        var isDryRun = ReferenceEquals(snapshot, hypothetical);
-        return isDryRun
-            ? MovePlanDescriber.DescribeDryRun(this, hypothetical)
-            : MovePlanDescriber.DescribeWhatIf(this, snapshot, hypothetical);
-    }
-
-    /// <summary>Returns a state in which the given workers are draining or down. Unknown ids are ignored.</summary>
-    public static PlacementSnapshot CreateHypotheticalState(
-        PlacementSnapshot snapshot, IReadOnlyCollection<ulong> drainingIds, IReadOnlyCollection<ulong> downIds)
-    {
-        var withDraining = HypotheticalState.WithDrainingWorkers(snapshot, drainingIds);
-        return HypotheticalState.WithDownWorkers(withDraining, downIds);
-    }
+            null => MovePlanDescriber.DescribeReal(this, snapshot),
+            _ when ReferenceEquals(snapshot, hypothetical) => MovePlanDescriber.DescribeDryRun(this, after: snapshot),
+            _ => MovePlanDescriber.DescribeWhatIf(this, real: snapshot, assumed: hypothetical),
+        };
 
     private static MovePlan Create(
         PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken)
@@ -78,7 +77,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
         {
             IsPartial = planning.IsPartial,
-            IsBudgetExhausted = planning.Budget.IsExhausted,
+            IsTooCostlyToExplain = planning.Budget.IsExhausted,
         };
     }
 

@@ -60,17 +60,18 @@ internal static class MovePlanDescriber
         return sentences.ToImmutable();
     }
 
+    // NeedsMoves says whether any finding calls for a move. If the findings are skipped, that is assumed.
     private static (string[] Lines, bool NeedsMoves) DescribeFindings(
         MovePlan plan, Mode mode, PlacementSnapshot planInput)
     {
         if (plan.IsPartial)
         {
-            return MoveFindings.ReplaceWith(MoveFindings.PartialForecastNote);
+            return (Lines: [MoveFindings.PartialForecastNote], NeedsMoves: true);
         }
 
-        if (plan.IsBudgetExhausted)
+        if (plan.IsTooCostlyToExplain)
         {
-            return MoveFindings.ReplaceWith(MoveFindings.OmittedFindingsNote);
+            return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
         }
 
         return mode == Mode.Real ? MoveFindings.DescribeReal(planInput) : MoveFindings.DescribeHypothetical(planInput);

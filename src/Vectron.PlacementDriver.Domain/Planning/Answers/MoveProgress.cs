@@ -111,7 +111,7 @@ public sealed record MoveProgress(
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, hasFindingThatNeedsMove) = IsPartial
-            ? MoveFindings.ReplaceWith(MoveFindings.PartialForecastNote)
+            ? (Lines: [MoveFindings.PartialForecastNote], NeedsMoves: true)
             : MoveFindings.DescribeReal(snapshot);
         sentences.Add(Summarize(snapshot, hasFindingThatNeedsMove));
         if (RemainingBytes > 0)

@@ -18,14 +18,10 @@ internal static class MoveTimeEstimator
     // The typical duration is the median of this many moves.
     private const int SampleSize = 5;
 
-    // Moves run in parallel, in waves, and the first wave may be unusually slow. Once this many moves have followed
-    // that wave, it can no longer decide the median.
-    private const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
-
     // A longer gap between moves ends a series. While there is work, the next move starts within a few seconds.
     private const long MaxGapInSeriesMs = 15_000;
 
-    // A move may take twice the typical duration plus this time before it counts as held up.
+    // A move is "held up" once it has taken twice the typical duration plus this time.
     private const long HeldUpSlackMs = 15_000;
 
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
@@ -39,7 +35,7 @@ internal static class MoveTimeEstimator
             return Unknown;
         }
 
-        // A move in progress is "held up" if it has taken far longer than is typical, and otherwise "active".
+        // A move in progress is "active" unless it is held up.
         var typicalMs = GetTypicalDurationMs(completed);
         var activeAgesMs = GetAgesOfActiveMoves(snapshot, typicalMs);
         var areAllHeldUp = activeAgesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
@@ -49,21 +45,12 @@ internal static class MoveTimeEstimator
         }
 
         var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
-        if (CountMovesAfterFirstWave(series) < MinMovesAfterFirstWave)
+        if (!IsWellPastFirstWave(series))
         {
             return Unknown;
         }
 
-        // Each move counts as typicalMs of work. An active move has done as much work as it is old, and a held-up move
-        // has done none.
-        var partlyDoneWork = activeAgesMs.Sum(ageMs => Math.Min(ageMs, typicalMs));
-        var doneWork = (series.MovesNewestFirst.Count * typicalMs) + partlyDoneWork;
-        var unfinishedCount = plannedCount + snapshot.MovingShards.Count;
-        var remainingWork = (unfinishedCount * typicalMs) - partlyDoneWork;
-
-        // Moves run in parallel. If 100 s of work were done in 20 s, then a remaining 50 s of work take 10 s.
-        var elapsedMs = snapshot.ClockUnixMs - series.StartUnixMs;
-        var atCurrentPaceMs = (long)((Int128)remainingWork * elapsedMs / doneWork);
+        var atCurrentPaceMs = EstimateAtCurrentPaceMs(snapshot, plannedCount, series, activeAgesMs, typicalMs);
 
         // A single move does not get faster when fewer moves run beside it, so the last move sets a lower bound.
         return Math.Max(atCurrentPaceMs, EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs));
@@ -107,8 +94,8 @@ internal static class MoveTimeEstimator
     // If a typical move takes 10 s, a move is held up after 35 s.
     private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + HeldUpSlackMs;
 
-    // Extends the series back in time, one completed move after the other, until it meets a gap. For example, take
-    // moves that ran at 0-10 s, 40-50 s and 52-60 s, and an active move that began at 61 s. The series starts at 40 s.
+    // Extends the series back in time, one completed move after the other, until it meets a gap of over 15 s.
+    // If moves ran at 0-10 s, 40-50 s and 52-60 s, and an active move began at 61 s, the series starts at 40 s.
     private static Series FindCurrentSeries(
         List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)
     {
@@ -134,16 +121,33 @@ internal static class MoveTimeEstimator
         return new Series(earliestStartSoFarUnixMs, movesNewestFirst);
     }
 
-    // The first wave consists of the moves that started before any move of the series had ended.
-    private static int CountMovesAfterFirstWave(Series series)
+    // The first wave consists of the moves that started before any move of the series had ended. They may be unusually
+    // slow, so enough moves must have followed them to decide the median.
+    private static bool IsWellPastFirstWave(Series series)
     {
         if (series.MovesNewestFirst.Count == 0)
         {
-            return 0;
+            return false;
         }
 
         var firstEndUnixMs = series.MovesNewestFirst[^1].EndUnixMs;
-        return series.MovesNewestFirst.Count(move => move.StartUnixMs >= firstEndUnixMs);
+        var laterMoveCount = series.MovesNewestFirst.Count(move => move.StartUnixMs >= firstEndUnixMs);
+        return laterMoveCount > SampleSize / 2;
+    }
+
+    private static long EstimateAtCurrentPaceMs(
+        PlacementSnapshot snapshot, int plannedCount, Series series, long[] activeAgesMs, long typicalMs)
+    {
+        // Each move counts as typicalMs of work. An active move has done as much work as it is old, and a held-up move
+        // has done none.
+        var partlyDoneWorkMs = activeAgesMs.Sum(ageMs => Math.Min(ageMs, typicalMs));
+        var doneWorkMs = (series.MovesNewestFirst.Count * typicalMs) + partlyDoneWorkMs;
+        var unfinishedCount = plannedCount + snapshot.MovingShards.Count;
+        var remainingWorkMs = (unfinishedCount * typicalMs) - partlyDoneWorkMs;
+
+        // Moves run in parallel. If 100 s of work were done in 20 s, then a remaining 50 s of work take 10 s.
+        var elapsedMs = snapshot.ClockUnixMs - series.StartUnixMs;
+        return (long)((Int128)remainingWorkMs * elapsedMs / doneWorkMs);
     }
 
     // The time that the last move still needs. That move is a planned move, or else the youngest active move.

@@ -19,11 +19,8 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     private readonly Func<Replica, bool> takesPartAfterStop = replica =>
         replica.TakesPart && !stopping.ContainsKey(replica.WorkerId);
 
-    private readonly Func<Replica, bool> takesPartIfCurrentMaintenanceStops = replica =>
-        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.IsInMaintenance;
-
-    // A worker whose maintenance has ended may still be stopped, until its next heartbeat shows that it runs.
-    private readonly Func<Replica, bool> takesPartIfCurrentOrEndedMaintenanceStops = replica =>
+    // A worker may be stopped during its maintenance, and afterwards until a heartbeat shows that it runs.
+    private readonly Func<Replica, bool> takesPartDespiteMaintenance = replica =>
         replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
 
     /// <summary>The shards that have no majority even before the stop.</summary>
@@ -36,8 +33,8 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     public List<ulong> LosingRedundancy { get; } = [];
 
     /// <summary>
-    /// The shards that would have no majority if the workers in current or just ended maintenance stopped too. The
-    /// three lists above exclude each other, but this one overlaps the last two.
+    /// The shards that would have no majority without the stopping workers and those that may be stopped for
+    /// maintenance. Such a shard can also be in <see cref="LosingQuorum"/> or <see cref="LosingRedundancy"/>.
     /// </summary>
     public List<ulong> LosingQuorumWithMaintenance { get; } = [];
 
@@ -61,7 +58,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             LosingRedundancy.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, takesPartIfCurrentOrEndedMaintenanceStops))
+        if (!GroupMajority.IsCertain(snapshot, shard, takesPartDespiteMaintenance))
         {
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
@@ -76,12 +73,16 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         Func<ulong, bool> isOtherWorkerInMaintenance = id =>
             !stopping.ContainsKey(id) && snapshot.FindWorker(id) is { IsInMaintenance: true };
 
-        // A maintenance that has just ended is usually a passing obstacle, so count the majorities again without it.
-        var endangeredShards = LosingQuorumWithMaintenance
+        // A worker whose maintenance has just ended is usually back soon, so here it counts towards the majority.
+        Func<Replica, bool> countsTowardsMajority = replica =>
+            takesPartAfterStop(replica) && !replica.Worker!.IsInMaintenance;
+
+        var workerIds = LosingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])
             .Where(shard => shard.Hosts.Any(isOtherWorkerInMaintenance))
-            .Where(shard => !GroupMajority.IsCertain(snapshot, shard, takesPartIfCurrentMaintenanceStops));
-        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(isOtherWorkerInMaintenance);
+            .Where(shard => !GroupMajority.IsCertain(snapshot, shard, countsTowardsMajority))
+            .SelectMany(shard => shard.Hosts)
+            .Where(isOtherWorkerInMaintenance);
         return [.. workerIds.Distinct().Order()];
     }
 }

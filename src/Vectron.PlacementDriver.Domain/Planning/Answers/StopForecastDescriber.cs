@@ -10,8 +10,6 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Describes a <see cref="StopForecast"/> for an operator.</summary>
 internal static class StopForecastDescriber
 {
-    private const int FullDiskMilliPercent = 100_000;
-
     /// <summary>Returns the sentences of the forecast, ending with advice.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="forecast">What would happen if some workers stopped.</param>
@@ -23,7 +21,7 @@ internal static class StopForecastDescriber
         DescribeQuorum(forecast),
         .. DescribeDangers(snapshot, forecast),
         .. DescribeLesserEffects(forecast),
-        .. DescribeRepair(snapshot, forecast, eligibleOthers),
+        .. StopRepairDescriber.Describe(snapshot, forecast, eligibleOthers),
         GetAdvice(snapshot, forecast),
     ];
 
@@ -110,91 +108,6 @@ internal static class StopForecastDescriber
         }
     }
 
-    private static IEnumerable<string> DescribeRepair(
-        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers)
-    {
-        if (forecast.ShardCount == 0)
-        {
-            yield break;
-        }
-
-        var unsafeToRepair = GetShardsUnsafeToRepair(forecast);
-        if (!unsafeToRepair.IsEmpty)
-        {
-            var shards = Wording.FormatShards(unsafeToRepair);
-            yield return Wording.ToSentence(
-                $"{shards} would never be repaired, because new replicas might be empty; "
-                + "run 'vectron-pd doctor' for details");
-        }
-
-        if (!WouldReplaceAnyReplica(forecast))
-        {
-            yield break;
-        }
-
-        // The driver would try to repair the remaining shards, which takes suitable workers and disk space.
-        var replacements = DescribeReplacements(forecast, eligibleOthers.Length);
-        yield return $"If the stopped workers did not return, {replacements}.";
-        if (DescribeDiskSpace(snapshot, forecast, eligibleOthers) is { } diskSpace)
-        {
-            yield return diskSpace;
-        }
-    }
-
-    // These shards keep their replicas on the stopped workers, because a replacement might be empty.
-    private static ImmutableArray<ulong> GetShardsUnsafeToRepair(StopForecast forecast) =>
-        forecast.ShardsKeepingReplicas;
-
-    private static bool WouldReplaceAnyReplica(StopForecast forecast) =>
-        GetShardsUnsafeToRepair(forecast).Length != forecast.ShardCount;
-
-    private static string DescribeReplacements(StopForecast forecast, int eligibleCount)
-    {
-        var others = InvariantText.Of($"the other eligible workers ({eligibleCount})");
-        var shardsWithTooFewTargets = forecast.UnrepairableShards;
-        if (!shardsWithTooFewTargets.IsEmpty)
-        {
-            return $"{Wording.FormatShards(shardsWithTooFewTargets)} could not be repaired: "
-                + $"too few of {others} are allowed to hold these shards";
-        }
-
-        var scope = GetShardsUnsafeToRepair(forecast).IsEmpty ? "" : " of the remaining shards";
-        return $"{others} could take over every lost replica{scope}";
-    }
-
-    private static string? DescribeDiskSpace(
-        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers)
-    {
-        var stoppingWorkers = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
-        var isUsageKnown = stoppingWorkers.All(HasKnownDiskUsage) && eligibleOthers.All(HasKnownDiskUsage);
-        if (!isUsageKnown || eligibleOthers.IsEmpty)
-        {
-            return null;
-        }
-
-        var neededBytes = stoppingWorkers.Sum(GetUsedBytes);
-        var highWaterMilliPercent = snapshot.Settings.DiskHighWaterMilliPercent;
-        var freeBytes = eligibleOthers.Sum(worker => GetFreeBytes(worker, highWaterMilliPercent));
-        var warning = freeBytes >= neededBytes ? "" : ", which is too little";
-        return $"The selected workers use about {Wording.FormatBytes(neededBytes)} of disk; "
-            + $"the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark{warning}.";
-    }
-
-    private static bool HasKnownDiskUsage(Worker worker) =>
-        worker.Resources.DiskBytes > 0
-        && MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent);
-
-    private static long GetUsedBytes(Worker worker) => ToDiskBytes(worker, worker.Load.DiskMilliPercent);
-
-    private static long GetFreeBytes(Worker worker, int highWaterMilliPercent)
-    {
-        var freeMilliPercent = highWaterMilliPercent - worker.Load.DiskMilliPercent;
-        return Math.Max(0, ToDiskBytes(worker, freeMilliPercent));
-    }
-
-    private static long ToDiskBytes(Worker worker, long milliPercent) =>
-        (long)((Int128)worker.Resources.DiskBytes * milliPercent / FullDiskMilliPercent);
-
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
         var isOneWorker = forecast.WorkerIds.Length == 1;
@@ -221,7 +134,7 @@ internal static class StopForecastDescriber
     private static string GetAdviceForSafeStop(PlacementSnapshot snapshot, StopForecast forecast)
     {
         var restartAdvice = "";
-        if (WouldReplaceAnyReplica(forecast))
+        if (StopRepairDescriber.WouldReplaceAnyReplica(forecast))
         {
             var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
             restartAdvice = " Before a restart, put them in maintenance; "
