@@ -23,8 +23,8 @@ public static class CollectionStart
     private const long LongAgoUnixMs = 0;
 
     /// <summary>
-    /// Finds the start of the server's wait for elections: the last heartbeat answer that delivered a replica which is
-    /// still starting.
+    /// Finds the last heartbeat answer that delivered a replica which is still starting. The server's wait for
+    /// elections begins with that answer.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
@@ -37,7 +37,7 @@ public static class CollectionStart
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
-        var waitStartUnixMs = LongAgoUnixMs;
+        var lastAnswerUnixMs = LongAgoUnixMs;
         foreach (var id in collection.Routes.ShardIds)
         {
             // Imported and restored shards start at a higher epoch. Their workers already run them.
@@ -55,19 +55,16 @@ public static class CollectionStart
                     continue;
                 }
 
-                if (!WasDelivered(replica, collection))
+                if (!HasHeartbeatSinceCreation(replica, collection))
                 {
                     return null;
                 }
 
-                if (IsStillStarting(replica))
-                {
-                    waitStartUnixMs = Math.Max(waitStartUnixMs, EstimateDeliveryUnixMs(replica));
-                }
+                lastAnswerUnixMs = Math.Max(lastAnswerUnixMs, EstimateAnswerUnixMs(replica));
             }
         }
 
-        return waitStartUnixMs;
+        return lastAnswerUnixMs;
     }
 
     // A silent or suspect worker may never send another heartbeat. Only an extended (not basic) worker reports which
@@ -75,8 +72,8 @@ public static class CollectionStart
     private static bool CanExpectReportFrom(Worker? worker) =>
         worker is { Healthy: true, IsSuspect: false } && BasicWorkers.IsExtended(worker);
 
-    // The state does not record deliveries, so look for signs of a heartbeat since the collection was created.
-    private static bool WasDelivered(in Replica replica, Collection collection)
+    // The state does not record deliveries. But the answer to any heartbeat since the creation has delivered the shard.
+    private static bool HasHeartbeatSinceCreation(in Replica replica, Collection collection)
     {
         var worker = replica.Worker!;
         if (!worker.IsServing)
@@ -85,14 +82,8 @@ public static class CollectionStart
             return false;
         }
 
-        if (WasMissingFromLastHeartbeat(replica))
-        {
-            // The answer to that heartbeat delivered the shard.
-            return true;
-        }
-
-        var hasNamedLeader = replica.LeaderView != 0;
-        if (hasNamedLeader || replica.Shard.StartedBy.Contains(replica.WorkerId))
+        // Only a heartbeat since the creation can show that the replica does not run yet, names a leader, or started.
+        if (replica.IsStopped || replica.LeaderView != 0 || replica.Shard.StartedBy.Contains(replica.WorkerId))
         {
             return true;
         }
@@ -102,26 +93,19 @@ public static class CollectionStart
         return worker.LastHeartbeatUnixMs >= committedByUnixMs;
     }
 
-    // A new replica counts as stopped while its worker's heartbeats do not list it yet.
-    private static bool WasMissingFromLastHeartbeat(in Replica replica) => replica.IsStopped;
-
-    private static bool IsStillStarting(in Replica replica)
-    {
-        var awaitsFirstLeader = !replica.Shard.Bootstrapped;
-        return WasMissingFromLastHeartbeat(replica) || awaitsFirstLeader;
-    }
-
-    private static long EstimateDeliveryUnixMs(in Replica replica)
+    private static long EstimateAnswerUnixMs(in Replica replica)
     {
         var worker = replica.Worker!;
-        if (WasMissingFromLastHeartbeat(replica))
+        if (replica.IsStopped)
         {
-            // Use the first heartbeat that lacked the shard. If the worker has restarted since, the wait starts over.
+            // The replica does not run yet. It was delivered in the answer to the first heartbeat that lacked it. If
+            // the worker has restarted since, the wait starts over.
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
         }
 
-        // The shard was delivered by the last heartbeat at the latest.
-        return worker.LastHeartbeatUnixMs;
+        // A running replica is still starting until its shard has had a leader.
+        var isStillStarting = !replica.Shard.Bootstrapped;
+        return isStillStarting ? worker.LastHeartbeatUnixMs : LongAgoUnixMs;
     }
 
     /// <summary>
@@ -139,32 +123,8 @@ public static class CollectionStart
     /// <param name="snapshot">The state after the entry.</param>
     /// <param name="changes">The changes that the entry made.</param>
     public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes) =>
-        FindDroppedShards(changes)
+        DroppedShards.Find(changes)
             .Where(shard => ShardRetirement.IsSuperseded(snapshot, shard))
             .Select(shard => shard.Collection)
             .Distinct();
-
-    private static IEnumerable<Shard> FindDroppedShards(StateChanges changes)
-    {
-        foreach (var (oldShard, newShard) in changes.Shards)
-        {
-            if (oldShard is { Retiring: true } && HasNewRelease(oldShard, newShard))
-            {
-                yield return oldShard;
-            }
-        }
-
-        // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
-        foreach (var (oldWorker, newWorker) in changes.Workers)
-        {
-            if (oldWorker is { LastShard: not null } && newWorker is { LastShard: null })
-            {
-                yield return oldWorker.LastShard;
-            }
-        }
-    }
-
-    // A retiring shard that has left the state counts as released too.
-    private static bool HasNewRelease(Shard oldShard, Shard? newShard) =>
-        newShard is null || newShard.ReleasedBy != oldShard.ReleasedBy;
 }

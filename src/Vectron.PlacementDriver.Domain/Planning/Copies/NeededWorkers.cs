@@ -48,7 +48,13 @@ public static class NeededWorkers
     {
         // A live replica can be needed even if it does not take part, as while its group elects a new leader.
         var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
-        return couldCrash && !AreOthersMajority(replica) && IsAnotherExpectedBack(replica);
+        if (!couldCrash || AreOthersMajority(replica))
+        {
+            return false;
+        }
+
+        // The replica of a suspect worker can be both live and expected back. It is not needed for its own return.
+        return replica.State.GetReplicas(replica.Shard).Any(IsExpectedBack, exceptId: replica.WorkerId);
     }
 
     private static bool AreOthersMajority(Replica replica)
@@ -57,10 +63,6 @@ public static class NeededWorkers
         var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
         return 2 * othersTakingPart > replica.Shard.Replicas.Length;
     }
-
-    // The shard may await only this replica itself, for example if its worker is suspect. That does not count.
-    private static bool IsAnotherExpectedBack(Replica replica) =>
-        replica.State.GetReplicas(replica.Shard).Any(IsExpectedBack, exceptId: replica.WorkerId);
 
     // A replica is expected back only if its worker is away or has just restarted. Waiting for a replica that is
     // dead or cut off from its group could pause the scrub for good.
@@ -87,8 +89,8 @@ public static class NeededWorkers
         }
 
         // A shard that was created after the worker started has no old data to open.
-        var wasCreatedAfterWorkerStart = replica.WasCreatedAfterWorkerStart;
-        return !wasCreatedAfterWorkerStart && !WasCutOffAfterOpening(replica, worker);
+        var hasOldData = !replica.WasCreatedAfterWorkerStart;
+        return hasOldData && !IsKnownToHaveOpened(replica, worker);
     }
 
     private static bool HasStartedRecently(IPlacementState state, Worker worker)
@@ -98,7 +100,7 @@ public static class NeededWorkers
     }
 
     // A replica that has applied a write, and lost its leader only after the worker's startup, was already open.
-    private static bool WasCutOffAfterOpening(Replica replica, Worker worker)
+    private static bool IsKnownToHaveOpened(Replica replica, Worker worker)
     {
         if (replica.OutsideSinceUnixMs is not { } leaderLostUnixMs)
         {

@@ -23,18 +23,21 @@ public static class ScrubNeeds
             return SurplusCheck.Waived;
         }
 
-        if (!SurplusRule.NeedsScrub(state, shard))
+        var requiresComparison = SurplusRule.NeedsScrub(state, shard);
+        if (!requiresComparison)
         {
             return SurplusCheck.None;
         }
 
-        var needsNewScrub = !SurplusRule.WasCompared(state, shard) || HasComparisonExpired(state, shard);
-        return needsNewScrub ? SurplusCheck.Due : SurplusCheck.Done;
-    }
+        if (!SurplusRule.WasCompared(state, shard))
+        {
+            return SurplusCheck.Due;
+        }
 
-    // A comparison expires as writes and time pass. The next removal then reports that it awaits a scrub.
-    private static bool HasComparisonExpired(IPlacementState state, Shard shard) =>
-        ExplainWaitingRemoval(state, shard) is { Code: MessageCode.RemovalAwaitsScrub };
+        // A comparison expires as writes and time pass.
+        var awaitsNewerScrub = ExplainWaitingRemoval(state, shard) is { Code: MessageCode.RemovalAwaitsScrub };
+        return awaitsNewerScrub ? SurplusCheck.Due : SurplusCheck.Done;
+    }
 
     /// <summary>
     /// Explains why removing the next surplus replica might lose vectors. Null if that replica may go, if the shard has
@@ -55,9 +58,13 @@ public static class ScrubNeeds
     }
 
     /// <summary>
-    /// Returns the revision at or after which a scrub must begin to meet the shard's needs. Null if neither a
-    /// distrusted copy nor a removal is waiting for a scrub.
+    /// Returns the revision at which the shard's latest need for a scrub arose. A scrub that began earlier cannot meet
+    /// that need. Null if neither a distrusted copy nor a removal is waiting for a scrub.
     /// </summary>
+    /// <remarks>
+    /// <see cref="ScrubTiming"/> lets a shard go first if its need is newer than its last visit. So the expiry of a
+    /// comparison does not count as a new need, or a shard whose removal is paused would go first again and again.
+    /// </remarks>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
         var forRemoval = FindRevisionForRemoval(state, shard);
@@ -77,19 +84,17 @@ public static class ScrubNeeds
             return null;
         }
 
-        // Each removal calls for a newer scrub.
-        if (HasComparedReplicaLeft(state, shard))
-        {
-            return shard.Scrub!.ComparedRevision + 1;
-        }
-
-        // Surplus.Revision is when an event, such as a restart, last made earlier scrubs worthless. An expired
-        // comparison does not raise the result, or a shard with a paused removal would jump the queue again and again.
-        return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
+        return WasReplicaRemovedSinceComparison(state, shard)
+            ? shard.Scrub!.ComparedRevision + 1
+            : GetRevisionOfLastInvalidation(shard);
     }
 
-    private static bool HasComparedReplicaLeft(IPlacementState state, Shard shard) =>
+    private static bool WasReplicaRemovedSinceComparison(IPlacementState state, Shard shard) =>
         SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
+
+    // An event such as a restart invalidates all earlier scrubs.
+    private static long GetRevisionOfLastInvalidation(Shard shard) =>
+        shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
 
     // Each record holds a reason against one copy, and the revision at which that reason arose.
     private static long? FindRevisionForDistrustedCopies(IPlacementState state, Shard shard)

@@ -1,7 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -18,6 +16,10 @@ internal static class ScrubTiming
     private const long MinPauseMs = 10_000;
     private const long FewWritesPauseMs = 600_000;
     private const long WorkerAwayPauseMs = FewWritesPauseMs;
+    private const long RoutinePauseMs = DayMs;
+
+    // An unchanged shard is overdue after two days. It is elevated half a day earlier, so that changed shards cannot
+    // keep it waiting until then.
     private const long NearlyOverduePauseMs = 3 * DayMs / 2;
 
     /// <summary>The order in which due shards are visited.</summary>
@@ -52,38 +54,37 @@ internal static class ScrubTiming
     private static Urgency? FindUrgencyOfNextVisit(
         PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, long sinceVisitMs)
     {
-        var wantedRevision = ScrubNeeds.FindWantedRevision(snapshot, shard);
-        var isWanted = wantedRevision.HasValue;
-        var isWantedSinceLastVisit = wantedRevision > scrub.VisitRevision;
-
         // A shard does not go first if its last visit missed a replica. Otherwise a hung worker, whose every heartbeat
         // raises the wanted revision, would keep all other shards waiting.
+        var wantedRevision = ScrubNeeds.FindWantedRevision(snapshot, shard);
         var missedReplica = LastVisitMissedReplica(scrub);
-        if (isWantedSinceLastVisit && !missedReplica)
+        if (wantedRevision is { } revision && revision > scrub.VisitRevision && !missedReplica)
         {
             return Urgency.NewlyWanted;
         }
 
-        // A scrubber must not spend its whole rate on a few busy shards.
-        if (sinceVisitMs < MinPauseMs)
+        if (MustWait(snapshot, shard, missedReplica, sinceVisitMs))
         {
             return null;
         }
 
-        // While a worker is away, repeated visits would only keep the other workers busy.
-        var wouldMissAgain = missedReplica && snapshot.GetReplicas(shard).Any(IsStillAway);
-        if (wouldMissAgain && sinceVisitMs < WorkerAwayPauseMs)
-        {
-            return null;
-        }
-
-        if (sinceVisitMs >= GetPauseBeforeElevatedVisitMs(snapshot, shard, scrub, isWanted))
+        // A wanted scrub is repeated, unless the shard is still empty and has nothing to compare.
+        var appliedIndex = CopyProof.GetHighestAppliedIndex(snapshot, shard);
+        var isStillEmpty = scrub.WasEmpty == true && appliedIndex == scrub.AppliedIndex;
+        if (wantedRevision.HasValue && !isStillEmpty)
         {
             return Urgency.Elevated;
         }
 
-        var isRoutineVisitDue = sinceVisitMs >= DayMs || missedReplica;
-        return isRoutineVisitDue ? Urgency.Routine : null;
+        return ChangeSinceVisit.Estimate(snapshot, shard, scrub, appliedIndex) switch
+        {
+            ChangeSinceVisit.Extent.Much => Urgency.Elevated,
+            ChangeSinceVisit.Extent.Little when sinceVisitMs >= FewWritesPauseMs => Urgency.Elevated,
+            ChangeSinceVisit.Extent.None when sinceVisitMs >= NearlyOverduePauseMs => Urgency.Elevated,
+            ChangeSinceVisit.Extent.None when sinceVisitMs >= RoutinePauseMs => Urgency.Routine,
+            _ when missedReplica => Urgency.Routine,
+            _ => null,
+        };
     }
 
     private static bool LastVisitMissedReplica(ScrubRecord scrub)
@@ -94,75 +95,21 @@ internal static class ScrubTiming
         return !hasReadAllReplicas && !foundAllEmpty;
     }
 
-    private static bool IsStillAway(Replica replica) =>
-        FindWorkerWithDisk(replica) is { Healthy: false } worker && !HasStartedSinceVisit(worker, replica.Shard.Scrub!);
-
-    private static long GetPauseBeforeElevatedVisitMs(
-        PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, bool isWanted)
+    private static bool MustWait(PlacementSnapshot snapshot, Shard shard, bool missedReplica, long sinceVisitMs)
     {
-        var appliedIndex = CopyProof.GetHighestAppliedIndex(snapshot, shard);
-        var wasWritten = appliedIndex != scrub.AppliedIndex;
-
-        // A wanted scrub is repeated soon, unless the shard is empty and has nothing to compare.
-        var mayHoldVectors = wasWritten || scrub.WasEmpty != true;
-        var needsRepeat = isWanted && mayHoldVectors;
-        if (needsRepeat || MayHaveChangedMuch(snapshot, shard, scrub, appliedIndex))
-        {
-            return MinPauseMs;
-        }
-
-        // A few writes can wait, because a replica that misses a few entries catches up from the log and loses nothing.
-        if (wasWritten || MayHaveChangedUnseen(snapshot, shard, scrub))
-        {
-            return FewWritesPauseMs;
-        }
-
-        // An unchanged shard is overdue after two days. It is elevated half a day earlier, so that changed shards
-        // cannot keep it waiting until then.
-        return NearlyOverduePauseMs;
-    }
-
-    private static bool MayHaveChangedMuch(
-        PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, ulong appliedIndex)
-    {
-        var isUnscrubbedSinceRestoreImportOrFreeze = shard.NeedsScrub;
-        if (isUnscrubbedSinceRestoreImportOrFreeze)
+        // A scrubber must not spend its whole rate on a few busy shards.
+        if (sinceVisitMs < MinPauseMs)
         {
             return true;
         }
 
-        var hasManyWrites = appliedIndex >= scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
-        return hasManyWrites || snapshot.GetReplicas(shard).Any(IsNewOrRestarted);
+        // While a worker is away, repeated visits would only keep the other workers busy.
+        var wouldMissAgain = missedReplica && snapshot.GetReplicas(shard).Any(IsStillAway);
+        return wouldMissAgain && sinceVisitMs < WorkerAwayPauseMs;
     }
 
-    // A restart can damage a search index without any write.
-    private static bool IsNewOrRestarted(Replica replica)
-    {
-        if (FindWorkerWithDisk(replica) is not { } worker)
-        {
-            return false;
-        }
-
-        var scrub = replica.Shard.Scrub!;
-        return HasStartedSinceVisit(worker, scrub) || !scrub.ComparedIds.Contains(worker.Id);
-    }
-
-    // An unchanged applied index is not relied on if the copies differed, or if a worker does not report its index.
-    private static bool MayHaveChangedUnseen(PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub) =>
-        scrub.Differences is not null || snapshot.GetReplicas(shard).Any(ReportsNoAppliedIndex);
-
-    private static bool ReportsNoAppliedIndex(Replica replica)
-    {
-        if (FindWorkerWithDisk(replica) is not { } worker)
-        {
-            return false;
-        }
-
-        return worker.IsBasic || !ReplicaIndexes.AreReported(worker);
-    }
-
-    private static Worker? FindWorkerWithDisk(in Replica replica) => replica.IsDiskLost ? null : replica.Worker;
-
-    private static bool HasStartedSinceVisit(Worker worker, ScrubRecord scrub) =>
-        worker.RegisteredUnixMs > scrub.VisitUnixMs;
+    // A worker that has started since the visit has come back, even if it is unhealthy now.
+    private static bool IsStillAway(Replica replica) =>
+        replica is { IsDiskLost: false, Worker: { Healthy: false } worker }
+        && !ChangeSinceVisit.HasStartedSinceVisit(worker, replica.Shard.Scrub!);
 }

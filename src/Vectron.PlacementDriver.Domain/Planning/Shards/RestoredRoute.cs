@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <remarks>
 /// A reported epoch is safe only if membership changes explain it. If the backup has epoch 5 and one member has joined
 /// since, then 6 is safe. 7 is not, because a deletion or a split may have raised the epoch to stop requests.
+/// 4 is safe only if the backup was taken during a move, and 4 was an earlier epoch of that move: the group lagged.
 /// </remarks>
 internal static class RestoredRoute
 {
@@ -29,6 +30,7 @@ internal static class RestoredRoute
             return null;
         }
 
+        // The shard's replicas and its move are those of the backup. The group may have changed since.
         var backupEpoch = shard.Epoch - raisedBy;
         if (FindCurrentMembers(shard, backupEpoch) is not { } currentMembers)
         {
@@ -43,21 +45,21 @@ internal static class RestoredRoute
         }
 
         var reportedEpoch = shard.GetReportedEpoch(routeLeader.Id);
-        if (!IsSafeEpoch(shard, backupEpoch, currentMembers, reportedEpoch))
+        var isEpochSafe = reportedEpoch < backupEpoch
+            ? IsEarlierEpochOfMove(shard, reportedEpoch)
+            : reportedEpoch - backupEpoch <= CountMemberChangesSinceBackup(shard, currentMembers);
+        if (!isEpochSafe)
         {
             return null;
         }
 
         // A route has a single epoch, so it leaves out the members that report another epoch than its leader.
         var targets = reportingMembers.RemoveAll(worker => shard.GetReportedEpoch(worker.Id) != reportedEpoch);
-
-        // Published is set only to give gateways the reported epoch. The targets say which workers they call.
-        var published = new Membership(reportedEpoch, shard.Replicas);
-        var routedShard = shard with { LeaderId = routeLeader.Id, Published = published };
+        var routedShard = WithLeaderAndEpoch(shard, routeLeader.Id, reportedEpoch);
         return new ShardStatus(routedShard, routeLeader, targets, IsReady: snapshot.HasLeader(shard));
     }
 
-    // Shard.Replicas is from the backup, and the group may have changed since. Returns null if its members are unknown.
+    // Returns null if the members are unknown.
     private static ImmutableArray<ulong>? FindCurrentMembers(Shard shard, ulong backupEpoch)
     {
         if (shard.Reported is { } leaderReport)
@@ -81,23 +83,17 @@ internal static class RestoredRoute
     private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> currentMembers, ulong workerId) =>
         currentMembers.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
 
-    private static bool IsSafeEpoch(
-        Shard shard, ulong backupEpoch, ImmutableArray<ulong> currentMembers, ulong reportedEpoch)
-    {
-        // The backup may have been taken during a move. The group may then have lagged behind Shard.Replicas, at one of
-        // the move's earlier memberships.
-        var earlierMemberships = shard.Move?.Earlier ?? [];
-        if (reportedEpoch < backupEpoch)
-        {
-            return earlierMemberships.Any(membership => membership.Epoch == reportedEpoch);
-        }
+    private static bool IsEarlierEpochOfMove(Shard shard, ulong epoch) =>
+        GetEarlierMemberships(shard).Any(membership => membership.Epoch == epoch);
 
-        // Each member that joined or left since the backup explains one step of the epoch. It is unknown which
-        // membership the group had at the backup, so assume the one that needs the fewest changes.
-        var possibleMembersAtBackup = earlierMemberships.Select(earlier => earlier.Replicas).Append(shard.Replicas);
-        var explainedSteps = possibleMembersAtBackup.Min(atBackup => CountChanges(atBackup, currentMembers));
-        return reportedEpoch - backupEpoch <= (ulong)explainedSteps;
+    // It is unknown which membership the group had at the backup, so assume the one that needs the fewest changes.
+    private static ulong CountMemberChangesSinceBackup(Shard shard, ImmutableArray<ulong> currentMembers)
+    {
+        var possibleAtBackup = GetEarlierMemberships(shard).Select(earlier => earlier.Replicas).Append(shard.Replicas);
+        return (ulong)possibleAtBackup.Min(atBackup => CountChanges(atBackup, currentMembers));
     }
+
+    private static ImmutableArray<Membership> GetEarlierMemberships(Shard shard) => shard.Move?.Earlier ?? [];
 
     private static int CountChanges(ImmutableArray<ulong> atBackup, ImmutableArray<ulong> current)
     {
@@ -105,4 +101,8 @@ internal static class RestoredRoute
         var joinedCount = current.Count(id => !atBackup.Contains(id));
         return leftCount + joinedCount;
     }
+
+    // Gateways get the epoch of the published membership. Its replicas are only a filler: gateways call the targets.
+    private static Shard WithLeaderAndEpoch(Shard shard, ulong leaderId, ulong epoch) =>
+        shard with { LeaderId = leaderId, Published = new Membership(epoch, shard.Replicas) };
 }

@@ -119,7 +119,7 @@ internal static class RouteRanking
 
     private static RouteTier GetLiveTierOfUnverifiedOrIncompleteCopy(in Replica replica)
     {
-        if (replica.TakesPart && ScrubDifferences.LackedNothing(replica))
+        if (replica.TakesPart && ScrubDifferences.HasPassedScrubSinceDistrust(replica))
         {
             return replica.HasPoorIndex ? RouteTier.ComparedWithPoorIndex : RouteTier.Compared;
         }
