@@ -62,7 +62,7 @@ public static class ChangeWarnings
         }
 
         // The obstacle says why the worker's replicas would get no complete replacements.
-        if (new ReplicaAdvice(snapshot).FindRepairObstacle(worker) is { } obstacle)
+        if (new ReplicaAdvice(snapshot).FindObstacleToReplacing(worker) is { } obstacle)
         {
             yield return Wording.ToSentence(obstacle);
         }

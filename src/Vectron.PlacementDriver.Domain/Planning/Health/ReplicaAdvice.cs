@@ -24,6 +24,13 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     private readonly bool newReplicasMayStartEmpty =
         !snapshot.Settings.TrustsReplicas && snapshot.Workers.Values.Any(TakesReplicasWithoutFullSnapshots);
 
+    private enum Obstacle
+    {
+        None,
+        BasicWorker,
+        NoFullSnapshots,
+    }
+
     /// <summary>
     /// Adapts the advice in a refused command's message before the caller gets it. The outcome that the state machine
     /// stores does not change.
@@ -33,68 +40,50 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 
     /// <summary>Adapts advice that adds replicas to the shards. The result is "ADVICE. But OBSTACLE".</summary>
     internal string AppendObstacle(IEnumerable<ulong> shardIds, string advice) =>
-        JoinWithBut(advice, FindRepairObstacle(shardIds));
+        JoinWithBut(advice, DescribeObstacle(shardIds));
 
     /// <summary>Adapts advice that gives up a worker or its disk. The result is "ADVICE. But OBSTACLE".</summary>
-    internal string AppendObstacle(Worker worker, string advice) => JoinWithBut(advice, FindRepairObstacle(worker));
+    internal string AppendObstacle(Worker worker, string advice) =>
+        JoinWithBut(advice, FindObstacleToReplacing(worker));
 
     /// <summary>Adapts advice that prepares for repairs. The result is "first REMEDY, and only then ADVICE".</summary>
-    internal string PrependRemedy(IEnumerable<ulong> shardIds, string advice)
+    internal string PrependRemedy(IEnumerable<ulong> shardIds, string advice) => FindObstacle(shardIds) switch
     {
-        if (IsAnyBlockedByBasicWorker(shardIds))
-        {
-            return $"first use workers that report members and announce full_snapshots, and only then {advice}. "
-                + $"Until then, no replica can move; {SeeBasicManual}";
-        }
+        Obstacle.BasicWorker =>
+            $"first use workers that report members and announce full_snapshots, and only then {advice}. "
+            + $"Until then, no replica can move; {SeeBasicManual}",
+        Obstacle.NoFullSnapshots =>
+            $"first use workers that announce full_snapshots, and only then {advice}. "
+            + "Until then, new replicas start empty, and more workers can leave a refill without a donor; "
+            + "see docs/vectron-workers.md",
+        _ => advice,
+    };
 
-        if (MayGetEmptyReplicasLater(shardIds))
-        {
-            return $"first use workers that announce full_snapshots, and only then {advice}. "
-                + "Until then, new replicas start empty, and more workers can leave a refill without a donor; "
-                + "see docs/vectron-workers.md";
-        }
-
-        return advice;
-    }
-
-    /// <summary>Adapts advice that needs moves right now, so an obstacle that arises later does not matter.</summary>
+    /// <summary>Like <see cref="PrependRemedy"/>, but keeps the advice if all the shards can move right now.</summary>
     internal string PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, string advice) =>
         FindUnmovable(shardIds).Any() ? PrependRemedy(shardIds, advice) : advice;
 
     /// <summary>Says what it means that the shards have no spare worker.</summary>
-    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } obstacle
+    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => DescribeObstacle(shardIds) is { } obstacle
         ? $"no spare worker, but one would repair nothing: {obstacle}"
         : "no spare worker: a dead replica can be replaced only after you add a worker";
 
-    /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
-    internal string? FindRepairObstacle(Worker worker)
+    /// <summary>
+    /// Says why a worker's replicas would get no complete replacements; null if they would. Besides the two usual
+    /// obstacles, the worker may hold the only replica of a shard.
+    /// </summary>
+    internal string? FindObstacleToReplacing(Worker worker)
     {
         var holdsSoleReplicaOfShard = GetActiveShards(worker.Shards)
             .Where(shard => shard is { Bootstrapped: true, Replicas.Length: 1 })
             .Any(shard => shard.Replicas[0] == worker.Id);
         return holdsSoleReplicaOfShard
             ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
-            : FindRepairObstacle(worker.Shards);
-    }
-
-    /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
-    internal string? FindRepairObstacle(IEnumerable<ulong> shardIds)
-    {
-        if (IsAnyBlockedByBasicWorker(shardIds))
-        {
-            return "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
-        }
-
-        if (MayGetEmptyReplicasLater(shardIds))
-        {
-            return "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
-        }
-
-        return null;
+            : DescribeObstacle(worker.Shards);
     }
 
     /// <summary>Whether a repair could give each of the shards a complete new replica.</summary>
-    internal bool WouldNewReplicasBeComplete(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is null;
+    internal bool WouldNewReplicasBeComplete(IEnumerable<ulong> shardIds) => FindObstacle(shardIds) == Obstacle.None;
 
     /// <summary>Finds the shards whose replicas cannot move right now.</summary>
     internal IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) =>
@@ -104,26 +93,34 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal bool IsAnyBlockedByBasicWorker(IEnumerable<ulong> shardIds) =>
         hasBasicWorkers && GetActiveShards(shardIds).Any(IsBlockedByBasicWorker);
 
-    private bool IsBlockedByBasicWorker(Shard shard)
+    private string? DescribeObstacle(IEnumerable<ulong> shardIds) => FindObstacle(shardIds) switch
     {
-        if (!hasBasicWorkers)
+        Obstacle.BasicWorker => "workers that report only shard leaders get no new replicas; " + SeeBasicManual,
+        Obstacle.NoFullSnapshots =>
+            "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md",
+        _ => null,
+    };
+
+    private Obstacle FindObstacle(IEnumerable<ulong> shardIds)
+    {
+        if (IsAnyBlockedByBasicWorker(shardIds))
         {
-            return false;
+            return Obstacle.BasicWorker;
         }
 
-        // FindBasicHost skips dead replicas. They block the shard only if it has no other kind of worker.
-        var hasLivingBasicHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
-        return hasLivingBasicHost || AreAllReplicasOnBasicWorkers(shard);
+        // Even an unwritten shard counts, because it is expected to get writes before it needs a repair.
+        return newReplicasMayStartEmpty && GetActiveShards(shardIds).Any() ? Obstacle.NoFullSnapshots : Obstacle.None;
     }
 
-    private bool AreAllReplicasOnBasicWorkers(Shard shard) => shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
+    private bool IsBlockedByBasicWorker(Shard shard) =>
+        hasBasicWorkers && (HasLivingBasicHost(shard) || HasOnlyBasicReplicas(shard));
+
+    private bool HasLivingBasicHost(Shard shard) => BasicWorkers.FindBasicHost(snapshot, shard) != 0;
+
+    private bool HasOnlyBasicReplicas(Shard shard) => shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
 
     private bool MayGetEmptyReplicaNow(Shard shard) =>
         newReplicasMayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard);
-
-    // Every active shard counts, because even an unwritten one is expected to get writes before it needs a repair.
-    private bool MayGetEmptyReplicasLater(IEnumerable<ulong> shardIds) =>
-        newReplicasMayStartEmpty && GetActiveShards(shardIds).Any();
 
     // Skips unknown ids, and shards that are retiring or forming.
     private IEnumerable<Shard> GetActiveShards(IEnumerable<ulong> shardIds) =>

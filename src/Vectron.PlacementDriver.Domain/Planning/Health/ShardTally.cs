@@ -95,7 +95,13 @@ public readonly record struct ShardTally(
         }
 
         return new ShardTally(
-            shard, liveCount, usableCount, completeCount, unverifiedCount, inDoubtCount, state.HasLeader(shard));
+            shard,
+            liveCount,
+            usableCount,
+            completeCount,
+            unverifiedCount,
+            UnprovenCount: inDoubtCount,
+            state.HasLeader(shard));
     }
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>

@@ -12,6 +12,8 @@ internal sealed class RackSpreadChecker : SpreadChecker
 {
     public override string Name => "rack-spread";
 
+    protected override bool IsEmptierRackEnough => true;
+
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         InvariantText.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InRack} replicas in one rack");
 
@@ -26,10 +28,6 @@ internal sealed class RackSpreadChecker : SpreadChecker
 
     protected override bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack) =>
         replicasInRack > 1;
-
-    // A replica's neighbours are the shard's other replicas in its zone or rack. Any improvement will do: fewer
-    // neighbours in the zone, or equally many in the zone and fewer in the rack.
-    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => neighbours;
 
     protected override CodedMessage DescribeMoveReason(
         Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)

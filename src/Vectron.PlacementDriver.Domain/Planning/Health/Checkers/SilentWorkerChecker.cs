@@ -36,7 +36,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
     private static string AdviseRestart(HealthContext context, Worker worker)
     {
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
-        if (context.Advice.FindRepairObstacle(worker) is { } obstacle)
+        if (context.Advice.FindObstacleToReplacing(worker) is { } obstacle)
         {
             return $"start it again with its data directory. Run {command} only if that is lost, because {obstacle}";
         }

@@ -23,6 +23,12 @@ internal abstract class SpreadChecker : ShardChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
+    /// <summary>
+    /// A zone with fewer neighbours is always a better place for a replica. This says whether a rack with fewer
+    /// neighbours is one too, if its zone has as many as the replica has now.
+    /// </summary>
+    protected abstract bool IsEmptierRackEnough { get; }
+
     // Crowding is a violation only if one of the crowded replicas has a better place to go.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         IsShardCrowded(context, tally.Shard) && FindSourcesWithBetterPlace(context, tally.Shard).Any();
@@ -37,7 +43,7 @@ internal abstract class SpreadChecker : ShardChecker
         var source = ChooseSource(planning, shard);
         var neighbours = Topology.CountNeighbours(planning.Snapshot, shard, source.Location, source.Id);
         var reason = DescribeMoveReason(shard, source.Location, neighbours);
-        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, source.Id, reason, GetNeighbourLimit(neighbours));
+        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, source.Id, reason, GetExclusiveLimit(neighbours));
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -67,14 +73,6 @@ internal abstract class SpreadChecker : ShardChecker
 
     /// <summary>Whether a place with so many of the shard's replicas in its zone and its rack is crowded.</summary>
     protected abstract bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack);
-
-    /// <summary>
-    /// Defines a better place for a replica: a place where it has fewer neighbours than the returned limit. The zone
-    /// counts decide, and the rack counts only break a tie. A subclass can thus accept another rack of an equally
-    /// crowded zone, or insist on a less crowded zone.
-    /// </summary>
-    /// <param name="neighbours">How many neighbours the replica has now.</param>
-    protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a location.</summary>
     protected abstract CodedMessage DescribeMoveReason(
@@ -126,12 +124,17 @@ internal abstract class SpreadChecker : ShardChecker
                 continue;
             }
 
-            if (topology.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
+            if (topology.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetExclusiveLimit(neighbours)))
             {
                 yield return worker;
             }
         }
     }
+
+    // A better place has fewer neighbours than this limit. Places are compared by zone first, and then by rack. No rack
+    // has fewer than 0 neighbours, so (2, 0) admits only the zones with 0 or 1.
+    private (int InZone, int InRack) GetExclusiveLimit((int InZone, int InRack) neighbours) =>
+        IsEmptierRackEnough ? neighbours : (neighbours.InZone, InRack: 0);
 
     // The criteria are compared in order. A higher number wins, and true wins over false.
     private Worker ChooseSource(MovePlanning planning, Shard shard) =>

@@ -14,6 +14,9 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 {
     public override string Name => "zone-spread";
 
+    // A replica must move to a less crowded zone.
+    protected override bool IsEmptierRackEnough => false;
+
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         InvariantText.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InZone} replicas in one zone");
 
@@ -35,14 +38,6 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
     {
         var evenShareRoundedUp = (shard.Replicas.Length + topology.ZoneCount - 1) / topology.ZoneCount;
         return replicasInZone > evenShareRoundedUp;
-    }
-
-    // A replica's neighbours are the shard's other replicas in its zone or rack.
-    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours)
-    {
-        // The replica must move to a zone with fewer neighbours. The rack limit applies only to zones with equally
-        // many, and 0 rules them all out.
-        return (neighbours.InZone, InRack: 0);
     }
 
     protected override CodedMessage DescribeMoveReason(
