@@ -25,8 +25,8 @@ public sealed class HeartbeatBuffer
 
     /// <summary>
     /// Raised for every heartbeat that this node receives as the leader, even if the heartbeat is not buffered or is
-    /// never committed. A heartbeat that is buffered and then goes through the log after all raises it twice. Handlers
-    /// run on several threads: they must be quick and must not throw.
+    /// never committed. Both <see cref="Record"/> and <see cref="PrepareForLog"/> raise it, so a handler may see one
+    /// heartbeat twice. Handlers run on several threads: they must be quick and must not throw.
     /// </summary>
     public event Action<RecordHeartbeat>? Received;
 
@@ -41,19 +41,14 @@ public sealed class HeartbeatBuffer
     public static bool IsFull(RecordSteadyBeats heartbeats) => SteadyBeatsBuilder.IsFull(heartbeats);
 
     /// <summary>
-    /// Checks whether a proposal is a steady heartbeat, which needs no log entry of its own; see
-    /// <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an idempotency key always goes through the log, because
-    /// the key must be stored.
+    /// Returns the worker as a steady heartbeat would leave it, but records nothing. A steady heartbeat needs no log
+    /// entry of its own; see <see cref="SteadyHeartbeat.Evaluate"/>. A proposal with an idempotency key is never
+    /// steady, because the key must be stored.
     /// </summary>
     /// <returns>The worker with the heartbeat applied; null when the proposal has to go through the log.</returns>
     public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs)
     {
-        if (key is not null)
-        {
-            return null;
-        }
-
-        if (command is not RecordHeartbeat heartbeat)
+        if (key is not null || command is not RecordHeartbeat heartbeat)
         {
             return null;
         }
@@ -80,7 +75,7 @@ public sealed class HeartbeatBuffer
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(
         PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) =>
-        candidates.RemoveAll(silent => FindPair(state, silent.WorkerId) is { HasLaterHeartbeatToWrite: true });
+        candidates.RemoveAll(silent => FindPair(state, silent.WorkerId) is { HasLaterTimeToWrite: true });
 
     private StoredAndBufferedWorker? FindPair(PlacementSnapshot state, ulong workerId)
     {
@@ -106,65 +101,71 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Gives proposals what they need from this buffer just before they are appended, because the state machine cannot
-    /// see the buffer. A report of suspects loses the workers that have sent a heartbeat since. If a worker registers
-    /// again, a new first proposal writes its buffered data, because the state machine needs the progress that its
-    /// replicas last reported. Also raises <see cref="Received"/> for each heartbeat among the proposals.
+    /// Updates proposals from this buffer just before they are appended, because the state machine cannot see the
+    /// buffer. Also raises <see cref="Received"/> for each heartbeat among them.
     /// </summary>
-    public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
+    public ImmutableArray<Proposal> PrepareForLog(
+        PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
-        SortedDictionary<ulong, StoredAndBufferedWorker>? reregisteringWorkers = null;
+        RaiseReceived(proposals);
+        var updated = DropSuspectsHeardSinceReport(proposals);
+        return PrependDataOfReregisteringWorkers(state, updated, unixMs);
+    }
+
+    private void RaiseReceived(ImmutableArray<Proposal> proposals)
+    {
+        foreach (var proposal in proposals)
+        {
+            if (proposal.Command is RecordHeartbeat heartbeat)
+            {
+                Received?.Invoke(heartbeat);
+            }
+        }
+    }
+
+    // A report of suspects names each worker's last heartbeat. Another may have arrived since the report was proposed.
+    private ImmutableArray<Proposal> DropSuspectsHeardSinceReport(ImmutableArray<Proposal> proposals)
+    {
+        var updated = proposals;
         for (var i = 0; i < proposals.Length; i++)
         {
-            switch (proposals[i].Command)
+            if (proposals[i].Command is MarkWorkersSuspect report && !report.Workers.IsDefault)
             {
-                case RecordHeartbeat heartbeat:
-                    Received?.Invoke(heartbeat);
-                    break;
-                case MarkWorkersSuspect report when !report.Workers.IsDefault:
-                    proposals = proposals.SetItem(i, proposals[i] with { Command = WithoutWorkersHeardSince(report) });
-                    break;
-                case RegisterWorker registration:
-                    if (FindWorkerWithUnwrittenData(state, registration.RaftAddress) is { } pair)
-                    {
-                        reregisteringWorkers ??= [];
-                        reregisteringWorkers[pair.Stored.Id] = pair;
-                    }
-
-                    break;
+                var stillSuspect = report.Workers.RemoveAll(HasSentHeartbeatSinceReport);
+                updated = updated.SetItem(i, proposals[i] with { Command = new MarkWorkersSuspect(stillSuspect) });
             }
         }
 
-        return reregisteringWorkers is null ? proposals : PrependBufferedData(proposals, reregisteringWorkers, unixMs);
+        return updated;
     }
-
-    // The report names each worker's last heartbeat. Another may have arrived since the report was proposed.
-    private MarkWorkersSuspect WithoutWorkersHeardSince(MarkWorkersSuspect report) =>
-        new(report.Workers.RemoveAll(HasSentHeartbeatSinceReport));
 
     private bool HasSentHeartbeatSinceReport(SilentWorker silent) =>
         WithLatestHeartbeat(silent).LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs;
 
-    private StoredAndBufferedWorker? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
+    // When a worker registers again, the state machine needs the progress that its replicas last reported. So the
+    // worker's buffered data must reach the log before the registration does.
+    private ImmutableArray<Proposal> PrependDataOfReregisteringWorkers(
+        PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
-        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var workerId))
+        SortedDictionary<ulong, StoredAndBufferedWorker>? workersToWrite = null;
+        foreach (var proposal in proposals)
         {
-            return null;
+            if (proposal.Command is RegisterWorker registration
+                && state.WorkerIdsByRaftAddress.TryGetValue(registration.RaftAddress, out var workerId)
+                && FindPair(state, workerId) is { HasUnwrittenData: true } pair)
+            {
+                workersToWrite ??= [];
+                workersToWrite[pair.Stored.Id] = pair;
+            }
         }
 
-        if (FindPair(state, workerId) is not { } pair)
+        if (workersToWrite is null)
         {
-            return null;
+            return proposals;
         }
 
-        return pair.HasAnyUnwrittenValue ? pair : null;
-    }
-
-    private ImmutableArray<Proposal> PrependBufferedData(
-        ImmutableArray<Proposal> proposals, SortedDictionary<ulong, StoredAndBufferedWorker> workers, long unixMs)
-    {
         var proposalId = Guid.CreateVersion7();
-        var command = commandBuilder.BuildWithAllData(workers.Values, unixMs);
+        var command = commandBuilder.BuildWithAllData(workersToWrite.Values, unixMs);
         return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
@@ -189,7 +190,7 @@ public sealed class HeartbeatBuffer
 
             var pair = new StoredAndBufferedWorker(stored, bufferedWorker);
             var storedAgeMs = unixMs - stored.LastHeartbeatUnixMs;
-            if (storedAgeMs >= intervalMs && pair.HasLaterHeartbeatToWrite)
+            if (storedAgeMs >= intervalMs && pair.HasLaterTimeToWrite)
             {
                 due.Add(pair);
             }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Heartbeats;
 internal readonly record struct StoredAndBufferedWorker(Worker Stored, Worker Buffered)
 {
     /// <summary>Whether the buffer has a later heartbeat than the state, and the state would still take it.</summary>
-    public bool HasLaterHeartbeatToWrite
+    public bool HasLaterTimeToWrite
     {
         get
         {
@@ -21,5 +21,5 @@ internal readonly record struct StoredAndBufferedWorker(Worker Stored, Worker Bu
     /// Whether the state lacks any of the buffered heartbeat's data. That can be so even after the heartbeat was
     /// written, because most writes leave out minor changes of the load and the applied indexes.
     /// </summary>
-    public bool HasAnyUnwrittenValue => Stored.WithHeartbeatDataOf(Buffered) != Stored;
+    public bool HasUnwrittenData => Stored.WithHeartbeatDataOf(Buffered) != Stored;
 }
