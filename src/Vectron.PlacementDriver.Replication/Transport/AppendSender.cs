@@ -18,10 +18,12 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// all earlier requests.
 /// </summary>
 /// <remarks>
-/// A request starts under the send lock, so that requests leave in the order of their sequence numbers. Its response is
-/// awaited outside the lock, so that several requests can be in flight.
+/// An <em>exchange</em> is one request and its response. Each sending method starts <see cref="ExchangeAsync"/> under
+/// the send lock, so that requests leave in the order of their sequence numbers. It releases the lock without waiting
+/// for the response, so that several requests can be in flight.
 /// </remarks>
-internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
+internal sealed class AppendSender(
+    PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
 {
     private const int EntryOverheadBytes = 16;
     private readonly KeyValuePair<string, object?> peerTag =
@@ -30,7 +32,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress progress = new();
 
-    // StartRequestAsync raises these counters under the send lock, and lowers them without it when the request ends.
+    // An exchange raises these counters under the send lock, and lowers them without the lock when it ends.
     private int requestsInFlight;
     private int requestsWithEntriesInFlight;
     private long bytesInFlight;
@@ -50,7 +52,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc cref="FollowerProgress.MatchIndex"/>
     public long MatchIndex => progress.MatchIndex;
 
-    /// <summary>Whether requests get through to the member.</summary>
+    /// <summary>Whether requests get through to the member, and whether large ones are too slow.</summary>
     public FollowerLink Link { get; } = new();
 
     /// <summary>The number of unanswered requests.</summary>
@@ -75,6 +77,13 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public long? GetSentIndex(long term) => progress.GetLastSentPosition(term)?.Index;
 
     /// <summary>
+    /// Returns the index of the last entry that was both sent and acknowledged in this term; 0 until the member has
+    /// acknowledged an entry of this term. Returns null if the member's log may differ, as after a refused append.
+    /// </summary>
+    public long? GetDeliveredIndex(long term) =>
+        GetSentIndex(term) is { } sentIndex ? Math.Min(sentIndex, GetCommittableIndex(term)) : null;
+
+    /// <summary>
     /// Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none. Each request holds
     /// about one chunk (<see cref="PeerChannel.ChunkSize"/> bytes) and has its own deadline.
     /// </summary>
@@ -87,7 +96,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         var nextOffset = 0;
         while (true)
         {
-            Task<Result<ReplicationStatus>> sendTask;
+            Task<Result<ReplicationStatus>> exchange;
             await sendLock.WaitAsync(cancellationToken);
             try
             {
@@ -103,16 +112,16 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                     CommitIndex = commitIndex,
                 };
                 await FillRequestAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
-                Link.Trim(request); // A slow link gets fewer entries. The next pass sends the rest.
+                Link.DropExcessEntriesIfSlow(request); // The next pass sends the dropped entries.
                 nextOffset += request.Entries.Count;
-                sendTask = StartRequestAsync(request, cancellationToken);
+                exchange = ExchangeAsync(request, cancellationToken);
             }
             finally
             {
                 _ = sendLock.Release();
             }
 
-            var result = await sendTask;
+            var result = await exchange;
             var hasSentAll = nextOffset >= entries.Count;
             var isRefused = result.Value.Result is HeartbeatResult.Rejected or HeartbeatResult.UnsupportedVersion;
             if (hasSentAll || isRefused)
@@ -137,18 +146,18 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public async Task<Result<ReplicationStatus>> SendProbeAsync(
         AppendEntriesRequest request, CancellationToken cancellationToken)
     {
-        Task<Result<ReplicationStatus>> sendTask;
+        Task<Result<ReplicationStatus>> exchange;
         await sendLock.WaitAsync(cancellationToken);
         try
         {
-            sendTask = StartRequestAsync(request, cancellationToken);
+            exchange = ExchangeAsync(request, cancellationToken);
         }
         finally
         {
             _ = sendLock.Release();
         }
 
-        return await sendTask;
+        return await exchange;
     }
 
     /// <summary>
@@ -194,8 +203,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                 return;
             }
 
-            Link.Trim(request);
-            _ = IgnoreFailureAsync(StartRequestAsync(request, cancellationToken));
+            Link.DropExcessEntriesIfSlow(request);
+            _ = IgnoreFailureAsync(ExchangeAsync(request, cancellationToken));
         }
         finally
         {
@@ -206,51 +215,10 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc />
     public void Dispose() => sendLock.Dispose();
 
-    /// <summary>Copies entries into a request until it holds about one chunk.</summary>
-    public static async ValueTask FillRequestAsync<TEntry, TList>(
-        TList entries, int startOffset, AppendEntriesRequest request, CancellationToken cancellationToken)
-        where TEntry : IRaftLogEntry
-        where TList : IReadOnlyList<TEntry>
-    {
-        var size = 0;
-        for (var nextOffset = startOffset; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
-        {
-            var entry = await CopyEntryAsync(entries[nextOffset], cancellationToken);
-            request.Entries.Add(entry);
-            size += entry.Data.Length + EntryOverheadBytes;
-        }
-    }
-
-    // A request needs its own copy, because the log may unmap the entry's pages after the read.
-    private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
-        where TEntry : IRaftLogEntry
-    {
-        var data = entry.TryGetMemory(out var memory)
-            ? ByteString.CopyFrom(memory.Span)
-            : UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(allocator: null, cancellationToken));
-        var copy = new LogEntry { Term = entry.Term, Data = data, IsConfiguration = entry.IsConfiguration };
-        if (entry.CommandId is { } id)
-        {
-            copy.CommandId = id;
-        }
-
-        return copy;
-    }
-
-    private static async Task IgnoreFailureAsync(Task<Result<ReplicationStatus>> sendTask)
-    {
-        try
-        {
-            _ = await sendTask;
-        }
-        catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
-        {
-            // The leader no longer knows which entries the member has. DotNext's next round will find out.
-        }
-    }
-
-    // Call this under the send lock, and await the returned task only after releasing the lock.
-    private async Task<Result<ReplicationStatus>> StartRequestAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
+    // Everything before the await runs under the caller's send lock. The caller must release the lock before it awaits
+    // the returned task.
+    private async Task<Result<ReplicationStatus>> ExchangeAsync(
+        AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();
         sentCommitIndex = Math.Max(sentCommitIndex, request.CommitIndex);
@@ -316,7 +284,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         _ = Interlocked.Decrement(ref requestsInFlight);
     }
 
-    private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.LogPosition endPosition, long startTimestamp)
+    private Result<ReplicationStatus> HandleResponse(
+        AppendEntriesResponse response, FollowerProgress.LogPosition endPosition, long startTimestamp)
     {
         var acceptsThisLeader = response.Term <= endPosition.LeaderTerm;
         if (acceptsThisLeader)
@@ -332,8 +301,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. For those entries, change the outcome to Replicated. Otherwise the leader would commit
             // them once a majority has them, although a newer leader may still replace them (Raft paper, figure 8).
-            var endsWithEntryOfEarlierTerm = endPosition.Term != endPosition.LeaderTerm;
-            if (endsWithEntryOfEarlierTerm)
+            var lastEntryTerm = endPosition.Term;
+            if (lastEntryTerm != endPosition.LeaderTerm)
             {
                 outcome = HeartbeatResult.Replicated;
             }
@@ -348,5 +317,48 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             Term = response.Term,
             Value = new ReplicationStatus { Result = outcome, LastIndex = response.LastIndex },
         };
+    }
+
+    private static async Task IgnoreFailureAsync(Task<Result<ReplicationStatus>> exchange)
+    {
+        try
+        {
+            _ = await exchange;
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The leader no longer knows which entries the member has. DotNext's next round will find out.
+        }
+    }
+
+    /// <summary>Copies entries into a request until it holds about one chunk.</summary>
+    public static async ValueTask FillRequestAsync<TEntry, TList>(
+        TList entries, int startOffset, AppendEntriesRequest request, CancellationToken cancellationToken)
+        where TEntry : IRaftLogEntry
+        where TList : IReadOnlyList<TEntry>
+    {
+        var size = 0;
+        for (var nextOffset = startOffset; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
+        {
+            var entry = await CopyEntryAsync(entries[nextOffset], cancellationToken);
+            request.Entries.Add(entry);
+            size += entry.Data.Length + EntryOverheadBytes;
+        }
+    }
+
+    // A request needs its own copy, because the log may unmap the entry's pages after the read.
+    private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
+        where TEntry : IRaftLogEntry
+    {
+        var data = entry.TryGetMemory(out var memory)
+            ? ByteString.CopyFrom(memory.Span)
+            : UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(allocator: null, cancellationToken));
+        var copy = new LogEntry { Term = entry.Term, Data = data, IsConfiguration = entry.IsConfiguration };
+        if (entry.CommandId is { } id)
+        {
+            copy.CommandId = id;
+        }
+
+        return copy;
     }
 }

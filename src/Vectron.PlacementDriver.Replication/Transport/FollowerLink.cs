@@ -46,7 +46,7 @@ internal sealed class FollowerLink
     /// If the link is slow, keeps the request's first entries until they reach <see cref="SmallRequestBytes"/>, and
     /// removes the rest. The first entry always stays.
     /// </summary>
-    public void Trim(AppendEntriesRequest request)
+    public void DropExcessEntriesIfSlow(AppendEntriesRequest request)
     {
         if (!isSlow)
         {

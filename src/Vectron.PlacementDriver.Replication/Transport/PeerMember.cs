@@ -20,7 +20,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 /// <remarks>
 /// A leader sends entries in two ways: in DotNext's replication <em>rounds</em>, which call this class, and through our
-/// own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries.
+/// own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries. A round's
+/// response is <em>partial</em> if the member is still behind afterwards. In a large cluster, such a response must not
+/// commit anything; see <see cref="PartialResponses"/>.
 /// </remarks>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
@@ -139,8 +141,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             var term = engine.LeadershipTerm;
             StartFirstRoundEarlier(term);
-            SkipDeliveredEntries(term);
-            ContinueAfterOutdatedSnapshot();
+            SkipDeliveredEntriesInLargeCluster(term);
+            SkipEntriesOfInstalledSnapshot();
             return ref replicationState;
         }
     }
@@ -163,36 +165,29 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
     }
 
-    // Starts the round after the entries that the pipeline has already delivered. A round that lags far behind ends
-    // before the log does, so its responses are "partial". In a large cluster, those commit nothing, and each round
-    // would wait for the other members, even unresponsive ones.
-    private void SkipDeliveredEntries(long term)
+    // A round that lags far behind the pipeline gets a partial response. In a large cluster, that commits nothing, so
+    // the round would wait for the other members, even unresponsive ones.
+    private void SkipDeliveredEntriesInLargeCluster(long term)
     {
-        var isSmallCluster = PartialResponses.AreSafeToCount(engine.Members.Count);
-        if (isSmallCluster || appendSender is null)
+        var isLargeCluster = !PartialResponses.AreSafeToCount(engine.Members.Count);
+        if (isLargeCluster && appendSender?.GetDeliveredIndex(term) is { } deliveredIndex)
         {
-            return;
+            SkipEntriesUpTo(deliveredIndex);
         }
-
-        if (appendSender.GetSentIndex(term) is not { } sentIndex)
-        {
-            // The member's log may differ, as after a refused append. Let DotNext go back as far as it needs to.
-            return;
-        }
-
-        var acknowledgedIndex = appendSender.GetCommittableIndex(term);
-        var deliveredIndex = Math.Min(sentIndex, acknowledgedIndex);
-        replicationState.NextIndex = Math.Max(replicationState.NextIndex, deliveredIndex + 1);
     }
 
-    // If the member has just installed snapshot 100, continue at 101, even if the leader now has snapshot 200.
-    private void ContinueAfterOutdatedSnapshot()
+    // A snapshot is outdated if the leader wrote a newer one during its transfer. DotNext does not learn that the
+    // member has installed it, and would send the newer snapshot too.
+    private void SkipEntriesOfInstalledSnapshot()
     {
         if (snapshotSender?.OutdatedSnapshotIndex is { } installedIndex)
         {
-            replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
+            SkipEntriesUpTo(installedIndex);
         }
     }
+
+    private void SkipEntriesUpTo(long index) =>
+        replicationState.NextIndex = Math.Max(replicationState.NextIndex, index + 1);
 
     /// <inheritdoc />
     public async Task<Result<ReplicationStatus>> AppendEntriesAsync<TEntry, TList>(
@@ -215,7 +210,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                     term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken),
                 cancellationToken);
 
-            // A response is partial if the member is still behind afterwards, as it may be after a round of full size.
+            // After a round of full size, the member may still be behind.
             var mayBePartial = entries.Count >= INodeLog.MaxEntriesPerRead;
             return mayBePartial ? PartialResponses.PreventUnsafeCommit(result, engine.Members.Count) : result;
         }

@@ -59,9 +59,8 @@ internal sealed class SnapshotSender(
     {
         ForgetOutdatedSnapshot();
 
-        // Open the file before the probe, because an open file stays readable if a newer snapshot replaces it. There
-        // is nothing to send if a transfer is running, or if the snapshot has already been replaced.
-        var fileToSend = IsSending ? null : snapshots.OpenCurrent(round.SnapshotIndex);
+        // Open the file before the probe, because an open file stays readable if a newer snapshot replaces it.
+        var ownedFile = OpenIfTransferCanStart(round);
         try
         {
             var probe = await ProbeAsync(round, cancellationToken);
@@ -72,32 +71,33 @@ internal sealed class SnapshotSender(
                 return CreateResult(probe.Term, probe.Value.Result);
             }
 
-            if (TakeFinishedTransfer() is { IsInstalled: true } earlierTransfer)
+            // An earlier round's transfer may have finished. If it has failed, this round tries again.
+            var installation = ClearFinishedTransfer();
+            if (installation is null)
             {
-                return RecordInstallation(earlierTransfer, round);
+                if (ownedFile is not null)
+                {
+                    StartTransfer(ownedFile, round, lifetimeToken);
+                    ownedFile = null; // The transfer now owns the file and closes it.
+                }
+
+                await WaitBrieflyForTransferAsync(cancellationToken);
+                installation = ClearFinishedTransfer();
             }
 
-            if (fileToSend is not null)
-            {
-                StartTransfer(fileToSend, round, lifetimeToken);
-                fileToSend = null; // The transfer now owns the file and closes it.
-            }
-
-            if (transfer is { } runningTransfer)
-            {
-                // Wait briefly, so that a small snapshot needs only one round.
-                _ = await Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken));
-            }
-
-            return TakeFinishedTransfer() is { IsInstalled: true } awaitedTransfer
-                ? RecordInstallation(awaitedTransfer, round)
-                : CreateResult(probe.Term, HeartbeatResult.Rejected);
+            return installation is null
+                ? CreateResult(probe.Term, HeartbeatResult.Rejected)
+                : AcceptUnlessOutdated(installation.Value, round);
         }
         finally
         {
-            fileToSend?.Dispose();
+            ownedFile?.Dispose();
         }
     }
+
+    // No transfer can start while another one runs, or once a newer snapshot has replaced the round's.
+    private FileStream? OpenIfTransferCanStart(Round round) =>
+        IsSending ? null : snapshots.OpenCurrent(round.SnapshotIndex);
 
     // The probe is an empty append right after the snapshot's last entry, and also serves as a heartbeat. The member
     // rejects it as long as it lacks that entry.
@@ -113,8 +113,8 @@ internal sealed class SnapshotSender(
         return appendSender.SendProbeAsync(emptyAppend, cancellationToken);
     }
 
-    // Returns a finished transfer and forgets it. Returns null if no transfer has finished.
-    private FinishedTransfer? TakeFinishedTransfer()
+    // Forgets a finished transfer, even a failed one. Returns what it has installed on the member, if anything.
+    private Installation? ClearFinishedTransfer()
     {
         if (transfer is not { IsCompletedSuccessfully: true } finishedTask)
         {
@@ -122,23 +122,14 @@ internal sealed class SnapshotSender(
         }
 
         transfer = null;
-        var response = finishedTask.GetAwaiter().GetResult();
-        return response is null
-            ? FinishedTransfer.Failed
-            : new FinishedTransfer(transferIndex, response.Term, WireOutcome.FromWire(response.Outcome));
-    }
-
-    // Returns the round's result. An outdated snapshot is no success for this round, but the next round can use it.
-    private Result<HeartbeatResult> RecordInstallation(FinishedTransfer installed, Round round)
-    {
-        var isOutdated = installed.SnapshotIndex != round.SnapshotIndex;
-        if (isOutdated)
+        if (finishedTask.GetAwaiter().GetResult() is not { } response)
         {
-            Volatile.Write(ref outdatedSnapshotIndex, installed.SnapshotIndex);
-            return CreateResult(installed.MemberTerm, HeartbeatResult.Rejected);
+            return null;
         }
 
-        return CreateResult(installed.MemberTerm, installed.Outcome);
+        var outcome = WireOutcome.FromWire(response.Outcome);
+        var isInstalled = outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
+        return isInstalled ? new Installation(transferIndex, response.Term, outcome) : null;
     }
 
     private void StartTransfer(FileStream file, Round round, CancellationToken lifetimeToken)
@@ -180,6 +171,25 @@ internal sealed class SnapshotSender(
         }
     }
 
+    // The wait lets a small snapshot finish within one round.
+    private Task WaitBrieflyForTransferAsync(CancellationToken cancellationToken) =>
+        transfer is { } runningTransfer
+            ? Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken))
+            : Task.CompletedTask;
+
+    // An outdated snapshot is no success for this round, but the next round can continue from its index.
+    private Result<HeartbeatResult> AcceptUnlessOutdated(Installation installation, Round round)
+    {
+        var isOutdated = installation.SnapshotIndex != round.SnapshotIndex;
+        if (isOutdated)
+        {
+            Volatile.Write(ref outdatedSnapshotIndex, installation.SnapshotIndex);
+            return CreateResult(installation.MemberTerm, HeartbeatResult.Rejected);
+        }
+
+        return CreateResult(installation.MemberTerm, installation.Outcome);
+    }
+
     private static Result<HeartbeatResult> CreateResult(long term, HeartbeatResult outcome) =>
         new() { Term = term, Value = outcome };
 
@@ -192,10 +202,5 @@ internal sealed class SnapshotSender(
     public readonly record struct Round(
         long Term, long SnapshotIndex, long SnapshotTerm, byte[] MemberList, long MemberListVersion);
 
-    private readonly record struct FinishedTransfer(long SnapshotIndex, long MemberTerm, HeartbeatResult Outcome)
-    {
-        public static FinishedTransfer Failed => new(NoIndex, MemberTerm: 0, HeartbeatResult.Rejected);
-
-        public bool IsInstalled => Outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
-    }
+    private readonly record struct Installation(long SnapshotIndex, long MemberTerm, HeartbeatResult Outcome);
 }
