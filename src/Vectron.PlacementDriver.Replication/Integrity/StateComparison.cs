@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// differs from the majority's. If no hash has a majority, it only logs the difference.
 /// </summary>
 /// <remarks>
-/// Each node's own side is in <see cref="Quarantine"/>, which both hashes the state and acts on a mismatch. The leader
-/// calls its own directly, and the others' through requests.
+/// Each node's own side is in <see cref="Quarantine"/>, which both hashes the state into <see cref="StateDigests"/> and
+/// acts on a mismatch. The leader calls its own directly, and the others' through requests.
 /// </remarks>
 internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
@@ -56,32 +56,24 @@ internal sealed class StateComparison(
         if (hasNewWrites)
         {
             // While writes arrive, the periodic hashes are enough.
-            var collected = await CollectHashesAsync(Quarantine.NoHashWanted, cancellationToken);
-            await CompareAllAsync(collected, cancellationToken);
+            _ = await CollectAndCompareAsync(Quarantine.NoHashWanted, cancellationToken);
+            return;
         }
-        else
-        {
-            await CompareIdleClusterAsync(lastWriteIndex, cancellationToken);
-        }
-    }
 
-    // The periodic hashes may not cover the last writes, so this asks for a hash that does.
-    private async Task CompareIdleClusterAsync(long lastWriteIndex, CancellationToken cancellationToken)
-    {
-        var collected = await CollectHashesAsync(lastWriteIndex, cancellationToken);
-        await CompareAllAsync(collected, cancellationToken);
+        // The cluster is idle. The periodic hashes may not cover its last writes, so ask for a hash that does.
+        var hashes = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
 
         // Read this node's index again, because a write may have arrived during the comparison.
-        var highestHashedIndex = collected.Hashes.Count == 0 ? 0 : collected.Hashes.Max(hash => hash.Index);
+        var highestHashedIndex = hashes.Count == 0 ? 0 : hashes.Max(hash => hash.Index);
         var isAnotherNodeAhead = highestHashedIndex > placement.Current.AppliedIndex;
         if (isAnotherNodeAhead)
         {
-            await CompareWithNodeAheadAsync(highestHashedIndex, cancellationToken);
+            await CheckForDivergedLogAsync(highestHashedIndex, cancellationToken);
         }
     }
 
     // Another node has applied a write that this leader lacks, so their logs may have diverged.
-    private async Task CompareWithNodeAheadAsync(long otherNodeIndex, CancellationToken cancellationToken)
+    private async Task CheckForDivergedLogAsync(long otherNodeIndex, CancellationToken cancellationToken)
     {
         var isBeyondOwnLog = otherNodeIndex > node.LastIndex;
         if (isBeyondOwnLog)
@@ -92,20 +84,41 @@ internal sealed class StateComparison(
         }
 
         // That node's hash can be checked only against hashes for the same index, so ask all nodes for those.
-        var collected = await CollectHashesAsync(otherNodeIndex, cancellationToken);
-        await CompareAllAsync(collected, cancellationToken);
+        _ = await CollectAndCompareAsync(otherNodeIndex, cancellationToken);
     }
 
-    // Asks every node, including this one, to hash its state at wantedIndex. Returns all their recent hashes.
-    private async Task<CollectedHashes> CollectHashesAsync(long wantedIndex, CancellationToken cancellationToken)
+    // Compares the recent hashes of all nodes that answer, and returns them. Unless wantedIndex is NoHashWanted, each
+    // node first hashes its state at that index.
+    private async Task<List<NodeHash>> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
     {
         await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);
-        var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
+        var allHashes = await CollectHashesAsync(peers, wantedIndex, cancellationToken);
+
+        // Only hashes with the same index and version can be compared.
+        var comparableGroups = allHashes
+            .GroupBy(hash => (hash.Index, hash.StateHash.Version))
+            .OrderBy(group => group.Key);
+        foreach (var group in comparableGroups)
+        {
+            var hashes = group.ToImmutableArray();
+            if (hashes.Length > 1)
+            {
+                await JudgeByMajorityAsync(group.Key.Index, hashes, peers, cancellationToken);
+            }
+        }
+
+        return allHashes;
+    }
+
+    private async Task<List<NodeHash>> CollectHashesAsync(
+        ImmutableArray<PeerMember> peers, long wantedIndex, CancellationToken cancellationToken)
+    {
+        var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
         var peerHashes = responses.SelectMany(response => response);
-        var ownHashes = digests.RecentHashes.Select(own => new NodeHash(nodeId, Index: own.Key, State: own.Value));
-        return new CollectedHashes(peerHashes.Concat(ownHashes).ToList(), peers);
+        var ownHashes = digests.RecentHashes.Select(own => new NodeHash(nodeId, Index: own.Key, StateHash: own.Value));
+        return peerHashes.Concat(ownHashes).ToList();
     }
 
     private static async Task<NodeHash[]> RequestHashesAsync(
@@ -129,29 +142,13 @@ internal sealed class StateComparison(
         }
     }
 
-    private async Task CompareAllAsync(CollectedHashes collected, CancellationToken cancellationToken)
-    {
-        // Only hashes with the same index and version can be compared.
-        var comparableGroups = collected.Hashes
-            .GroupBy(hash => (hash.Index, hash.State.Version))
-            .OrderBy(group => group.Key);
-        foreach (var group in comparableGroups)
-        {
-            var hashes = group.ToImmutableArray();
-            if (hashes.Length > 1)
-            {
-                await CompareAtIndexAsync(group.Key.Index, hashes, collected.Peers, cancellationToken);
-            }
-        }
-    }
-
-    private async Task CompareAtIndexAsync(
+    private async Task JudgeByMajorityAsync(
         long index,
         ImmutableArray<NodeHash> hashes,
         ImmutableArray<PeerMember> peers,
         CancellationToken cancellationToken)
     {
-        var groups = hashes.GroupBy(hash => hash.State).ToList();
+        var groups = hashes.GroupBy(hash => hash.StateHash).ToList();
         if (groups.Count == 1)
         {
             ReportMatchIfNew(index, hashes.Length);
@@ -169,9 +166,9 @@ internal sealed class StateComparison(
         }
 
         var expected = largestGroup.Key;
-        foreach (var differing in hashes.Where(hash => hash.State != expected))
+        foreach (var differing in hashes.Where(hash => hash.StateHash != expected))
         {
-            IntegrityLog.Differs(logger, differing.NodeId, index, differing.State.Hash, expected.Hash);
+            IntegrityLog.Differs(logger, differing.NodeId, index, differing.StateHash.Hash, expected.Hash);
             ReplicationMetrics.StateMismatches.Add(1, ReplicationMetrics.Tag("node", differing.NodeId));
             await NotifyDifferingNodeAsync(differing.NodeId, index, expected, peers, cancellationToken);
         }
@@ -196,7 +193,7 @@ internal sealed class StateComparison(
         var lastReportedIndex = Interlocked.Exchange(ref lastNoMajorityIndex, index);
         if (lastReportedIndex != index)
         {
-            var descriptions = hashes.Select(hash => $"node {hash.NodeId} {hash.State.Hash}");
+            var descriptions = hashes.Select(hash => $"node {hash.NodeId} {hash.StateHash.Hash}");
             IntegrityLog.Undecided(logger, index, string.Join(", ", descriptions));
         }
     }
@@ -222,9 +219,6 @@ internal sealed class StateComparison(
         PeerMember peer, long index, StateHash expected, CancellationToken cancellationToken) =>
         _ = await RequestHashesAsync(peer, DigestFields.CreateVerdictRequest(index, expected), cancellationToken);
 
-    /// <summary>The recent hashes of all nodes that answered, and all peers that were asked.</summary>
-    private readonly record struct CollectedHashes(List<NodeHash> Hashes, ImmutableArray<PeerMember> Peers);
-
     /// <summary>The hash of one node's state after the log entry at an index.</summary>
-    private readonly record struct NodeHash(ulong NodeId, long Index, StateHash State);
+    private readonly record struct NodeHash(ulong NodeId, long Index, StateHash StateHash);
 }

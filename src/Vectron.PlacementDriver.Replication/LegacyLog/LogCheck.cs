@@ -54,25 +54,31 @@ internal static class LogCheck
     {
         var bytes = File.ReadAllBytes(path);
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
-        var commit = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.CommitIndexOffset));
-        var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.LastIndexOffset));
+        var commitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.CommitIndexOffset));
+        var lastIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.LastIndexOffset));
         if (version != LogFiles.CheckpointVersion)
         {
-            throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
+            throw DataDirectoryException.CreateForDamage(
+                $"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        var repairedLastIndex = ChooseLastIndex(path, commit, last, seal, logger);
+        var repairedLastIndex = ChooseLastIndex(path, (commitIndex, lastIndex), seal, logger);
 
         // Lowering the commit index is harmless, because the leader sends it again.
-        var repairedCommitIndex = Math.Clamp(commit, 0, seal.CommitIndex);
+        var repairedCommitIndex = Math.Clamp(commitIndex, 0, seal.CommitIndex);
         LogFiles.WriteCheckpoint(path, repairedCommitIndex, repairedLastIndex);
     }
 
-    // Chooses the log's last index, and logs a repair. The indexes commit and last come from the checkpoint.
-    private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
+    /// <summary>Chooses the log's last index, and logs a repair.</summary>
+    /// <remarks>
+    /// A follower replaces its uncommitted entries if they conflict with the leader's. While it does, the seal has
+    /// <c>IsReplacing</c> set, and <c>seal.LastIndex</c> is the last entry that stays. The driver's first release never
+    /// clears <c>IsReplacing</c>, so after a downgrade, a commit beyond that entry shows that the replacement is over.
+    /// </remarks>
+    private static long ChooseLastIndex(
+        string path, (long CommitIndex, long LastIndex) checkpoint, LogSealRecord seal, ILogger logger)
     {
-        // A replacement overwrites the entries after the seal's last index, so none of them is committed yet. If one
-        // is, then the flag is outdated: the node was downgraded to the first release, which never clears the flag.
+        var (commit, last) = checkpoint;
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             // The node stopped during the replacement. Old and new entries may be mixed, so both are dropped.

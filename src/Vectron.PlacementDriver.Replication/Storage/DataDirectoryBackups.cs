@@ -13,7 +13,7 @@ internal static class DataDirectoryBackups
     /// <summary>The folder in the data directory that holds the backups.</summary>
     public const string FolderName = "replaced";
 
-    /// <summary>The largest number of backups.</summary>
+    /// <summary>How many backups the folder may hold at most.</summary>
     public const int MaxBackups = 16;
 
     /// <summary>The number of backups that remain even if they are old or the disk is short of space.</summary>
@@ -48,7 +48,9 @@ internal static class DataDirectoryBackups
     }
 
     /// <summary>
-    /// Chooses the backups to delete. The expired ones go first. If too many remain, the oldest of those stay.
+    /// Chooses the backups to delete: those that have expired, and those for which there is no room. Older backups get
+    /// the room first. An old backup may hold the only copy of writes that the cluster has lost, so later, routine
+    /// backups must not displace it before it expires.
     /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
@@ -60,28 +62,23 @@ internal static class DataDirectoryBackups
             .Order(StringComparer.Ordinal)
             .ToList();
 
-        // The newest backup takes one place under both limits.
+        // The backup that was just created counts towards both limits.
         const int MinOthers = MinBackups - 1, MaxOthers = MaxBackups - 1;
-        var expired = FindExpired(othersOldestFirst, sparedCount: MinOthers, now);
-        var allowedCount = isDiskShort ? MinOthers : MaxOthers;
-        var beyondLimit = FindNewestBeyondLimit(othersOldestFirst.Except(expired), allowedCount);
-        return [.. expired, .. beyondLimit];
-    }
 
-    // Age alone must not leave fewer than MinBackups, so the last backups in the list do not expire.
-    private static List<string> FindExpired(List<string> oldestFirst, int sparedCount, DateTimeOffset now) =>
-        [.. oldestFirst.SkipLast(sparedCount).Where(path => IsPastRetention(path, now))];
+        // The most recent backups never expire, so that MinBackups remain however old they are.
+        var expired = othersOldestFirst.SkipLast(MinOthers).Where(path => IsPastRetention(path, now)).ToList();
+        var unexpiredOldestFirst = othersOldestFirst.Except(expired);
+
+        var room = isDiskShort ? MinOthers : MaxOthers;
+        var withoutRoom = unexpiredOldestFirst.Skip(room);
+        return [.. expired, .. withoutRoom];
+    }
 
     private static bool IsPastRetention(string backupPath, DateTimeOffset now)
     {
         var age = now - Directory.GetLastWriteTimeUtc(backupPath);
         return age > RetentionTime;
     }
-
-    // Until it expires, an old backup takes priority: it may hold the only copy of writes that the cluster has lost, so
-    // later, routine backups must not displace it. With room for only one of the backups 1 to 3, backup 1 stays.
-    private static IEnumerable<string> FindNewestBeyondLimit(IEnumerable<string> oldestFirst, int allowedCount) =>
-        oldestFirst.Skip(allowedCount);
 
     // First copy the metadata, which records where the log ends, then the log, then the snapshot. This order keeps the
     // backup complete even if the node finishes writing a new snapshot in the meantime.
