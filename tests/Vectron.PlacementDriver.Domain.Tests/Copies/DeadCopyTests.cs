@@ -25,7 +25,7 @@ public sealed class DeadCopyTests
 
         HarmWorker3(fault);
 
-        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.KeptAsUnproven);
+        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.KeptForLackOfProof);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class DeadCopyTests
 
         fixture.Cluster.MarkDown(2, 3);
 
-        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.KeptAsUnproven);
+        DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.KeptForLackOfProof);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class DeadCopyTests
 
         fixture.Cluster.MarkDown(2, 3);
 
-        DecideOnWorker1(Replacement.Assured).Should().Be(RemovalVerdict.KeptAsUnproven);
+        DecideOnWorker1(Replacement.Assured).Should().Be(RemovalVerdict.KeptForLackOfProof);
     }
 
     [Fact]

@@ -25,8 +25,8 @@ public sealed class MissingFactsTests
 
         var replica = cluster.Current.GetReplica(shard, workerId);
 
-        replica.WasCreatedAfterWorkerStart.Should().BeFalse();
-        Level4Progress.WasCreatedAfterWorkerStart(replica).Should().BeFalse();
+        replica.HasWorkerRunSinceCreation.Should().BeFalse();
+        Level4Progress.HasWorkerRunSinceCreation(replica).Should().BeFalse();
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class MissingFactsTests
         var state = old.Current with { Workers = workers, History = HistoryLedger.Empty };
         var draft = new PlacementDraft(state, old.UnixMs);
 
-        Level3Copies.HandleUpgrade(draft);
+        Level3Copies.ConvertToLevel4(draft);
 
         draft.FindShard(1)!.ProvenCopies.HasValue.Should().Be(isProven);
     }

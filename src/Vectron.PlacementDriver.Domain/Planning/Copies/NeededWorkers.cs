@@ -89,7 +89,7 @@ public static class NeededWorkers
         }
 
         // A shard that was created after the worker started has no old data to open.
-        var hasOldData = !replica.WasCreatedAfterWorkerStart;
+        var hasOldData = !replica.HasWorkerRunSinceCreation;
         return hasOldData && !IsKnownToHaveOpened(replica, worker);
     }
 

@@ -23,7 +23,7 @@ public static class ScrubNeeds
             return SurplusCheck.Waived;
         }
 
-        var requiresComparison = SurplusRule.NeedsScrub(state, shard);
+        var requiresComparison = SurplusRule.RequiresComparison(state, shard);
         if (!requiresComparison)
         {
             return SurplusCheck.None;

@@ -22,7 +22,7 @@ internal sealed partial class MovePlanning
     /// Whether all planning must stop: it has done enough work, or not even a repair may start. Repairs have the
     /// highest limit on concurrent moves.
     /// </summary>
-    public bool MustStopPlanning => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
+    public bool MustStopPlanning => IsPartial || AreTooManyTargetsBusy || IsClusterLimitReached(MoveKind.Repair);
 
     /// <summary>Whether balancing must stop: a forecast has done enough work, or no optional move may start.</summary>
     public bool MustStopBalancing => IsPartial || IsHalfOfClusterLimitReached;

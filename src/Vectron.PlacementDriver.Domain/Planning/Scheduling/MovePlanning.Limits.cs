@@ -21,7 +21,7 @@ internal sealed partial class MovePlanning
         !IsForecast && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
-    public bool IsLimitReachedFor(MoveKind kind) =>
+    public bool IsClusterLimitReached(MoveKind kind) =>
         !IsForecast && Context.InFlight.FindReachedLimit(kind) is not null;
 
     /// <summary>

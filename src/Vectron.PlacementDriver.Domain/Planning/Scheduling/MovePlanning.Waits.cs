@@ -14,14 +14,14 @@ internal sealed partial class MovePlanning
     /// An optional move only places an intact shard better. This method returns why it must wait. A wait for the move
     /// limit is also counted in <see cref="ThrottledMoveCount"/>.
     /// </summary>
-    public Wait? FindAndCountOptionalMoveWait(Shard shard)
+    public Wait? FindWaitAndCountThrottled(Shard shard)
     {
         if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
         {
             return new Wait(WaitReason.FeatureLevel, shard);
         }
 
-        if (CheckIdleAndFullyLive(shard) is { } wait)
+        if (FindWaitUntilIdleAndLive(shard) is { } wait)
         {
             return wait;
         }
@@ -35,7 +35,7 @@ internal sealed partial class MovePlanning
     }
 
     /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
-    public Wait? CheckIdleAndFullyLive(Shard shard)
+    public Wait? FindWaitUntilIdleAndLive(Shard shard)
     {
         if (!CanPlanMove(shard))
         {

@@ -30,7 +30,7 @@ internal static partial class CopyEvidence
         // so every heartbeat would find the same lag again. To judge that lag only once, its index is raised to 200.
         if (shardIdsWithOutdatedIndex is not null)
         {
-            draft.Put(ReplicaIndexes.RaiseForRestartedReplicas(draft, worker, shardIdsWithOutdatedIndex, heartbeat));
+            draft.Put(ReplicaIndexes.RaiseOutdatedIndexes(draft, worker, shardIdsWithOutdatedIndex, heartbeat));
         }
     }
 

@@ -30,7 +30,7 @@ internal static partial class CopyProof
         // A worker reports only the writes since its start.
         var hasBeenPresentForAllWrites = replica.Shard.Replicas.Contains(worker.Id)
             && ReplicaIndexes.AreTracked(worker)
-            && replica.WasCreatedAfterWorkerStart;
+            && replica.HasWorkerRunSinceCreation;
         if (!hasBeenPresentForAllWrites)
         {
             return false;

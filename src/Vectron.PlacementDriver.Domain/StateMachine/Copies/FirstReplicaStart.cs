@@ -51,7 +51,7 @@ internal static class FirstReplicaStart
         }
 
         // A replica also reports nothing after a restart, so the worker's process must be older than the shard.
-        var isProcessOlderThanShard = replica.WasCreatedAfterWorkerStart;
+        var isProcessOlderThanShard = replica.HasWorkerRunSinceCreation;
         return isProcessOlderThanShard;
     }
 

@@ -47,7 +47,7 @@ internal static class SearchCopies
         }
 
         // The shard has no list, so the default rule applies.
-        return state.GetReplica(shard, worker).WasCreatedAfterWorkerStart;
+        return state.GetReplica(shard, worker).HasWorkerRunSinceCreation;
     }
 
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
@@ -74,7 +74,7 @@ internal static class SearchCopies
     }
 
     private static ImmutableArray<ulong> GetIdsByDefaultRule(PlacementDraft draft, Shard shard) =>
-        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).WasCreatedAfterWorkerStart)];
+        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasWorkerRunSinceCreation)];
 
     /// <summary>
     /// Counts all search-only copies of a shard as complete if a replica's heartbeat shows that the shard was never
@@ -106,7 +106,7 @@ internal static class SearchCopies
     {
         // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
         var replica = draft.GetReplica(shard, sender);
-        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, WasCreatedAfterWorkerStart: true };
+        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasWorkerRunSinceCreation: true };
         return hasSeenNoWrite && CopyProof.WasNeverWrittenTo(draft, shard);
     }
 
@@ -182,7 +182,7 @@ internal static class SearchCopies
         {
             var shard = draft.FindShard(shardId)!;
             var mayHaveRestartedReplica = draft.GetReplicas(shard)
-                .Any(replica => replica is { Worker: not null, WasCreatedAfterWorkerStart: false });
+                .Any(replica => replica is { Worker: not null, HasWorkerRunSinceCreation: false });
             if (mayHaveRestartedReplica)
             {
                 draft.Put(shard with { SearchCopies = [] });

@@ -26,7 +26,7 @@ internal static class SurplusRule
     {
         var state = leaving.State;
         var shard = leaving.Shard;
-        if (!NeedsScrub(state, shard))
+        if (!RequiresComparison(state, shard))
         {
             return null;
         }
@@ -41,7 +41,7 @@ internal static class SurplusRule
     }
 
     /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
-    public static bool NeedsScrub(IPlacementState state, Shard shard)
+    public static bool RequiresComparison(IPlacementState state, Shard shard)
     {
         if (!HasSurplus(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
         {

@@ -92,7 +92,7 @@ public readonly partial struct Replica
     /// Whether the shard's collection was created after the worker last registered, so that the worker has run ever
     /// since. The replica itself need not have started. False after a restore or import, because it is then unknown.
     /// </summary>
-    internal bool WasCreatedAfterWorkerStart
+    internal bool HasWorkerRunSinceCreation
     {
         get
         {

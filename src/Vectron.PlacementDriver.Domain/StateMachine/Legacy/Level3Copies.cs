@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 internal static class Level3Copies
 {
     /// <summary>Proves further copies where that is safe. The draft must already be at level 4.</summary>
-    public static void HandleUpgrade(PlacementDraft draft)
+    public static void ConvertToLevel4(PlacementDraft draft)
     {
         ProveByFullSnapshots(draft);
 

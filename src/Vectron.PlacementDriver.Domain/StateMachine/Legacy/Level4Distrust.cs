@@ -162,7 +162,7 @@ internal static class Level4Distrust
         }
 
         var hasNeverRun = replica is { LeaderView: 0, AppliedIndex: 0 }
-            && Level4Progress.WasCreatedAfterWorkerStart(replica);
+            && Level4Progress.HasWorkerRunSinceCreation(replica);
         if (hasNeverRun && !ReceivesFullSnapshots(replica))
         {
             draft.Put(shard.WithLegacyDistrust(draft, worker.Id));

@@ -20,7 +20,7 @@ internal static class Level4Progress
 
         // A worker reports an index only after a write, and a basic worker never does. So a missing index means
         // "no write" only if the worker has run the shard ever since its creation.
-        var wouldHaveReportedWrites = !worker.IsBasic && replica.IsInitialMember && WasCreatedAfterWorkerStart(replica);
+        var wouldHaveReportedWrites = !worker.IsBasic && replica.IsInitialMember && HasWorkerRunSinceCreation(replica);
         return wouldHaveReportedWrites ? 0 : null;
     }
 
@@ -29,9 +29,9 @@ internal static class Level4Progress
     /// the raised shard epoch reveals, this is unknown and the result is false.
     /// </summary>
     /// <remarks>
-    /// Unlike <see cref="Replica.WasCreatedAfterWorkerStart"/>, it is false for a start in the same millisecond.
+    /// Unlike <see cref="Replica.HasWorkerRunSinceCreation"/>, it is false for a start in the same millisecond.
     /// </remarks>
-    public static bool WasCreatedAfterWorkerStart(in Replica replica)
+    public static bool HasWorkerRunSinceCreation(in Replica replica)
     {
         if (replica.Shard.WasRestoredOrImported || replica.Worker is null)
         {

@@ -67,7 +67,7 @@ internal static class Level4Revocation
     }
 
     private static bool AwaitsFirstStart(in Replica replica) =>
-        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.WasCreatedAfterWorkerStart(replica);
+        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.HasWorkerRunSinceCreation(replica);
 
     private static bool IsProvenSender(Replica replica) =>
         replica.IsRecordedAsProven || Level4Proof.IsProvenByMove(replica);

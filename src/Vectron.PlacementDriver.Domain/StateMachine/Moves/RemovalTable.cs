@@ -35,13 +35,13 @@ internal static class RemovalTable
             RemovalVerdict.AllowedByAssuredReplacement,
 
         // Nothing proves that the other replicas hold all vectors.
-        _ => RemovalVerdict.KeptAsUnproven,
+        _ => RemovalVerdict.KeptForLackOfProof,
     };
 
     /// <summary>Whether the replica may be removed.</summary>
     public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict switch
     {
-        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptAsUnproven => false,
+        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptForLackOfProof => false,
         _ => true,
     };
 

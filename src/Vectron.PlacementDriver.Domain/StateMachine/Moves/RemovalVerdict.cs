@@ -43,5 +43,5 @@ internal enum RemovalVerdict
     AllowedByAssuredReplacement,
 
     /// <summary>The replica stays: it may be complete, and no fact shows that the shard can do without it.</summary>
-    KeptAsUnproven,
+    KeptForLackOfProof,
 }

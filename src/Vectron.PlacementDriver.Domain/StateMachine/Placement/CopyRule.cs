@@ -89,7 +89,7 @@ internal static partial class CopyRule
             return null;
         }
 
-        if (verdict == RemovalVerdict.KeptAsUnproven && hasTargetJoined)
+        if (verdict == RemovalVerdict.KeptForLackOfProof && hasTargetJoined)
         {
             return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
         }

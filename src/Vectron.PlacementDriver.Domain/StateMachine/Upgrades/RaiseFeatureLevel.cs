@@ -46,7 +46,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
         {
             SearchCopies.HandleUpgrade(draft);
             draft.RaiseFeatureLevel(Level4);
-            Level3Copies.HandleUpgrade(draft); // Converts the copies from level 3 to level 4.
+            Level3Copies.ConvertToLevel4(draft);
         }
 
         if (draft.FeatureLevel < Level5 && Level >= Level5)

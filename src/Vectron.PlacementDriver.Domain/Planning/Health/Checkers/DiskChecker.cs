@@ -60,7 +60,7 @@ internal sealed class DiskChecker : WorkerChecker
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
     {
-        if (planning.FindAndCountOptionalMoveWait(shard) is { } wait)
+        if (planning.FindWaitAndCountThrottled(shard) is { } wait)
         {
             return wait;
         }

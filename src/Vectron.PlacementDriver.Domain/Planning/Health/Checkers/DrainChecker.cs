@@ -45,7 +45,7 @@ internal sealed class DrainChecker : WorkerChecker
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
     {
-        if (planning.CheckIdleAndFullyLive(shard) is { } wait)
+        if (planning.FindWaitUntilIdleAndLive(shard) is { } wait)
         {
             return wait;
         }

@@ -40,7 +40,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.CheckIdleAndFullyLive(shard) is { } waitUntilReady)
+        if (planning.FindWaitUntilIdleAndLive(shard) is { } waitUntilReady)
         {
             return waitUntilReady;
         }
@@ -70,7 +70,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
             .SelectMany(collection => FindViolatingShards(planning, collection));
         foreach (var shard in violatingShards)
         {
-            if (planning.IsLimitReachedFor(MoveKind.Rule))
+            if (planning.IsClusterLimitReached(MoveKind.Rule))
             {
                 yield break;
             }

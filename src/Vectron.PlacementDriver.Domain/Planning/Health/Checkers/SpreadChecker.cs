@@ -35,7 +35,7 @@ internal abstract class SpreadChecker : ShardChecker
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.FindAndCountOptionalMoveWait(shard) is { } wait)
+        if (planning.FindWaitAndCountThrottled(shard) is { } wait)
         {
             return wait;
         }

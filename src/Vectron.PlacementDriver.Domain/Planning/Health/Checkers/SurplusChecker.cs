@@ -70,7 +70,7 @@ internal sealed class SurplusChecker : ShardChecker
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.CheckIdleAndFullyLive(shard) is { } wait)
+        if (planning.FindWaitUntilIdleAndLive(shard) is { } wait)
         {
             return wait;
         }

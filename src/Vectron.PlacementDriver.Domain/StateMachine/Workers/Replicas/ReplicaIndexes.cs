@@ -78,7 +78,7 @@ internal static class ReplicaIndexes
     /// next write, so 10 stays stored. <see cref="CopyEvidence"/> judges that lag at the first heartbeat. Storing 200
     /// keeps it from judging the same lag again at every later heartbeat.
     /// </remarks>
-    public static Worker RaiseForRestartedReplicas(
+    public static Worker RaiseOutdatedIndexes(
         IPlacementState state, Worker worker, IEnumerable<ulong> shardIdsWithJudgedLag, RecordHeartbeat heartbeat)
     {
         var idsWithLeader = heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId);
