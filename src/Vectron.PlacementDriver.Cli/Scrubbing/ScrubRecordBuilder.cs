@@ -59,7 +59,7 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
         var replicas = outcome.Results.Where(copy => !copy.SearchOnly);
         var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
 
-        // An empty result proves nothing about the copies. It only tells the driver's schedule that the scrub was done.
+        // An empty result does not prove any copy complete. It tells the driver that the scrub was done.
         var isEmptyResult = FoundNothingDespiteWrites && didAllReplicasAnswer;
         return new ScrubResult
         {

@@ -48,8 +48,10 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         await WaitWithoutThrowing(answer);
         if (!breaks.IsEmpty)
         {
-            // Throw a cancellation instead of the search's own error, which the caller would retry.
+            // Another search may have started since the turn was released, so take the turn again.
             await turn.WaitAsync(Stopped);
+
+            // This throws a cancellation instead of the search's own error, which the caller would retry.
             await StopAndKeepTurnAsync();
         }
 

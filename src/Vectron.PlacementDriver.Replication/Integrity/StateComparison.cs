@@ -88,7 +88,7 @@ internal sealed class StateComparison(
     }
 
     // Compares the recent hashes of all nodes that answer, and returns them. Unless wantedIndex is NoHashWanted, each
-    // node first hashes its state at that index.
+    // node that has applied that index first hashes its current state, which may be at a later index.
     private async Task<List<NodeHash>> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
     {
         await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);

@@ -61,7 +61,7 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     private static MemberChangeResult RedirectToLeader(ulong leaderId) =>
         new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId };
 
-    // With this outcome, the client gets UNAVAILABLE and retries.
+    // NotLeader also stands for a leader that was lost during the change. The client gets UNAVAILABLE and retries.
     private static MemberChangeResult OutcomeUnknown(ulong leaderId) =>
         new(MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
 

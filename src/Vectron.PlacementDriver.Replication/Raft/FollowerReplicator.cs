@@ -38,8 +38,8 @@ internal sealed class FollowerReplicator : IDisposable
     // A new commit index is held back briefly, so that the next entry can carry it. This is the newest such index.
     private (long Index, long FirstSeenTimestamp) heldBackCommit;
 
-    // The index that the member is waiting to apply. While it waits, no commit index is held back. OnMemberAwaits
-    // writes this field, and the send loop reads it.
+    // The index that the member is waiting to apply. While it waits, a commit index is sent without delay even if no
+    // entry carries it. OnMemberAwaits writes this field, and the send loop reads it.
     private long awaitedIndex;
 
     // The send loop sets this flag when it starts the delay timer. The timer clears the flag when it fires.
@@ -164,7 +164,7 @@ internal sealed class FollowerReplicator : IDisposable
 
     private NextStep ChooseNextStep(long lastLedTerm)
     {
-        // The engine's current term moves on as soon as this node learns of a later election.
+        // The current term can move on before DotNext cancels the leadership token, so check both.
         var isStillLeader = engine.Term == lastLedTerm && !engine.LeadershipToken.IsCancellationRequested;
         if (!isStillLeader)
         {

@@ -143,7 +143,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
                 return false;
             }
 
-            // Writes wait during the next two steps, so together they get only one election timeout.
+            // Writes wait from here until the handover ends, so the next two steps share one election timeout.
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(engine.ElectionTimeout);
 

@@ -79,7 +79,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>Applies the committed entries. Then this node answers its peers and takes part in elections.</summary>
     public override async Task StartAsync(CancellationToken cancellationToken = default)
     {
-        // DotNext needs its members before it starts, because they decide this node's first role.
+        // Give DotNext the saved members before it starts.
         await StartMemberSyncAsync(cancellationToken);
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {

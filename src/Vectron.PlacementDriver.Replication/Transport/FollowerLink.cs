@@ -29,10 +29,10 @@ internal sealed class FollowerLink
     {
         get
         {
-            // A lost connection shows that the member has stopped, except on a slow link. There, a large request can
+            // A lost connection counts as not responding, except on a slow link. There, a large request can
             // delay a keep-alive ping, and so break the connection to a running member.
-            var hasStopped = isDisconnected && !isSlow;
-            if (hasStopped)
+            var countsAsDown = isDisconnected && !isSlow;
+            if (countsAsDown)
             {
                 return false;
             }

@@ -19,7 +19,7 @@ internal sealed partial class LogSegments
     /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
     /// <param name="knownEndPosition">
     /// The position that the log is known to have reached, from a separate file: the <see cref="LogEndMarker"/>.
-    /// It is null if that marker is lost.
+    /// It is 0 for a new log, and null if that marker is lost.
     /// </param>
     /// <param name="content">Receives the records that are read from the files.</param>
     /// <param name="logger">Where to report an incomplete write.</param>

@@ -107,7 +107,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
-    /// <summary>If the disk is full, fails the log for good and throws.</summary>
+    /// <summary>If the disk is almost full, fails the log for good and throws.</summary>
     public void ThrowIfDiskFull()
     {
         try

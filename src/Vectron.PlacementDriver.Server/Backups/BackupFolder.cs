@@ -17,8 +17,8 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>
-    /// The room that was left when <see cref="Save"/> last failed on a full volume. It is the size that the unfinished
-    /// file reached. Unlike the volume's free space, that size also reflects a quota.
+    /// The size that the file had reached when <see cref="Save"/> last failed. If the volume was full, that is the room
+    /// that was left. Unlike the volume's free space, it also reflects a quota.
     /// </summary>
     public long FreeBytesAtFailedSave { get; private set; }
 
@@ -63,7 +63,7 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         return scheduled.FirstOrDefault(backup => backup.Time <= now)?.Time;
     }
 
-    /// <summary>Whether some backup has the same workers and assignments as the state.</summary>
+    /// <summary>Whether some backup has the same next worker id and assignments epoch as the state.</summary>
     public bool HasBackupWithPlacementOf(PlacementSnapshot state, DateTimeOffset now)
     {
         var backups = SortNewestFirst(ListByNameUpTo(state), now);

@@ -133,6 +133,7 @@ internal sealed class StateMetrics
             "Shards with fewer live, complete replicas than their replication factor.");
 
         // Despite both names, this gauge counts the shards that have an unverified or marked copy.
+        // It leaves out the shards that are moving or have never had a leader.
         meter.CreateObservableGauge(
             "vectron.pd.shards.doubtful",
             () => Report.SuspectShardCount,

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="LeaderId">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
 /// <param name="ReplicaWorkerIds">The ids of the workers that hold the shard's replicas, in order of placement.</param>
 /// <param name="IsRetiring">
-/// Whether the shard is retiring: its collection was deleted, or a split or merge replaced it.
+/// Whether the shard is retiring, for example because its collection was deleted or a split replaced it.
 /// </param>
 /// <param name="Health">The name of the shard's health status.</param>
 /// <param name="HasServingLeader">Whether the shard has a leader that is serving.</param>

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 public sealed class MemberSurveyTests
 {
     [Fact]
-    public void Describe_RejectedCertificate_ReturnsOnlyTheInnerExceptionMessage()
+    public void ExplainFailure_RejectedCertificate_ReturnsOnlyTheInnerExceptionMessage()
     {
         const string Reason = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
         var wrapped = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Reason));
@@ -22,7 +22,7 @@ public sealed class MemberSurveyTests
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.TryAgain)]
     [InlineData(SocketError.NoData)]
-    public void Describe_UnknownHostName_ReportsThatTheNameCannotBeResolved(SocketError error)
+    public void ExplainFailure_UnknownHostName_ReportsThatTheNameCannotBeResolved(SocketError error)
     {
         var failure = CreateRpcException(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
 
@@ -31,7 +31,7 @@ public sealed class MemberSurveyTests
     }
 
     [Fact]
-    public void Describe_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()
+    public void ExplainFailure_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()
     {
         MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused")))
             .Should().Be("does not answer");

@@ -89,7 +89,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
     private static StopObstacle? FindObstacle(CanStopResponse stopImpact)
     {
-        // Despite its name, LosingQuorum also lists the shards that would lose their last complete copy.
+        // If no shard would lose its quorum, LosingQuorum lists those that would lose their last complete copy.
         var endangeredShardIds = stopImpact.LosingQuorum;
         if (stopImpact.ShardsLosingQuorum > 0)
         {

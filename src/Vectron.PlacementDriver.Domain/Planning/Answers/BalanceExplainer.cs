@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Explains why no balancing move is planned, using the rules of <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceExplainer
 {
-    // The planner also has these rules, but FindObstacle does not check them.
-    private const string UncheckedObstacles =
+    // A guess for when FindObstacle finds no obstacle for any shard.
+    private const string FallbackObstacle =
         "the best target is busy with other moves, or a move would put a shard's replicas in fewer zones or racks";
 
     /// <summary>Returns the explanation for the given state.</summary>
@@ -127,7 +127,7 @@ public static class BalanceExplainer
             }
         }
 
-        return UncheckedObstacles;
+        return FallbackObstacle;
     }
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)

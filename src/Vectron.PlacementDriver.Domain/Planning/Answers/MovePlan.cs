@@ -74,6 +74,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
         var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
+
+        // When the budget runs out, a plan of all moves stops and is partial. A plan of the next moves still finishes.
         return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
         {
             IsPartial = planning.IsPartial,

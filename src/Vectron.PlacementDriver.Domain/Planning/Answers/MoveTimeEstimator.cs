@@ -94,7 +94,8 @@ internal static class MoveTimeEstimator
     // If a typical move takes 10 s, a move is held up after 35 s.
     private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + HeldUpSlackMs;
 
-    // Extends the series back in time, one completed move after the other, until it meets a gap of over 15 s.
+    // Extends the series back in time, one completed move after the other, until it meets a gap of over 15 s or a move
+    // from before the look-back period. Held-up moves are left out of the pace.
     // If moves ran at 0-10 s, 40-50 s and 52-60 s, and an active move began at 61 s, the series starts at 40 s.
     private static Series FindCurrentSeries(
         List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)

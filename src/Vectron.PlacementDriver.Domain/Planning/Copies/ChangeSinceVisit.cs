@@ -17,9 +17,9 @@ internal static class ChangeSinceVisit
 
     public static Extent Estimate(PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, ulong appliedIndex)
     {
-        var wasRestoredImportedOrFrozen = shard.NeedsScrub;
+        // NeedsScrub means that no scrub has run since a restore, an import or the end of a freeze.
         var hasManyWrites = appliedIndex >= scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
-        if (wasRestoredImportedOrFrozen || hasManyWrites || snapshot.GetReplicas(shard).Any(IsNewOrRestarted))
+        if (shard.NeedsScrub || hasManyWrites || snapshot.GetReplicas(shard).Any(IsNewOrRestarted))
         {
             return Extent.Much;
         }

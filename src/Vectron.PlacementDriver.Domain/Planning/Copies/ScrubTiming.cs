@@ -89,7 +89,7 @@ internal static class ScrubTiming
 
     private static bool LastVisitMissedReplica(ScrubRecord scrub)
     {
-        // A visit that reads all replicas is a comparison, and advances both revisions.
+        // A comparison advances both revisions. An empty visit resets ComparedRevision, so it is tested separately.
         var hasReadAllReplicas = scrub.ComparedRevision >= scrub.VisitRevision;
         var foundAllEmpty = scrub.WasEmpty == true;
         return !hasReadAllReplicas && !foundAllEmpty;

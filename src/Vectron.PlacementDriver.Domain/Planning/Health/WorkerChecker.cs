@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
 /// Base class for checkers that examine one worker at a time. By default, a checker only reports. To move replicas off
-/// the worker as well, it overrides <see cref="FindShardsToMove"/> and <see cref="PlanFix"/>.
+/// the worker as well, it overrides <c>FixedBy</c>, <see cref="FindShardsToMove"/> and <see cref="PlanFix"/>.
 /// </summary>
 internal abstract class WorkerChecker : Checker
 {

@@ -101,6 +101,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IB
 
     private static bool MayBusyShardBeBetter(BalancingOption best, BusyShards busyShards)
     {
+        // A target in need must get a replica anyway, so there is no point in waiting for another target.
         var mayWinByNeed = busyShards.Exist && !best.IsTargetInNeed;
         var mayWinBySpare = busyShards.AnyKeepsSpare && !best.KeepsSpare;
         return mayWinByNeed || mayWinBySpare;

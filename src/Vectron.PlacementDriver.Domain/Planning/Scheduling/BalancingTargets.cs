@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Chooses the target for one replica of a donor. That is the least loaded worker that can receive it, unless that
-/// worker is at a move limit, or the goal is one even collection and it already has its share. Then the best
-/// <see cref="TargetRank"/> decides.
+/// Chooses the target for one replica of a donor. Of the workers farthest from the shard's other replicas, the least
+/// loaded is the first choice. <see cref="TargetRank"/> decides instead if that worker is at a move limit, or if it
+/// already has its share of the collection that is being evened out.
 /// </summary>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
@@ -47,7 +47,7 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var leastLoaded = planning.Targets.FindLeastLoaded(shard, donor, goal.NeedsLighterTarget, CanReceive);
+        var leastLoaded = planning.Targets.FindForBalancing(shard, donor, goal.NeedsLighterTarget, CanReceive);
         if (leastLoaded is null)
         {
             return null;

@@ -107,7 +107,7 @@ internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
     private (Candidate? Ready, Candidate? FirstThrottled) SearchTargets(Shard shard)
     {
         Candidate? firstThrottled = null;
-        var ready = planning.Targets.FindLeastLoaded(shard, donor, mustBeLighter: true, isAcceptable: candidate =>
+        var ready = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, isAcceptable: candidate =>
         {
             if (!donor.CanOffloadTo(candidate))
             {

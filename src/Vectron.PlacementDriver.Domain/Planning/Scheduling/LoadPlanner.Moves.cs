@@ -56,8 +56,8 @@ internal sealed partial class LoadPlanner
         planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
         && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
 
-    // With one more replica on the donor, a single move keeps the counts balanced: 5 and 4 become 4 and 5. The counts
-    // are comparable only at equal capacities.
+    // With one more replica on the donor, a single move keeps the counts balanced: 5 and 4 become 4 and 5. So
+    // RebalancePlanner will not undo it. The counts are comparable only at equal capacities.
     private bool DonorHasOneMoreReplica(int donor, int target)
     {
         var candidates = planning.Pool.All;

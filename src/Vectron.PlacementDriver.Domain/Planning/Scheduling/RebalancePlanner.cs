@@ -78,6 +78,7 @@ internal sealed class RebalancePlanner
     // would needlessly try to move every shard of every other worker to it.
     private Candidate? FindLeastLoadedReceiver()
     {
+        // Ask the pool first, because it also has the workers that were taken out of the set.
         var leastLoadedOfAll = planning.Pool.LeastLoaded;
         if (CanReceive(leastLoadedOfAll))
         {

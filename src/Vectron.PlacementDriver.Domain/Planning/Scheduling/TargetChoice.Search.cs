@@ -17,7 +17,7 @@ internal sealed partial class TargetChoice
 
     private Candidate? Find(Func<Candidate, bool> isAcceptable, Separation minSeparation = Separation.Worker)
     {
-        // The limit is exclusive, so this one allows no neighbour at all.
+        // The limit is exclusive, so this one allows no neighbour at all. Like the pool, it uses reported locations.
         var limitNeedsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
         var separation = limitNeedsOwnZone ? Separation.Zone : minSeparation;
         return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, separation, isAcceptable);

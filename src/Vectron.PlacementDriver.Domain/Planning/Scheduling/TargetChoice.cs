@@ -28,7 +28,7 @@ internal sealed partial class TargetChoice(
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
 
-    // What the steps so far have achieved. A later step may switch only to a worker that meets it too.
+    // What the steps so far have achieved. A later step keeps it, unless that step says otherwise.
     private readonly record struct Standard((int InZone, int InRack) MaxNeighbours, bool MustBeReliable);
 
     public MoveSearchResult Choose() =>

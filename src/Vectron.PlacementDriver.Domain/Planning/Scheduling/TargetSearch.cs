@@ -47,7 +47,7 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="donor">The worker whose replica leaves.</param>
     /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
-    public Candidate? FindLeastLoaded(
+    public Candidate? FindForBalancing(
         Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
     {
         if (!IsWorthSearching(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, isAcceptable))
@@ -107,7 +107,7 @@ internal sealed class TargetSearch(MovePlanning planning)
             && limiter.IsWorthSearching(shard, eligibleWorkers, isAcceptable);
     }
 
-    // Returns a Candidate for each replica except the source. The pool reads only its rack and zone.
+    // Returns a Candidate for each replica except the source. The pool keeps the target away from them.
     private List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);

@@ -102,7 +102,7 @@ internal static class RestoredRoute
         return leftCount + joinedCount;
     }
 
-    // Gateways get the epoch of the published membership. Its replicas are only a filler: gateways call the targets.
+    // Gateways get the published membership. Its replicas are the backup's, but gateways call only the targets.
     private static Shard WithLeaderAndEpoch(Shard shard, ulong leaderId, ulong epoch) =>
         shard with { LeaderId = leaderId, Published = new Membership(epoch, shard.Replicas) };
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <summary>Decides how far to distrust the copy of a replica that may have to catch up from a Raft snapshot.</summary>
 /// <remarks>
 /// A <em>possible</em> loss of vectors is enough for a doubt. Late and Gap take the copy out of the routes, so they
-/// need a <em>likely</em> loss.
+/// need a <em>likely</em> loss. A copy that is already Late is out of the routes, so a possible loss can make it Gap.
 /// </remarks>
 internal static class LaggingCopy
 {

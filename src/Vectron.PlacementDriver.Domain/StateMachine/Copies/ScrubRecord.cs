@@ -24,6 +24,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// ComparedUnixMs               set            kept           kept
 /// </code>
 /// Scrubs can overlap. The <em>newest</em> scrub is the one that began last, even if another is recorded after it.
+/// A scrub that began before the stored comparison changes neither the Compared values nor AppliedIndex.
 /// </remarks>
 public sealed record ScrubRecord
 {

@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <summary>
 /// Tracks which copies on search-only workers count as complete, and chooses the replica that they copy from. Such a
 /// worker gets only the writes that are made while it is connected, and loses them when it or a replica restarts.
+/// None of this applies to workers with the Backfill capability.
 /// </summary>
 /// <remarks>
 /// A copy starts to count if it is there before the shard's first write, or when an operator confirms it. It stops

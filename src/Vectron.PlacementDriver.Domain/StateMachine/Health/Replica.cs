@@ -89,8 +89,8 @@ public readonly partial struct Replica
     }
 
     /// <summary>
-    /// Whether the shard's collection was created after the worker last registered, so that the worker has run ever
-    /// since. The replica itself need not have started. False after a restore or import, because it is then unknown.
+    /// Whether the worker has not registered again since the shard's collection was created. The replica itself need
+    /// not have started. False after a restore or import, because it is then unknown.
     /// </summary>
     internal bool HasWorkerRunSinceCreation
     {

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
 /// <remarks>
 /// At these levels, a shard records two lists: its <em>complete</em> copies are believed to hold all vectors, and its
-/// <em>proven</em> copies are known to hold them. The rules read these lists directly, so a scrub's mark or a recent
-/// restart makes no difference to them.
+/// <em>proven</em> copies are known to hold them. The rules read these lists directly. A scrub's mark or a
+/// restart does not by itself remove a copy from them.
 /// </remarks>
 internal static class Level4CopyRule
 {

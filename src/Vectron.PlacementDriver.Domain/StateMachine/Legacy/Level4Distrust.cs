@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </summary>
 /// <remarks>
 /// A replica gets a snapshot when it is far behind, which means that it has missed more entries than the log retains.
-/// Each way of falling behind has a rule here. The parameters <c>before</c> and <c>after</c> are the same worker before
-/// and after a heartbeat.
+/// Each way of falling behind has a rule here, except a restart, which <see cref="Level4RestartCheck"/> handles.
+/// The parameters <c>before</c> and <c>after</c> are the same worker before and after a heartbeat.
 /// </remarks>
 internal static class Level4Distrust
 {

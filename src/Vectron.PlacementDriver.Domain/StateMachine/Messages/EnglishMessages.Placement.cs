@@ -57,8 +57,8 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderOwnHistory, "worker {0} runs no unknown shards"),
         (MessageCode.DeciderStrangeShard, "worker {0} runs shard {1}, which was never assigned to it"),
         (MessageCode.DeciderStartsWell, "no shard failed to start on worker {0} recently"),
-        // {0} is the worker, and {1} the shard that is being placed. The worker is barred from that shard for {2}
-        // minutes, and from balancing for {3} minutes.
+        // {0} is the worker, and {1} the shard that is being placed. The worker is barred from balancing for {3}
+        // minutes. For {2} minutes it is also barred from the shard that failed, which need not be {1}.
         (MessageCode.DeciderStartFailed,
             "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. "
             + "If the failed shard was shard {1}, it is not retried on that worker for {2} min"),

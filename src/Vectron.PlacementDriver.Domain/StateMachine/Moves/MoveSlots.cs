@@ -11,7 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="running">The moves in progress.</param>
 /// <param name="stalledToBypass">The stalled moves that the new move may bypass; null if there are none.</param>
 /// <param name="isOptional">Whether the new move is only for balance or placement rules.</param>
-/// <param name="reservesRepairSlots">Whether optional moves may use only three quarters of a limit.</param>
+/// <param name="reservesRepairSlots">
+/// Whether optional moves may use only three quarters of a limit. A leader's limit with extra slots is exempt.
+/// </param>
 internal readonly struct MoveSlots(
     IPlacementState state,
     MoveCounts running,
@@ -87,6 +89,7 @@ internal readonly struct MoveSlots(
     {
         if (isOptional)
         {
+            // No slots are reserved here, because repairs and drains get their own below.
             // The limit is 6 once two optional moves have added their targets and are not stalled. It never exceeds 8.
             return setting + Math.Min(leader.OptionalMovesWellUnderWay, setting);
         }

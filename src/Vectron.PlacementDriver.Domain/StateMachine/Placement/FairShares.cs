@@ -95,6 +95,8 @@ internal sealed class FairShares
         // capped at 1. The others share the remaining 2 as 1, 0.5 and 0.5.
         var remainingReplicas = (uint)replicationFactor;
         var remainingCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
+
+        // The largest domains come first, because capping a domain raises the shares of the rest.
         foreach (var domain in domains.OrderByDescending(domain => domain.Capacity))
         {
             // This compares the domain's share of the remaining replicas with the maximum, without a division.

@@ -275,8 +275,8 @@ public sealed partial record Worker
     public bool HasHungReplicas => HungShards is not null;
 
     /// <summary>
-    /// Always false from <see cref="FeatureLevels.CopyReasons"/> on. Below that level: whether the worker has
-    /// restarted, and the driver does not know yet which writes it missed.
+    /// Whether the worker has restarted, and the driver does not know yet which writes it missed. Only feature levels
+    /// below <see cref="FeatureLevels.CopyReasons"/> record this.
     /// </summary>
     [JsonIgnore]
     public bool HasJustRestarted => EarlierIndexes is not null;

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls that inspect and control moves, pause scheduling or freeze the cluster.</summary>
 /// <remarks>
-/// Answers that plan moves are expensive, so they go through <c>ForecastAsync</c>, which caches them. Its
+/// Answers that plan moves are expensive, so they go through <c>RunPlannerAsync</c>, which caches them. Its
 /// <c>question</c> is the cache key: calls with equal questions about the same state share one answer.
 /// </remarks>
 internal sealed class OperationsService(ReplicationCalls calls, StateArchive archive, HealthReportCache health)

@@ -72,6 +72,10 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract bool HasEnoughLocations(Topology topology);
 
     /// <summary>Whether a place with so many of the shard's replicas in its zone and its rack is crowded.</summary>
+    /// <remarks>
+    /// The topology has the zones and racks of the workers that satisfy the collection's rules. Only a named rack
+    /// counts.
+    /// </remarks>
     protected abstract bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack);
 
     /// <summary>The reason for moving a replica away from a location.</summary>

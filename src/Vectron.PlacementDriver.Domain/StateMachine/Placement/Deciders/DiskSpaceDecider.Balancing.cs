@@ -37,6 +37,7 @@ internal sealed partial class DiskSpaceDecider
             return true;
         }
 
+        // A disk that was recently full gets one replica at a time, and only if an average replica still fits.
         return worker.DiskWasFull == true && !HasRoomForAverageReplica(context, worker);
     }
 

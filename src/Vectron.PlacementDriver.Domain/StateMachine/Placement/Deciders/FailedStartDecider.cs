@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// There are three rules:
 /// <list type="bullet">
 /// <item>For an hour after a failed start, balancing gives the worker no shard at all.</item>
-/// <item>For ten minutes after an aborted move, no kind of move gives the worker the same shard.</item>
+/// <item>For ten minutes after an aborted move that barred its target, no move gives the worker that shard.</item>
 /// <item>
 /// For an hour after a failed start, all moves prefer other workers. This rule rejects nobody: the planners apply it
 /// through <see cref="ShouldAvoid"/>.

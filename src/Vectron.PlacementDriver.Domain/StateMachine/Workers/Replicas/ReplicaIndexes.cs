@@ -71,7 +71,8 @@ internal static class ReplicaIndexes
 
     /// <summary>
     /// Returns the worker with the stored indexes of its restarted replicas raised to their shards' highest. A replica
-    /// counts as restarted if the heartbeat names its leader but has no index for it.
+    /// counts as restarted if the heartbeat names its leader but has no index for it. Only the given shards are
+    /// considered, whose lag the caller has already judged.
     /// </summary>
     /// <remarks>
     /// Suppose that a replica restarts at index 10 and catches up with the others at 200. It reports no index until the
