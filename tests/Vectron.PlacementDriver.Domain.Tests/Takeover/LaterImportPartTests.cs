@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Takeover;
 using Vectron.PlacementDriver.Routing;
 
@@ -45,6 +46,15 @@ public sealed class LaterImportPartTests
     public void Replica_OnAnUnfitWorker_IsRefused(ulong workerId) =>
         PartWithReplicaOn(workerId).FindObstacle(cluster.Current)
             .Should().Be(MessageCode.ImportedReplicaWithoutWorker.With(1, workerId));
+
+    [Fact]
+    public void Restore_BetweenTwoParts_IsRefusedBecauseOfTheImport()
+    {
+        var outcome = cluster.Apply(new BeginRestore(""));
+
+        outcome.IsAccepted.Should().BeFalse();
+        outcome.Message.Should().Be(cluster.Current.Freeze!.Reason.ToString());
+    }
 
     [Fact]
     public void Part_WithANewRerankerAndAFitWorker_HasNoObstacle()
