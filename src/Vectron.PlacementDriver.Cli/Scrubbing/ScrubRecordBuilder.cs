@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>Converts the outcome of a shard's scrub to the record that is sent to the driver.</summary>
 internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
 {
-    private bool FoundNothingDespiteWrites =>
+    private bool AreAllSamplesEmptyDespiteWrites =>
         outcome.Shard.ScrubStart is { AppliedIndex: > 0 } && outcome.Results.All(copy => copy.Sampled == 0);
 
     /// <summary>Creates the record.</summary>
@@ -49,7 +49,7 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
 
         // A replica's empty sample counts as a check. But if all samples of a written shard are empty, the search
         // indexes may be lost, and the samples say nothing.
-        return !FoundNothingDespiteWrites;
+        return !AreAllSamplesEmptyDespiteWrites;
     }
 
     private ScrubResult CreateResult()
@@ -59,8 +59,8 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
         var replicas = outcome.Results.Where(copy => !copy.SearchOnly);
         var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
 
-        // An empty result does not prove any copy complete. It tells the driver that the scrub was done.
-        var isEmptyResult = FoundNothingDespiteWrites && didAllReplicasAnswer;
+        // A result is empty if every replica answered, but none returned a vector. That proves no copy complete.
+        var isEmptyResult = AreAllSamplesEmptyDespiteWrites && didAllReplicasAnswer;
         return new ScrubResult
         {
             Start = outcome.Shard.ScrubStart,

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>Appends entries, and protects the log against a power failure while entries are being replaced.</summary>
 /// <remarks>
-/// A <em>replacement</em> overwrites the end of the log with a leader's entries. It is recorded in the seal
-/// (<see cref="LogSeal"/>), and stays open until the new entries are on disk. A restart discards all entries from the
-/// start of an open replacement on. A cancelled call or a power failure can leave a replacement open, so every append
-/// finishes such a leftover before it writes.
+/// <para>The <em>seal</em> (<see cref="LogSeal"/>) is a file that records how much of the log is on disk.</para>
+/// <para>A <em>replacement</em> overwrites the end of the log with a leader's entries. The seal records it as open
+/// until the new entries are on disk. A restart discards all entries from the start of an open replacement on. A
+/// cancelled call or a power failure can leave a replacement open, so every append first finishes any open one.</para>
 /// </remarks>
 internal sealed partial class DurableLog
 {
@@ -34,7 +34,7 @@ internal sealed partial class DurableLog
         try
         {
             ThrowIfDiskFull();
-            await FinishLeftoverReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
 
             // This node may have lost its leadership, and already have entries from the next leader.
             if (entry.Term < lastTerm)
@@ -68,7 +68,7 @@ internal sealed partial class DurableLog
         try
         {
             ThrowIfDiskFull();
-            await FinishLeftoverReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
             if (!entry.IsSnapshot)
             {
                 await BeginReplacementIfNeededAsync(startIndex, cancellationToken);
@@ -93,7 +93,7 @@ internal sealed partial class DurableLog
         await appendLock.WaitAsync(cancellationToken);
         try
         {
-            await FinishLeftoverReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
 
             // A heartbeat has no entries, so it needs no free space.
             if (entries.RemainingCount > 0)
@@ -125,9 +125,6 @@ internal sealed partial class DurableLog
         seal.Advance(lastIndex, commitIndex, term, replacementCount);
         ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
     }
-
-    private ValueTask FinishLeftoverReplacementAsync(CancellationToken cancellationToken) =>
-        FinishOpenReplacementAsync(cancellationToken);
 
     // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
     // leftover old entries would follow the new ones. So this method first records on disk where the replacement

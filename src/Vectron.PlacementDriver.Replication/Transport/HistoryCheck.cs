@@ -31,7 +31,7 @@ internal static class HistoryCheck
                 engine, request.PrevIndex, request.PrevTerm, leaderNodeId, cancellationToken);
         }
 
-        // Of their terms, only the last is compared: logs that agree on it also agree on the earlier terms.
+        // Compare the term of the last committed entry only: logs that agree on it also agree on the earlier terms.
         var lastIndex = request.PrevIndex + committedCount;
         var lastTerm = request.Entries[committedCount - 1].Term;
         return await FindTermConflictAsync(engine, lastIndex, lastTerm, leaderNodeId, cancellationToken)
@@ -65,8 +65,9 @@ internal static class HistoryCheck
             return true;
         }
 
-        var lastSharedIndex = Math.Min(engine.LastIndex, header.SnapshotIndex);
-        var localTerm = await ReadTermAsync(engine, lastSharedIndex, cancellationToken);
+        // If the log reaches the snapshot's last entry, compare that entry. Otherwise compare the log's last entry.
+        var indexToCompare = Math.Min(engine.LastIndex, header.SnapshotIndex);
+        var localTerm = await ReadTermAsync(engine, indexToCompare, cancellationToken);
         return localTerm == header.SnapshotTerm;
     }
 

@@ -21,8 +21,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// <remarks>
 /// A leader sends entries in two ways: in DotNext's replication <em>rounds</em>, which call this class, and through our
 /// own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries. A round's
-/// response is <em>partial</em> if the member is still behind afterwards. In a large cluster, such a response must not
-/// commit anything; see <see cref="PartialResponses"/>.
+/// response is <em>partial</em> if the member is still behind afterwards. In a <em>large</em> cluster, of more than
+/// three members, DotNext would then commit entries that no majority has; see <see cref="PartialResponses"/>.
 /// </remarks>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
@@ -201,7 +201,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        // This round has started, so an outdated snapshot must not move the start of later rounds.
+        // State has already skipped the entries of an installed snapshot. It must do that only once.
         snapshotSender!.ForgetOutdatedSnapshot();
         try
         {

@@ -32,7 +32,8 @@ internal sealed class AssignmentSession(
     {
         var sentRevision = afterRevision;
 
-        // A confirmation checks that this node has every acknowledged write.
+        // After a pause, a confirmation checks that this node has every acknowledged write. Each success allows one
+        // progress message. The result is how long the check took, or null if it failed.
         var confirmation = confirmer.WaitThenConfirmAsync(cancellationToken);
         while (true)
         {

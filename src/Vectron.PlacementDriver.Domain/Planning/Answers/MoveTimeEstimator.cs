@@ -95,7 +95,7 @@ internal static class MoveTimeEstimator
     private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + HeldUpSlackMs;
 
     // Extends the series back in time, one completed move after the other, until it meets a gap of over 15 s or a move
-    // from before the look-back period. Held-up moves are left out of the pace.
+    // that ended longer ago than lookBackMs. Held-up moves are left out of the pace.
     // If moves ran at 0-10 s, 40-50 s and 52-60 s, and an active move began at 61 s, the series starts at 40 s.
     private static Series FindCurrentSeries(
         List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)
@@ -123,7 +123,7 @@ internal static class MoveTimeEstimator
     }
 
     // The first wave consists of the moves that started before any move of the series had ended. They may be unusually
-    // slow, so enough moves must have followed them to decide the median.
+    // slow, so most of the moves in the median must have started after them.
     private static bool IsWellPastFirstWave(Series series)
     {
         if (series.MovesNewestFirst.Count == 0)
@@ -131,8 +131,8 @@ internal static class MoveTimeEstimator
             return false;
         }
 
-        var firstEndUnixMs = series.MovesNewestFirst[^1].EndUnixMs;
-        var laterMoveCount = series.MovesNewestFirst.Count(move => move.StartUnixMs >= firstEndUnixMs);
+        var oldestMove = series.MovesNewestFirst[^1];
+        var laterMoveCount = series.MovesNewestFirst.Count(move => move.StartUnixMs >= oldestMove.EndUnixMs);
         return laterMoveCount > SampleSize / 2;
     }
 

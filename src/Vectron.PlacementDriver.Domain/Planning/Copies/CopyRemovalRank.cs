@@ -11,7 +11,7 @@ internal static class CopyRemovalRank
     /// than false.
     /// </summary>
     /// <remarks>
-    /// The first two elements form three groups, which are removed in this order:
+    /// IsNotComplete and IsNotNearlyComplete form three groups, which are removed in this order:
     /// <list type="number">
     /// <item>(true, true): copies that are neither complete nor nearly complete.</item>
     /// <item>(true, false): nearly complete copies. They are marked, but had 90 % or more of a sample right.</item>

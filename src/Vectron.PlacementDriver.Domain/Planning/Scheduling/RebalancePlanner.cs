@@ -21,7 +21,7 @@ internal sealed class RebalancePlanner
     private readonly MovePlanning planning;
 
     // At first, all workers of the pool. A worker leaves when it makes no move, and returns if it gets a replica.
-    private readonly SortedSet<Candidate> workersByLoad;
+    private readonly SortedSet<Candidate> remainingByLoad;
 
     // The first donor whose move must wait until other moves have finished; null while there is none.
     private Candidate? firstThrottledDonor;
@@ -29,7 +29,7 @@ internal sealed class RebalancePlanner
     private RebalancePlanner(MovePlanning planning)
     {
         this.planning = planning;
-        workersByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
+        remainingByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
     }
 
     public static void Plan(MovePlanning planning)
@@ -43,28 +43,28 @@ internal sealed class RebalancePlanner
     // Each round takes the most loaded donor out of the set. The donor is put back if it gives up a replica.
     private void Balance()
     {
-        while (workersByLoad.Count > 0 && !planning.MustStopBalancing)
+        while (remainingByLoad.Count > 0 && !planning.MustStopBalancing)
         {
-            var donor = workersByLoad.Max!;
+            var donor = remainingByLoad.Max!;
             if (MustYieldToThrottledDonor(donor))
             {
                 return;
             }
 
-            workersByLoad.Remove(donor);
+            remainingByLoad.Remove(donor);
             if (CanOffloadToLeastLoaded(donor))
             {
                 PlanForDonor(donor);
             }
             else if (planning.Pool.HasUniformCapacity)
             {
-                // With equal capacities, no less loaded donor can give up a replica either.
+                // With equal capacities, if the fullest donor cannot give up a replica, none can.
                 return;
             }
         }
     }
 
-    // A move out of turn could cause an unnecessary move later.
+    // While a fuller donor is throttled, emptier donors wait too. Their moves could cause unnecessary moves later.
     private bool MustYieldToThrottledDonor(Candidate donor) =>
         firstThrottledDonor is not null && IsMoreLoaded(firstThrottledDonor, than: donor);
 
@@ -86,7 +86,7 @@ internal sealed class RebalancePlanner
         }
 
         // The pool does not tell which worker comes next by load, so search the set.
-        return workersByLoad.FirstOrDefault(CanReceive);
+        return remainingByLoad.FirstOrDefault(CanReceive);
     }
 
     private bool CanReceive(Candidate candidate) =>
@@ -99,7 +99,7 @@ internal sealed class RebalancePlanner
         if (result.Move is { } move)
         {
             AddMove(move.Shard, donor, move.Target.Id);
-            workersByLoad.Add(donor);
+            remainingByLoad.Add(donor);
         }
         else if (result.IsThrottled)
         {
@@ -132,8 +132,8 @@ internal sealed class RebalancePlanner
         var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.ReplicaCount);
 
         // The move changes the target's load, so the target must be out of the sorted set meanwhile.
-        workersByLoad.Remove(target);
+        remainingByLoad.Remove(target);
         planning.AddMove(shard, MoveKind.Rebalance, donor.Id, target, reason);
-        workersByLoad.Add(target);
+        remainingByLoad.Add(target);
     }
 }

@@ -19,7 +19,7 @@ public static partial class AssignmentListSize
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
     private const int ClientLimitBytes = 4 * 1024 * 1024;
 
-    /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
+    /// <summary>A list of fewer shards than this always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
     /// <summary>

@@ -5,8 +5,12 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Decides how far to distrust the copy of a replica that may have to catch up from a Raft snapshot.</summary>
 /// <remarks>
-/// A <em>possible</em> loss of vectors is enough for a doubt. Late and Gap take the copy out of the routes, so they
-/// need a <em>likely</em> loss. A copy that is already Late is out of the routes, so a possible loss can make it Gap.
+/// If a loss of vectors is <em>possible</em>, the first case that fits gives the reason:
+/// <list type="number">
+/// <item>The copy is already Late and has applied writes: Gap.</item>
+/// <item>The replica is known not to have run, and a loss is <em>likely</em>: the caller's Late or Gap.</item>
+/// <item>Otherwise: Doubt, which keeps the copy in the routes.</item>
+/// </list>
 /// </remarks>
 internal static class LaggingCopy
 {
@@ -45,7 +49,8 @@ internal static class LaggingCopy
             return CopyReason.Gap;
         }
 
-        return proposedReason > CopyReason.Doubt && IsLossLikely(replica, index) ? proposedReason : CopyReason.Doubt;
+        var isKnownNotToHaveRun = proposedReason > CopyReason.Doubt;
+        return isKnownNotToHaveRun && IsLossLikely(replica, index) ? proposedReason : CopyReason.Doubt;
     }
 
     private static bool IsLossLikely(in Replica replica, ulong index)
@@ -64,7 +69,7 @@ internal static class LaggingCopy
             return false;
         }
 
-        // A sender that is only in doubt probably has all vectors.
+        // This trusts a sender that is only in doubt, because it probably has all vectors.
         var probablyGetsAllVectors =
             CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: sender => sender.Reason <= CopyReason.Doubt);
         return !probablyGetsAllVectors;

@@ -63,8 +63,8 @@ internal static class Level4Guess
             return false;
         }
 
-        // Copies that are recorded as complete show how many vectors there should be. Only if the shard has no such
-        // record at all could any replica hold the most vectors.
+        // Copies that are recorded as complete show how many vectors there should be. If none of them is usable
+        // now, the answer is no. The other replicas count only if the shard has no recorded copy at all.
         var replicas = replica.State.GetReplicas(replica.Shard);
         var isAnyRecordedAsComplete = replicas.Any(candidate => candidate.IsRecordedAsComplete);
         return isAnyRecordedAsComplete

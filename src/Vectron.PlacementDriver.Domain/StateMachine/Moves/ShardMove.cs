@@ -85,8 +85,8 @@ public sealed record ShardMove
     public long? UnroutedSinceUnixMs { get; init; }
 
     /// <summary>
-    /// The shard leader that was sent the newest epoch in a heartbeat response; 0 for none. Each membership change is
-    /// sent to the leader of that moment, and stores its id here.
+    /// The shard leader that was last sent the newest epoch, in the answer to a heartbeat; 0 for none. When the
+    /// membership changes, this becomes the leader of that moment.
     /// </summary>
     public ulong ServedLeaderId { get; init; }
 

@@ -94,8 +94,8 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     }
 
     /// <summary>
-    /// Compares two candidates for a new replica; the lower is the better choice. It compares their load in this
-    /// collection (<see cref="Excess"/>), then their total load for their capacity, and last
+    /// Compares two candidates for a new replica; the lower is the better choice. A lower <see cref="Excess"/> wins,
+    /// and an equal negative excess is a tie. Otherwise the lower load for the capacity wins, and then the lower
     /// <see cref="AddedReplicaCount"/>, so that equally loaded candidates take turns.
     /// </summary>
     public int CompareLoad(Candidate other)
@@ -107,8 +107,8 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
 
         // Candidates that are equally far below their shares tie, because both will get more replicas whatever their
         // load. The tie lets placement vary which workers hold a shard together.
-        var areBothBelowShare = Excess is < 0;
-        if (areBothBelowShare)
+        var isCommonExcessNegative = Excess is < 0;
+        if (isCommonExcessNegative)
         {
             return 0;
         }

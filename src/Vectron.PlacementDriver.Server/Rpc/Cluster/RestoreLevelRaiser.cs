@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// worker or shard. A cluster stays at the first level until its leader has asked every node which levels it supports.
 /// Without this step, an early restore or import would run by the rules of the first level.
 /// </summary>
-/// <remarks>This class checks only the level. The restore or import itself refuses a used cluster.</remarks>
+/// <remarks>This class refuses only what a higher level would allow. The state machine checks the rest.</remarks>
 internal sealed class RestoreLevelRaiser(ReplicationCalls calls, IReplicationHost replication)
 {
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class RestoreLevelRaiser(ReplicationCalls calls, IReplicationHos
         var commonLevel = members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
         var resultingState = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
         RequireLevelForBackup(resultingState.FeatureLevel, backupLevel, members);
-        RequireLevelForRerankers(resultingState, members);
+        ThrowIfBlockedByRerankers(resultingState, members);
         if (!isDryRun && commonLevel > state.FeatureLevel)
         {
             // Do not pass the call's idempotency key: it belongs to the restore or import.
@@ -66,11 +66,11 @@ internal sealed class RestoreLevelRaiser(ReplicationCalls calls, IReplicationHos
         }
     }
 
-    // Below the level EarlyRerankers, the state machine refuses a restore or import if a reranker has ever registered.
-    // The texts of its refusals at level 1 are fixed, so this earlier check gives the advice.
-    private static void RequireLevelForRerankers(PlacementSnapshot state, ImmutableArray<MemberReport> members)
+    // If the level stays below EarlyRerankers and a reranker has ever registered, the state machine will refuse. Its
+    // messages at level 1 may never change, so refuse here, and tell the operator what to do.
+    private static void ThrowIfBlockedByRerankers(PlacementSnapshot afterRaise, ImmutableArray<MemberReport> members)
     {
-        if (RestoreRule.IsBlockedByRerankers(state))
+        if (RestoreRule.IsBlockedByRerankers(afterRaise))
         {
             throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,

@@ -29,7 +29,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         var hasRegions = topology.Workers.Any(worker => worker.Location.Region != firstRegion);
         var zones = GroupByZone(topology.Workers, hasRegions);
 
-        // If no worker has a zone, there is one group here, although ZoneCount has counted one for each region.
+        // Workers without a zone form one group, whatever their region. If that is all workers, nothing is wrong.
         if (zones.Length < 2)
         {
             yield break;
