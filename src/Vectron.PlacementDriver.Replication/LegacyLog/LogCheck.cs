@@ -62,7 +62,7 @@ internal static class LogCheck
                 $"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        var repairedLastIndex = ChooseLastIndex(path, (commitIndex, lastIndex), seal, logger);
+        var repairedLastIndex = ChooseLastIndex(path, commitIndex, lastIndex, seal, logger);
 
         // Lowering the commit index is harmless, because the leader sends it again.
         var repairedCommitIndex = Math.Clamp(commitIndex, 0, seal.CommitIndex);
@@ -75,10 +75,8 @@ internal static class LogCheck
     /// <c>IsReplacing</c> set, and <c>seal.LastIndex</c> is the last entry that stays. The driver's first release never
     /// clears <c>IsReplacing</c>, so after a downgrade, a commit beyond that entry shows that the replacement is over.
     /// </remarks>
-    private static long ChooseLastIndex(
-        string path, (long CommitIndex, long LastIndex) checkpoint, LogSealRecord seal, ILogger logger)
+    private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
     {
-        var (commit, last) = checkpoint;
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             // The node stopped during the replacement. Old and new entries may be mixed, so both are dropped.
