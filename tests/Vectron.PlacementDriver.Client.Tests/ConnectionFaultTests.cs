@@ -1,7 +1,9 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Grpc.Net.Client;
 using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
@@ -28,8 +30,47 @@ public sealed class ConnectionFaultTests
         var connectionClosed = new HttpIOException(HttpRequestError.ResponseEnded, "The response ended prematurely while waiting for the next frame from the server.");
         var failure = CreateRpcException(new HttpRequestException(HttpRequestError.InvalidResponse, "no handshake", connectionClosed));
 
-        ConnectionFault.Describe(failure).Should().Be("it closed the connection without an answer");
-        ConnectionFault.IsPermanent(failure).Should().BeFalse("the call must be retried, because the node may come back");
+        ShouldBeReportedAsClosed(failure);
+    }
+
+    [Fact]
+    public async Task Describe_ConnectionEndsBeforeThePrefaceIsSent_SaysThatItWasClosed()
+    {
+        // .NET disposes of a stream when it reads its end. Writing to this one then fails.
+        var failure = await CallOverAsync(new MemoryStream());
+
+        failure.Status.DebugException!.GetBaseException().Should().BeOfType<ObjectDisposedException>();
+        ShouldBeReportedAsClosed(failure);
+    }
+
+    [Fact]
+    public async Task Describe_ConnectionEndsBetweenThePrefaceAndTheRequest_SaysThatItWasClosed()
+    {
+        // This stream ends at once too, but accepts every write.
+        var failure = await CallOverAsync(Stream.Null);
+
+        failure.StatusCode.Should().Be(StatusCode.Internal);
+        ShouldBeReportedAsClosed(failure);
+    }
+
+    [Theory]
+    [InlineData(SocketError.ConnectionReset)]
+    [InlineData(SocketError.Shutdown)]
+    [InlineData(SocketError.NotConnected)]
+    public void Describe_ConnectionIsReset_SaysThatItWasClosed(SocketError error)
+    {
+        var transferFailure = new IOException("transfer failed", new SocketException((int)error));
+
+        ShouldBeReportedAsClosed(CreateRpcException(new HttpRequestException("sending failed", transferFailure)));
+    }
+
+    [Fact]
+    public void GetStatusCode_InternalErrorOfTheNode_IsKept()
+    {
+        var failure = new RpcException(new Status(StatusCode.Internal, "did not complete the HTTP/2 handshake"));
+
+        ConnectionFault.GetStatusCode(failure).Should().Be(StatusCode.Internal);
+        ConnectionFault.Describe(failure).Should().BeNull();
     }
 
     [Fact]
@@ -46,6 +87,29 @@ public sealed class ConnectionFaultTests
         var call = () => client.ListWorkersAsync(new(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(3) });
 
         (await call.Should().ThrowAsync<PlacementDriverException>()).Which.Detail.Should().StartWith($"{downNodeAddress}: nothing is listening there");
+    }
+
+    private static async Task<RpcException> CallOverAsync(Stream connection)
+    {
+        using var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = (_, _) => ValueTask.FromResult(connection),
+            UseProxy = false,
+        };
+        using var channel = GrpcChannel.ForAddress("http://localhost", new() { HttpHandler = handler });
+        var client = new PlacementService.PlacementServiceClient(channel);
+        return await Assert.ThrowsAsync<RpcException>(() => client.ListWorkersAsync(new()).ResponseAsync);
+    }
+
+    private static void ShouldBeReportedAsClosed(RpcException failure)
+    {
+        var reported = new ReportedFailure();
+        reported.KeepIfInformative(failure, "pd1:6001");
+
+        reported.Describe().Should()
+            .Be((StatusCode.Unavailable, "pd1:6001: it closed the connection without an answer"));
+        ConnectionFault.IsPermanent(failure).Should().BeFalse("the node may come back");
+        AttemptFailure.ProvesNothingWritten(failure).Should().BeFalse("the request may have been sent");
     }
 
     private static RpcException CreateRpcException(Exception cause) => new(new Status(StatusCode.Unavailable, "detail", cause));

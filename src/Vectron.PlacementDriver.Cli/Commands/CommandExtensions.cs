@@ -3,15 +3,13 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>Attaches actions to commands, and maps exceptions to error messages and exit codes.</summary>
 internal static class CommandExtensions
 {
-    // The HTTP/2 error code INADEQUATE_SECURITY. See RFC 9113, section 7.
-    private const long Http2InadequateSecurity = 0xc;
-
     /// <summary>Sets a command's action to a function that returns a report, and prints that report.</summary>
     public static Command WithReport(
         this Command command, Func<Session, CancellationToken, Task<Report>> buildReport) =>
@@ -60,20 +58,17 @@ internal static class CommandExtensions
     // Suggests --ca if the driver seems to require TLS.
     private static string? FindTlsHint(Exception failure)
     {
-        if (failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http })
+        if (failure.InnerException is not RpcException rpc)
         {
             return null;
         }
 
-        // A TLS listener closes a plain-text connection with this error code.
-        if (http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity })
+        if (ConnectionErrors.IsServerTlsOnly(rpc))
         {
             return ": specify --ca";
         }
 
-        // In the driver's first release, the listener closes the connection without an error code.
-        var wasClosed = http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
-        return wasClosed ? "; if the driver runs with TLS, specify --ca" : null;
+        return ConnectionErrors.WasClosedWithoutResponse(rpc) ? "; if the driver runs with TLS, specify --ca" : null;
     }
 
     // Maps an expected exception to an exit code and a message. Returns null for any other exception, which indicates

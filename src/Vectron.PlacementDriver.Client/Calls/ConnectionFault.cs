@@ -1,14 +1,14 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
 /// <summary>Explains connection failures, and detects the failures that retrying cannot fix.</summary>
 internal static class ConnectionFault
 {
-    // Error codes of HTTP/2: RFC 9113, section 7.
-    private const long InadequateSecurity = 0xc;
+    // The HTTP/2 error code HTTP_1_1_REQUIRED. See RFC 9113, section 7.
     private const long Http11Required = 0xd;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal static class ConnectionFault
             return "it answers in plain text, and this client speaks TLS";
         }
 
-        if (IsServerTlsOnly(failure))
+        if (ConnectionErrors.IsServerTlsOnly(failure))
         {
             return "it speaks TLS, and this client speaks plain text";
         }
@@ -42,7 +42,7 @@ internal static class ConnectionFault
             return "it does not speak HTTP/2: is this the node's gRPC address?";
         }
 
-        if (WasClosedWithoutResponse(failure))
+        if (ConnectionErrors.WasClosedWithoutResponse(failure))
         {
             return "it closed the connection without an answer";
         }
@@ -55,8 +55,16 @@ internal static class ConnectionFault
     /// </summary>
     public static bool IsPermanent(RpcException failure)
     {
-        var onlyOneSideUsesTls = IsServerPlainText(failure) || IsServerTlsOnly(failure);
+        var onlyOneSideUsesTls = IsServerPlainText(failure) || ConnectionErrors.IsServerTlsOnly(failure);
         return onlyOneSideUsesTls || GetCertificateRejectionReason(failure) is not null;
+    }
+
+    /// <summary>The status that the caller sees for a failure.</summary>
+    public static StatusCode GetStatusCode(RpcException failure)
+    {
+        // The gRPC library reports some of these failures as INTERNAL, which would read as a bug in the node.
+        var isUnreachable = IsPermanent(failure) || ConnectionErrors.WasClosedWithoutResponse(failure);
+        return isUnreachable ? StatusCode.Unavailable : failure.StatusCode;
     }
 
     private static bool IsUnknownHost(RpcException failure) =>
@@ -68,44 +76,27 @@ internal static class ConnectionFault
 
     // A server without TLS does not reply with a handshake, so SslStream reports an invalid frame.
     private static bool IsServerPlainText(RpcException failure) =>
-        GetCauses(failure)
+        ConnectionErrors.GetCauses(failure)
             .OfType<AuthenticationException>()
             .Any(cause => cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    private static bool IsServerTlsOnly(RpcException failure) => HasHttp2Error(failure, InadequateSecurity);
-
     private static bool IsServerHttp1Only(RpcException failure)
     {
-        if (HasHttp2Error(failure, Http11Required))
+        var causes = ConnectionErrors.GetCauses(failure).ToList();
+        if (causes.Any(cause => cause is HttpProtocolException { ErrorCode: Http11Required }))
         {
             return true;
         }
 
         // With TLS, the handshake fails already, because the two sides have no protocol in common.
-        return GetCauses(failure)
-            .Any(cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
+        return causes.Any(cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
     }
-
-    // This happens, for example, when a node is shutting down, or when a proxy's backend node is down.
-    private static bool WasClosedWithoutResponse(RpcException failure) =>
-        failure.Status.DebugException is HttpRequestException cause
-        && cause.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
 
     // ConnectionSecurity rejects a node's certificate with an AuthenticationException that has no inner exception.
     private static string? GetCertificateRejectionReason(RpcException failure) =>
-        GetCauses(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
+        ConnectionErrors.GetCauses(failure)
+            .FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
 
     private static IEnumerable<SocketError> GetSocketErrors(RpcException failure) =>
-        GetCauses(failure).OfType<SocketException>().Select(cause => cause.SocketErrorCode);
-
-    private static bool HasHttp2Error(RpcException failure, long errorCode) =>
-        GetCauses(failure).OfType<HttpProtocolException>().Any(cause => cause.ErrorCode == errorCode);
-
-    private static IEnumerable<Exception> GetCauses(RpcException failure)
-    {
-        for (var cause = failure.Status.DebugException; cause is not null; cause = cause.InnerException)
-        {
-            yield return cause;
-        }
-    }
+        ConnectionErrors.GetCauses(failure).OfType<SocketException>().Select(cause => cause.SocketErrorCode);
 }

@@ -28,8 +28,7 @@ internal sealed class ReportedFailure
             return (StatusCode.DeadlineExceeded, "");
         }
 
-        // A permanent fault is a TLS mismatch or a rejected certificate. It is reported as an unreachable node.
-        var status = ConnectionFault.IsPermanent(Exception) ? StatusCode.Unavailable : Exception.StatusCode;
+        var status = ConnectionFault.GetStatusCode(Exception);
         if (ConnectionFault.Describe(Exception) is { } fault)
         {
             return (status, $"{nodeAddress}: {fault}");

@@ -172,7 +172,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private PlacementDriverException CreateException(string summary)
     {
         // Without a recorded failure, such as after silence, the exception reports a timeout.
-        var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
+        var status = lastFailure is null ? StatusCode.DeadlineExceeded : ConnectionFault.GetStatusCode(lastFailure);
         var detail = lastFailure is null ? "" : lastFailureDetail;
         var message = PlacementDriverException.FormatMessage(summary, status, detail);
         return new PlacementDriverException(message, status, detail, lastFailure)

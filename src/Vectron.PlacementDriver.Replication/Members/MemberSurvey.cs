@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
@@ -72,7 +73,8 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             return rejection;
         }
 
-        var isSilent = failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded;
+        var isSilent = failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
+            || ConnectionErrors.WasClosedWithoutResponse(failure);
         return isSilent ? "does not answer" : failure.Status.Detail;
     }
 

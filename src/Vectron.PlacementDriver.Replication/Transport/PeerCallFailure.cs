@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
@@ -10,9 +11,6 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal static class PeerCallFailure
 {
-    // The HTTP/2 error code INADEQUATE_SECURITY (RFC 9113, section 7).
-    private const long InadequateSecurity = 0xc;
-
     /// <summary>
     /// Whether connecting failed, which means that the call was never sent and had no effect. The cause is a socket
     /// exception or an HTTP exception, depending on which layer made the connection.
@@ -21,8 +19,8 @@ internal static class PeerCallFailure
         failure.StatusCode == StatusCode.Unavailable && IsConnectFailure(failure.Status.DebugException);
 
     /// <summary>
-    /// Describes the misconfiguration that caused the failure, as a phrase in which "it" means the other node. Returns
-    /// null if that node may simply be down.
+    /// Describes the misconfiguration that may have caused the failure, as a phrase in which "it" means the other node.
+    /// Returns null if nothing points to one.
     /// </summary>
     public static string? FindMisconfiguration(RpcException failure)
     {
@@ -37,17 +35,24 @@ internal static class PeerCallFailure
                 + "set -tls-cert, -tls-key and -tls-ca on all nodes or on none";
         }
 
-        if (IsTlsRequiredByPeer(failure))
+        if (ConnectionErrors.IsServerTlsOnly(failure))
         {
             return "it does not accept plain text: "
                 + "if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too";
+        }
+
+        if (ConnectionErrors.WasClosedWithoutResponse(failure))
+        {
+            return "it closed the connection without an answer: "
+                + "check that it is running, and that the TLS settings of both nodes match";
         }
 
         return FindCertificateRejection(failure);
     }
 
     /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
-    public static bool IsUnknownHost(RpcException failure) => EnumerateCauses(failure).Any(IsFailedNameLookup);
+    public static bool IsUnknownHost(RpcException failure) =>
+        ConnectionErrors.GetCauses(failure).Any(IsFailedNameLookup);
 
     /// <summary>
     /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the
@@ -55,7 +60,7 @@ internal static class PeerCallFailure
     /// </summary>
     public static string? FindCertificateRejection(RpcException failure)
     {
-        var rejection = EnumerateCauses(failure).OfType<AuthenticationException>().FirstOrDefault();
+        var rejection = ConnectionErrors.GetCauses(failure).OfType<AuthenticationException>().FirstOrDefault();
         return rejection?.Message;
     }
 
@@ -76,30 +81,10 @@ internal static class PeerCallFailure
     }
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool IsPeerUsingPlainText(RpcException failure) => EnumerateCauses(failure).Any(IsInvalidTlsFrame);
+    private static bool IsPeerUsingPlainText(RpcException failure) =>
+        ConnectionErrors.GetCauses(failure).Any(IsInvalidTlsFrame);
 
     private static bool IsInvalidTlsFrame(Exception cause) =>
         cause is AuthenticationException { InnerException: null }
         && cause.Message.Contains("frame", StringComparison.Ordinal);
-
-    private static bool IsTlsRequiredByPeer(RpcException failure)
-    {
-        // A TLS listener answers plain text with INADEQUATE_SECURITY.
-        if (EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity }))
-        {
-            return true;
-        }
-
-        // A node that runs the first release just closes the connection instead.
-        return failure.Status.DebugException is HttpRequestException http
-            && http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
-    }
-
-    private static IEnumerable<Exception> EnumerateCauses(RpcException failure)
-    {
-        for (var cause = failure.Status.DebugException; cause is not null; cause = cause.InnerException)
-        {
-            yield return cause;
-        }
-    }
 }

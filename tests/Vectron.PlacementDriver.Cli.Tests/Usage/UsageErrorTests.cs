@@ -83,8 +83,8 @@ public sealed class UsageErrorTests : IAsyncLifetime
         run.Output.Split('\n', StringSplitOptions.TrimEntries).Should().Contain(expected);
     }
 
-    // Acts like the driver's listener: starts a TLS handshake, and closes the connection if the client does not speak
-    // TLS.
+    // Acts like the first release's listener: starts a TLS handshake, and closes the connection if the client does not
+    // speak TLS.
     private static async Task ServeTlsAsync(TcpListener listener, X509Certificate2 certificate)
     {
         try

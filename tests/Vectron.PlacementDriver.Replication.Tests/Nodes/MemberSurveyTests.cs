@@ -31,6 +31,36 @@ public sealed class MemberSurveyTests
     }
 
     [Fact]
+    public void ExplainFailure_ConnectionClosedDuringTheHandshake_SaysThatTheNodeDoesNotAnswer()
+    {
+        var cause = new HttpRequestException(
+            "An HTTP/2 connection could not be established because the server did not complete the HTTP/2 handshake.");
+        var failure = CreateRpcException(StatusCode.Internal, cause);
+
+        MemberSurvey.ExplainFailure(failure).Should().Be("does not answer");
+        PeerCallFailure.FindMisconfiguration(failure).Should().StartWith("it closed the connection without an answer");
+    }
+
+    [Fact]
+    public void FindMisconfiguration_NodeKilledDuringACall_DoesNotClaimThatItRefusesPlainText()
+    {
+        var cause = new HttpRequestException(HttpRequestError.ResponseEnded, "The response ended prematurely.");
+
+        PeerCallFailure.FindMisconfiguration(CreateRpcException(StatusCode.Unavailable, cause))
+            .Should().StartWith("it closed the connection without an answer: check that it is running");
+    }
+
+    [Fact]
+    public void FindMisconfiguration_NodeRequiresTls_SaysThatItRefusesPlainText()
+    {
+        var refusal = new HttpProtocolException(0xc, "INADEQUATE_SECURITY", innerException: null);
+        var cause = new HttpRequestException("The request was aborted.", refusal);
+
+        PeerCallFailure.FindMisconfiguration(CreateRpcException(StatusCode.Internal, cause))
+            .Should().StartWith("it does not accept plain text");
+    }
+
+    [Fact]
     public void ExplainFailure_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()
     {
         MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused")))

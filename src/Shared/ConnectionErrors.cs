@@ -1,0 +1,50 @@
+using System.Net.Sockets;
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>Tells from the exceptions of a failed gRPC call what the server did with the connection.</summary>
+internal static class ConnectionErrors
+{
+    /// <summary>The exceptions that caused the failure, from the outermost to the innermost.</summary>
+    public static IEnumerable<Exception> GetCauses(RpcException failure)
+    {
+        for (var cause = failure.Status.DebugException; cause is not null; cause = cause.InnerException)
+        {
+            yield return cause;
+        }
+    }
+
+    /// <summary>Whether the server refused a connection in plain text, as a node with TLS does.</summary>
+    public static bool IsServerTlsOnly(RpcException failure)
+    {
+        // The HTTP/2 error code INADEQUATE_SECURITY. See RFC 9113, section 7.
+        const long InadequateSecurity = 0xc;
+        return GetCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity });
+    }
+
+    /// <summary>
+    /// Whether the server accepted the connection, and then closed or reset it without an answer. A node does that
+    /// when it is killed, and a proxy when its node is down. A node of the first release refuses plain text this way.
+    /// </summary>
+    /// <remarks>
+    /// This does not prove that the request was never sent. The exception depends on timing: .NET may notice the end
+    /// of the connection while it connects, while it sets up HTTP/2, or while it waits for the response.
+    /// </remarks>
+    public static bool WasClosedWithoutResponse(RpcException failure) =>
+        GetCauses(failure).Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
+
+    // After a reset, a write can also fail with Shutdown (EPIPE), and asking for the remote address with NotConnected.
+    private static bool IsReset(Exception cause) =>
+        cause is SocketException socket
+        && socket.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown or SocketError.NotConnected;
+
+    // .NET gives this failure no error code if it occurs before the request is sent, so only the message identifies it.
+    private static bool IsUnfinishedHandshake(Exception cause) =>
+        cause is HttpRequestException or IOException
+        && cause.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
+
+    private static bool IsMissingResponse(Exception cause) =>
+        cause is HttpRequestException http
+        && http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
+}
