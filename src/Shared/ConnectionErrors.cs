@@ -29,20 +29,29 @@ internal static class ConnectionErrors
     /// </summary>
     /// <remarks>
     /// This does not prove that the request was never sent. The exception depends on timing: .NET may notice the end
-    /// of the connection while it connects, while it sets up HTTP/2, or while it waits for the response.
+    /// of the connection while it connects, while it sets up HTTP/2, or while it waits for the response. In rare
+    /// cases, .NET reports an early answer in another protocol in the same way.
     /// </remarks>
-    public static bool WasClosedWithoutResponse(RpcException failure) =>
-        GetCauses(failure).Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
+    public static bool WasClosedWithoutResponse(RpcException failure)
+    {
+        // Once a response has begun, a broken connection is reported as an IOException instead.
+        if (failure.Status.DebugException is not (HttpRequestException or SocketException))
+        {
+            return false;
+        }
 
-    // After a reset, a write can also fail with Shutdown (EPIPE), and asking for the remote address with NotConnected.
+        return GetCauses(failure)
+            .Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
+    }
+
+    // After a reset, a write can fail with Shutdown (EPIPE). Reading the remote address can fail with NotConnected.
     private static bool IsReset(Exception cause) =>
         cause is SocketException socket
         && socket.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown or SocketError.NotConnected;
 
     // .NET gives this failure no error code if it occurs before the request is sent, so only the message identifies it.
     private static bool IsUnfinishedHandshake(Exception cause) =>
-        cause is HttpRequestException or IOException
-        && cause.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
+        cause.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
 
     private static bool IsMissingResponse(Exception cause) =>
         cause is HttpRequestException http

@@ -103,8 +103,10 @@ public sealed partial class PlacementDriverAdmin
         {
             cancellationToken.ThrowIfCancellationRequested();
             var summary = $"the backup from {node.Address} was interrupted";
-            var message = PlacementDriverException.FormatMessage(summary, failure.StatusCode, failure.Status.Detail);
-            throw new PlacementDriverException(message, failure.StatusCode, failure.Status.Detail, failure)
+            var status = ConnectionFault.GetStatusCode(failure);
+            var detail = ConnectionFault.Describe(failure) ?? failure.Status.Detail;
+            var message = PlacementDriverException.FormatMessage(summary, status, detail);
+            throw new PlacementDriverException(message, status, detail, failure)
             {
                 Node = node.Address,
                 Attempts = 1,

@@ -65,6 +65,15 @@ public sealed class ConnectionFaultTests
     }
 
     [Fact]
+    public void Describe_ConnectionIsResetDuringTheResponse_DoesNotSayThatThereWasNoAnswer()
+    {
+        var reset = new SocketException((int)SocketError.ConnectionReset);
+
+        ConnectionFault.Describe(CreateRpcException(new IOException("The request was aborted.", reset)))
+            .Should().BeNull();
+    }
+
+    [Fact]
     public void GetStatusCode_InternalErrorOfTheNode_IsKept()
     {
         var failure = new RpcException(new Status(StatusCode.Internal, "did not complete the HTTP/2 handshake"));

@@ -59,13 +59,12 @@ internal static class ConnectionFault
         return onlyOneSideUsesTls || GetCertificateRejectionReason(failure) is not null;
     }
 
-    /// <summary>The status that the caller sees for a failure.</summary>
-    public static StatusCode GetStatusCode(RpcException failure)
-    {
-        // The gRPC library reports some of these failures as INTERNAL, which would read as a bug in the node.
-        var isUnreachable = IsPermanent(failure) || ConnectionErrors.WasClosedWithoutResponse(failure);
-        return isUnreachable ? StatusCode.Unavailable : failure.StatusCode;
-    }
+    /// <summary>
+    /// Returns the failure's status, or UNAVAILABLE for a closed connection. The gRPC library sometimes reports that as
+    /// INTERNAL, which would read as a bug in the node.
+    /// </summary>
+    public static StatusCode GetStatusCode(RpcException failure) =>
+        ConnectionErrors.WasClosedWithoutResponse(failure) ? StatusCode.Unavailable : failure.StatusCode;
 
     private static bool IsUnknownHost(RpcException failure) =>
         GetSocketErrors(failure)

@@ -28,7 +28,10 @@ internal sealed class ReportedFailure
             return (StatusCode.DeadlineExceeded, "");
         }
 
-        var status = ConnectionFault.GetStatusCode(Exception);
+        // A permanent fault is a TLS mismatch or a rejected certificate. It is reported as an unreachable node.
+        var status = ConnectionFault.IsPermanent(Exception)
+            ? StatusCode.Unavailable
+            : ConnectionFault.GetStatusCode(Exception);
         if (ConnectionFault.Describe(Exception) is { } fault)
         {
             return (status, $"{nodeAddress}: {fault}");

@@ -104,6 +104,22 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Fact]
+    public async Task Watch_InPlainTextToATlsDriver_KeepsTheReleasedStatus()
+    {
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
+        {
+            Addresses = [server.Server.Grpc.Authority],
+            AttemptTimeout = TimeSpan.FromMinutes(1),
+        });
+        await using var watch = client.WatchAsync(new()).GetAsyncEnumerator();
+
+        var read = () => watch.MoveNextAsync().AsTask().WaitAsync(Eventually.Limit);
+
+        var failure = (await read.Should().ThrowAsync<PlacementDriverException>()).Which;
+        failure.StatusCode.Should().Be(StatusCode.PermissionDenied, "it determines the exit code of vectron-pd watch");
+    }
+
+    [Fact]
     public async Task Request_InPlainTextToTheHttpAddress_GetsAHintToUseHttps()
     {
         using var browser = new HttpClient();
