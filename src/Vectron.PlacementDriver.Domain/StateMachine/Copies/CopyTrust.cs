@@ -25,7 +25,7 @@ internal static class CopyTrust
     /// </summary>
     public static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
-        var nextRevision = GetNextRevision(draft);
+        var nextRevision = draft.NextRevision;
         var record = new CopyRecord(workerId, reason, nextRevision);
         if (shard.FindReasonRecord(workerId) is { } earlier && earlier.Reason >= reason)
         {
@@ -59,7 +59,7 @@ internal static class CopyTrust
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
         var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard.WithLegacyMark(workerId, isMarked: true)
-            : shard.WithReasonRecord(workerId, new CopyRecord(workerId, reason, GetNextRevision(draft), heldMost));
+            : shard.WithReasonRecord(workerId, new CopyRecord(workerId, reason, draft.NextRevision, heldMost));
 
         // A scrub finds damage only afterwards, so any replica may have led and sent the damaged copy in the meantime.
         var mayHaveBeenSender = shard.Replicas.Contains(workerId);
@@ -91,10 +91,6 @@ internal static class CopyTrust
 
     private static Shard WithoutProofByMove(this Shard shard) =>
         shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
-
-    // A scrub cannot clear a record whose revision is later than the scrub's start. So a record with the next revision
-    // outlasts every scrub that has already begun.
-    private static long GetNextRevision(PlacementDraft draft) => draft.CurrentRevision + 1;
 
     /// <summary>
     /// Returns the shard without a copy's reason, even if it is a mark, and without the vector that the copy lacked.

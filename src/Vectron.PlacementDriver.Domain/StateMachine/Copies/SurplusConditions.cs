@@ -25,7 +25,7 @@ internal static class SurplusConditions
         }
 
         // Every scrub so far began before the next revision.
-        var scrubsCountFromRevision = draft.CurrentRevision + 1;
+        var scrubsCountFromRevision = draft.NextRevision;
         return shard with { Surplus = new Surplus(scrubsCountFromRevision, acceptsLoss) };
     }
 }

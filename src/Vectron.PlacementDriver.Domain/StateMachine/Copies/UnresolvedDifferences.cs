@@ -39,7 +39,7 @@ internal static class UnresolvedDifferences
         }
 
         var hasFoundDifferences = !result.Differences.IsEmpty;
-        var knownFromRevision = hasFoundDifferences ? draft.CurrentRevision + 1 : stored.DifferencesRevision;
+        var knownFromRevision = hasFoundDifferences ? draft.NextRevision : stored.DifferencesRevision;
         return stored with { Differences = differences, DifferencesRevision = knownFromRevision };
     }
 

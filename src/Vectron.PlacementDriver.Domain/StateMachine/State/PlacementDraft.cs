@@ -119,7 +119,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     public long CurrentRevision { get; private set; }
 
     /// <summary>The revision that the current command gets if it changes something.</summary>
-    private long NextRevision => CurrentRevision + 1;
+    public long NextRevision => CurrentRevision + 1;
 
     private ulong AssignmentsEpoch { get; set; }
 
