@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Tells from the exceptions of a failed gRPC call what the server did with the connection.</summary>
+/// <summary>Tells from the exceptions of a failed gRPC call what happened to its connection.</summary>
 internal static class ConnectionErrors
 {
     /// <summary>The exceptions that caused the failure, from the outermost to the innermost.</summary>
@@ -14,6 +14,9 @@ internal static class ConnectionErrors
             yield return cause;
         }
     }
+
+    /// <summary>Whether the server's host name cannot be resolved, so that no connection was even tried.</summary>
+    public static bool IsUnknownHost(RpcException failure) => GetCauses(failure).Any(IsFailedNameLookup);
 
     /// <summary>Whether the server refused a connection in plain text, as a node with TLS does.</summary>
     public static bool IsServerTlsOnly(RpcException failure)
@@ -43,6 +46,10 @@ internal static class ConnectionErrors
         return GetCauses(failure)
             .Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
     }
+
+    private static bool IsFailedNameLookup(Exception cause) =>
+        cause is SocketException socket
+        && socket.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain;
 
     // After a reset, a write can fail with Shutdown (EPIPE). Reading the remote address can fail with NotConnected.
     private static bool IsReset(Exception cause) =>

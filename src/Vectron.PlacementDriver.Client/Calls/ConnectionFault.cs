@@ -17,7 +17,7 @@ internal static class ConnectionFault
     /// </summary>
     public static string? Describe(RpcException failure)
     {
-        if (IsUnknownHost(failure))
+        if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved";
         }
@@ -66,12 +66,9 @@ internal static class ConnectionFault
     public static StatusCode GetStatusCode(RpcException failure) =>
         ConnectionErrors.WasClosedWithoutResponse(failure) ? StatusCode.Unavailable : failure.StatusCode;
 
-    private static bool IsUnknownHost(RpcException failure) =>
-        GetSocketErrors(failure)
-            .Any(error => error is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain);
-
     private static bool IsConnectionRefused(RpcException failure) =>
-        GetSocketErrors(failure).Contains(SocketError.ConnectionRefused);
+        ConnectionErrors.GetCauses(failure)
+            .Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
 
     // A server without TLS does not reply with a handshake, so SslStream reports an invalid frame.
     private static bool IsServerPlainText(RpcException failure) =>
@@ -95,7 +92,4 @@ internal static class ConnectionFault
     private static string? GetCertificateRejectionReason(RpcException failure) =>
         ConnectionErrors.GetCauses(failure)
             .FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
-
-    private static IEnumerable<SocketError> GetSocketErrors(RpcException failure) =>
-        ConnectionErrors.GetCauses(failure).OfType<SocketException>().Select(cause => cause.SocketErrorCode);
 }

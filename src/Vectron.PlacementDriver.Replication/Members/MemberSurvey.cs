@@ -63,7 +63,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
     /// <summary>Explains why a member did not answer.</summary>
     internal static string ExplainFailure(RpcException failure)
     {
-        if (PeerCallFailure.IsUnknownHost(failure))
+        if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved";
         }

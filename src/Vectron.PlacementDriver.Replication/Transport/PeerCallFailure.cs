@@ -24,7 +24,7 @@ internal static class PeerCallFailure
     /// </summary>
     public static string? FindMisconfiguration(RpcException failure)
     {
-        if (IsUnknownHost(failure))
+        if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved: correct the name or check DNS";
         }
@@ -50,10 +50,6 @@ internal static class PeerCallFailure
         return FindCertificateRejection(failure);
     }
 
-    /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
-    public static bool IsUnknownHost(RpcException failure) =>
-        ConnectionErrors.GetCauses(failure).Any(IsFailedNameLookup);
-
     /// <summary>
     /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the
     /// message of the authentication exception alone, without the messages of the outer exceptions.
@@ -63,10 +59,6 @@ internal static class PeerCallFailure
         var rejection = ConnectionErrors.GetCauses(failure).OfType<AuthenticationException>().FirstOrDefault();
         return rejection?.Message;
     }
-
-    private static bool IsFailedNameLookup(Exception cause) =>
-        cause is SocketException socket
-        && socket.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain;
 
     private static bool IsConnectFailure(Exception? cause)
     {
