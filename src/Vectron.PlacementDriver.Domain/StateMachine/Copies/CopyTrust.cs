@@ -25,6 +25,8 @@ internal static class CopyTrust
     /// </summary>
     public static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
+        // A scrub cannot clear a record whose revision is later than the scrub's start. So a record with the next
+        // revision outlasts every scrub that has already begun.
         var nextRevision = draft.NextRevision;
         var record = new CopyRecord(workerId, reason, nextRevision);
         if (shard.FindReasonRecord(workerId) is { } earlier && earlier.Reason >= reason)
