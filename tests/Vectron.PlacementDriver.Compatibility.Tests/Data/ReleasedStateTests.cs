@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
@@ -15,9 +13,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 /// <summary>Given the data that a release stored, this build returns the same responses as that release.</summary>
 public sealed class ReleasedStateTests
 {
-    private static readonly JsonSerializerOptions IndentedJson = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
-    /// <summary>Each release's data directory, and each of its backups.</summary>
+    /// <summary>Each release's data directories and backups.</summary>
     public static TheoryData<string, string> DataSources
     {
         get
@@ -35,9 +31,9 @@ public sealed class ReleasedStateTests
         }
     }
 
-    /// <summary>All sources but the backups of a frozen cluster, which has created nothing since its restore.</summary>
+    /// <summary>All sources but those of clusters that have created nothing since a restore or an import.</summary>
     public static IEnumerable<object[]> DataSourcesWithACreation =>
-        DataSources.Where(row => row is not [_, "backup-frozen"]);
+        DataSources.Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"]);
 
     [Theory]
     [MemberData(nameof(DataSources))]
@@ -52,11 +48,11 @@ public sealed class ReleasedStateTests
         var goldenPath = Release.Of(commit).GetGoldenFilePath($"data/{source}.answers.json");
         if (GoldenFiles.IsRecording)
         {
-            await File.WriteAllTextAsync(goldenPath, responses.ToJsonString(IndentedJson) + "\n");
+            GoldenFiles.WriteText(goldenPath, responses.ToJsonString() + "\n");
             return;
         }
 
-        var releasedResponses = JsonNode.Parse(await File.ReadAllTextAsync(goldenPath));
+        var releasedResponses = JsonNode.Parse(GoldenFiles.ReadText(goldenPath));
         if (state.FeatureLevel >= FeatureLevels.CodedMessages)
         {
             // Ignore the message texts: the state stores only codes, and the wording for a code may change.
@@ -74,11 +70,12 @@ public sealed class ReleasedStateTests
     {
         var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
-        // At levels 4 and 6, "kept" comes from a restore, which keeps no idempotency keys.
+        // At levels 4, 6 and 7, "kept" comes from a restore or an import, and so has no idempotency key.
         var (name, distance) = Release.Of(commit).FeatureLevel switch
         {
             4 => ("load-0-0", ""),
             6 => ("emptied-2", "euclidean"),
+            7 => ("checked-2", "euclidean"),
             _ => ("kept", "dot"),
         };
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
@@ -89,16 +86,23 @@ public sealed class ReleasedStateTests
         var createWithoutKey = () => CreateAsync([]);
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
 
-        // A key is valid only for the same call and request. At level 5, "kept" was created with a placement rule.
-        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel != 5
-            ? server.Placement.CreateCollectionAsync(request, headers).ResponseAsync
-            : new CollectionService.CollectionServiceClient(server.Channel).CreateCustomCollectionAsync(
+        // A key is valid only for the same call and request. At levels 5 and 7, the collection is a custom one.
+        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel switch
+        {
+            5 => CreateCustomAsync(headers, shards: 0, new() { RequiredCapabilities = { "full_snapshots" } }),
+            7 => CreateCustomAsync(headers, shards: 3, new()),
+            _ => server.Placement.CreateCollectionAsync(request, headers).ResponseAsync,
+        };
+
+        Task CreateCustomAsync(Metadata headers, int shards, PlacementRules rules) =>
+            new CollectionService.CollectionServiceClient(server.Channel).CreateCustomCollectionAsync(
                 new CreateCustomCollectionRequest
                 {
                     Name = name,
                     Dimension = request.Dimension,
                     Distance = distance,
-                    Rules = new PlacementRules { RequiredCapabilities = { "full_snapshots" } },
+                    Shards = shards,
+                    Rules = rules,
                 },
                 headers).ResponseAsync;
     }

@@ -10,6 +10,9 @@ public sealed class CommandHistoryTests
     internal const string AddedEntries = "earlier-levels.entries.gz";
     internal const string AddedEffects = "earlier-levels.effects.gz";
 
+    // From this level on, the histories of earlier levels are recorded as digests. Their effects take megabytes.
+    private const int FirstLevelWithDigests = 7;
+
     private const string FailureAdvice =
         "Nodes of this build and of the release would reach different states, and the nodes in the minority would be quarantined. " +
         "Revert the change, or enable it only at a new feature level.";
@@ -30,24 +33,35 @@ public sealed class CommandHistoryTests
         var level = Release.Newest.FeatureLevel;
         if (GoldenFiles.IsRecording && !File.Exists(GetEffectsPath(level)))
         {
-            RecordedEffects.Write(GetEffectsPath(level), ReadEarlierHistories(level).Concat(ReadHistories(level)));
+            RecordedEffects.Write(GetEffectsPath(level), ReadHistories(level));
+            RecordedDigests.Write(GetDigestsPath(level), ReadEarlierHistories(level));
             return;
         }
 
-        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
+        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadLeadingHistories(level));
     }
 
     [Theory]
     [MemberData(nameof(EarlierLevels))]
     [Trait("Category", "Long")]
     public void Replay_AtAnEarlierLevel_HasTheSameEffectsAsTheRelease(int level) =>
-        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadEarlierHistories(level));
+        AssertSameEffects(GetEffectsPath(level), [.. ReadHistories(level)], skipped: ReadLeadingHistories(level));
 
     [Theory]
     [MemberData(nameof(LaterLevels))]
     [Trait("Category", "Long")]
-    public void Replay_OfEarlierHistoriesAtALaterLevel_HasTheSameEffectsAsTheRelease(int level) =>
-        AssertSameEffects(GetEffectsPath(level), [.. ReadEarlierHistories(level)], skipped: []);
+    public void Replay_OfEarlierHistoriesAtALaterLevel_HasTheSameEffectsAsTheRelease(int level)
+    {
+        CommandHistory[] histories = [.. ReadEarlierHistories(level)];
+        if (level < FirstLevelWithDigests)
+        {
+            AssertSameEffects(GetEffectsPath(level), histories, skipped: []);
+            return;
+        }
+
+        var path = GetDigestsPath(level);
+        AssertNoDifferences(path, histories, [.. RecordedDigests.Compare(path, histories)]);
+    }
 
     [Theory]
     [MemberData(nameof(ReleasesWithAddedHistories))]
@@ -64,10 +78,12 @@ public sealed class CommandHistoryTests
         AssertSameEffects(path, [.. histories], skipped: []);
     }
 
-    private static void AssertSameEffects(string path, CommandHistory[] histories, IEnumerable<CommandHistory> skipped)
-    {
-        var differences = RecordedEffects.Compare(path, histories, skipped).ToArray();
+    private static void AssertSameEffects(
+        string path, CommandHistory[] histories, IEnumerable<CommandHistory> skipped) =>
+        AssertNoDifferences(path, histories, [.. RecordedEffects.Compare(path, histories, skipped)]);
 
+    private static void AssertNoDifferences(string path, CommandHistory[] histories, string[] differences)
+    {
         Assert.NotEmpty(histories);
         Assert.True(
             differences.Length == 0,
@@ -77,10 +93,16 @@ public sealed class CommandHistoryTests
 
     private static string GetEffectsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.effects.gz");
 
+    private static string GetDigestsPath(int level) => GoldenFiles.GetPath($"histories/level-{level}.digests.txt");
+
     private static IReadOnlyList<CommandHistory> ReadHistories(int level) =>
         CommandHistory.ReadAll(GoldenFiles.GetPath($"histories/level-{level}.entries.gz"));
 
-    // A level's recording starts with the histories of all earlier levels. Each gets a first entry that raises the level.
+    // The histories that come before a level's own in its file of effects.
+    private static IEnumerable<CommandHistory> ReadLeadingHistories(int level) =>
+        level < FirstLevelWithDigests ? ReadEarlierHistories(level) : [];
+
+    // The histories of all earlier levels. Each gets a first entry that raises the level.
     private static IEnumerable<CommandHistory> ReadEarlierHistories(int level) =>
         Enumerable.Range(1, level - 1).SelectMany(ReadHistories).Select(history => history.WithFeatureLevel(level));
 }

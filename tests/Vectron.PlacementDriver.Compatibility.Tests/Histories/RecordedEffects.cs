@@ -14,6 +14,10 @@ internal static class RecordedEffects
     // Serializing the state takes far longer than applying an entry, so the state is sampled only every few entries.
     private const int EntriesBetweenSamples = 10;
 
+    /// <summary>Whether the state is recorded after this many entries of the history.</summary>
+    public static bool IsSampled(CommandHistory history, int appliedCount) =>
+        appliedCount % EntriesBetweenSamples == 0 || appliedCount == history.Entries.Count;
+
     public static void Write(string path, IEnumerable<CommandHistory> histories)
     {
         using var writer = new StreamWriter(new GZipStream(File.Create(path), CompressionLevel.SmallestSize)) { NewLine = "\n" };
@@ -23,7 +27,7 @@ internal static class RecordedEffects
             for (var i = 1; i <= history.Entries.Count; i++)
             {
                 var outcomes = replay.Apply(history.Entries[i - 1].Index, history.Entries[i - 1].Entry);
-                var isSampled = i % EntriesBetweenSamples == 0 || i == history.Entries.Count;
+                var isSampled = IsSampled(history, i);
                 writer.WriteLine(new EntryEffect(outcomes, isSampled ? LineChange.Between(replay.LastSample, replay.TakeSample()) : null).ToJson());
             }
 

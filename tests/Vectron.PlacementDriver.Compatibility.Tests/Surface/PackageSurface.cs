@@ -2,14 +2,12 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// Describes the public API of the packaged libraries as lines of text. Each line states something that callers can do,
+/// Describes the public API of all projects as lines of text. Each line states something that callers can do,
 /// so a change that only adds lines is always compatible. For example, unsealing a type adds a line, and sealing it
 /// removes one.
 /// </summary>
@@ -18,6 +16,14 @@ internal static class PackageSurface
     private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
+    // The demo and the samples have no public types.
+    private static readonly string[] AssemblyNames =
+    [
+        "Vectron.PlacementDriver.Client", "Vectron.PlacementDriver.Domain", "Vectron.PlacementDriver.Protocol",
+        "Vectron.PlacementDriver.Replication", "Vectron.PlacementDriver.Routing",
+        "vectron-pd", "vectron-placementdriver", "vectron-simulator",
+    ];
+
     // The protobuf code generator adds these methods to every message class.
     private static readonly HashSet<string> GeneratedMessageMethods = [.. typeof(IMessage<>).GetMethods()
         .Concat(typeof(IMessage).GetMethods()).Concat(typeof(IDeepCloneable<>).GetMethods()).Concat(typeof(object).GetMethods())
@@ -25,15 +31,31 @@ internal static class PackageSurface
 
     private static readonly NullabilityInfoContext Nullability = new();
 
+    // The values of these constants are meant to grow from release to release.
+    private static readonly FieldInfo[] GrowingConstants =
+        [typeof(FeatureLevels).GetField(nameof(FeatureLevels.Newest))!];
+
     public static IEnumerable<(string Name, string Description)> Describe() =>
-        new[] { typeof(PlacementDriverClient), typeof(PlacementService), typeof(KeyHash) }
-            .SelectMany(type => type.Assembly.GetExportedTypes())
-            .SelectMany(type => Describe(type).Concat(type.GetMembers(DeclaredMembers).SelectMany(member => Describe(type, member))));
+        AssemblyNames.SelectMany(name => Assembly.Load(name).GetExportedTypes()).SelectMany(DescribeWithMembers);
+
+    public static IEnumerable<(string Name, string Description)> DescribeWithMembers(Type type) =>
+    [
+        .. Describe(type),
+        .. type.GetMembers(DeclaredMembers).SelectMany(member => Describe(type, member)),
+    ];
 
     private static IEnumerable<(string, string)> Describe(Type type)
     {
         var name = $"type {type.FullName}";
         yield return (name, type.IsInterface ? "interface" : type.IsEnum ? "enum" : type.IsValueType ? "struct" : "class");
+        yield return (name, $"in {type.Assembly.GetName().Name}");
+
+        // One line lists all abstract methods, because an added one breaks every implementation outside this project.
+        if (type.IsInterface || (!type.IsSealed && type.GetConstructors(DeclaredMembers).Any(IsAccessible)))
+        {
+            yield return (name, $"subtypes implement ({FormatAbstractMethods(type)})");
+        }
+
         if (type is { IsSealed: false, IsInterface: false })
         {
             yield return (name, "can be inherited");
@@ -50,6 +72,8 @@ internal static class PackageSurface
         var name = $"{type.FullName}.{member.Name}";
         return member switch
         {
+            FieldInfo { IsPublic: true } field when GrowingConstants.Contains(field) =>
+                [(name, $"{TypeName.Of(field.FieldType)} constant")],
             FieldInfo { IsPublic: true } field =>
                 [(name, $"{TypeName.Of(Nullability.Create(field))} {(field.IsLiteral ? FormatValue(field.GetRawConstantValue()) : field.IsInitOnly ? "readonly" : "variable")}")],
             ConstructorInfo { IsStatic: false } constructor when IsAccessible(constructor) =>
@@ -63,6 +87,16 @@ internal static class PackageSurface
     private static bool IsAccessible(MethodBase method) =>
         method.IsPublic || ((method.IsFamily || method.IsFamilyOrAssembly) && !method.DeclaringType!.IsSealed);
 
+    private static string FormatAbstractMethods(Type type)
+    {
+        Type[] types = type.IsInterface ? [type, .. type.GetInterfaces()] : [type];
+        var names = types
+            .SelectMany(each => each.GetMethods(DeclaredMembers & ~BindingFlags.DeclaredOnly))
+            .Where(method => method.IsAbstract)
+            .Select(method => method.Name);
+        return string.Join(", ", names.Order(StringComparer.Ordinal));
+    }
+
     private static string FormatModifiers(Type type, MethodInfo method) => string.Concat(
         method.IsStatic ? "static " : "",
         method.IsVirtual && !method.IsFinal && !type.IsSealed ? "virtual " : "",
@@ -73,7 +107,13 @@ internal static class PackageSurface
     // Parameter names and defaults are part of the API: callers may use named arguments, and default values are
     // compiled into the caller's code.
     private static string FormatParameterNames(MethodBase method) => string.Join(", ", method.GetParameters()
-        .Select(parameter => parameter.HasDefaultValue ? $"{parameter.Name} = {FormatValue(parameter.RawDefaultValue)}" : parameter.Name));
+        .Select(parameter => parameter.HasDefaultValue ? $"{parameter.Name} = {FormatDefault(parameter)}" : parameter.Name));
+
+    // This default grows with the constant that it is taken from.
+    private static string FormatDefault(ParameterInfo parameter) =>
+        parameter is { Name: "maxFeatureLevel" or "featureLevel", RawDefaultValue: FeatureLevels.Newest }
+            ? "newest"
+            : FormatValue(parameter.RawDefaultValue);
 
     private static string FormatRequiredMembers(Type type, ConstructorInfo constructor) => constructor.IsDefined(typeof(System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute))
         ? ""

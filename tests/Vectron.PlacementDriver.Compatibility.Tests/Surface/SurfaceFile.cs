@@ -35,11 +35,12 @@ internal static class SurfaceFile
         if (GoldenFiles.IsRecording)
         {
             _ = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, string.Join('\n', lines) + "\n");
+            GoldenFiles.WriteText(path, string.Join('\n', lines) + "\n");
             return;
         }
 
-        var differences = Compare(File.ReadAllLines(path), lines);
+        var releasedLines = GoldenFiles.ReadText(path).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+        var differences = Compare(releasedLines, lines);
         Assert.True(differences.Length == 0, $"""
             The released interface has changed (Golden/{release.Commit}/surface/{name}.txt):
             {differences}

@@ -16,7 +16,7 @@ public sealed class SurfaceTests
         SurfaceFile.AssertBackwardCompatible("protocol", ProtocolSurface.Describe());
 
     [Fact]
-    public void ReleasedPackages_KeepTheirPublicApi() =>
+    public void ReleasedProjects_KeepTheirPublicApi() =>
         SurfaceFile.AssertBackwardCompatible("packages", PackageSurface.Describe());
 
     [Fact]
