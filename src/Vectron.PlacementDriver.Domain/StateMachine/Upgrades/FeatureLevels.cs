@@ -216,6 +216,9 @@ public static class FeatureLevels
     /// <summary>Rerankers that have registered with an empty cluster prevent neither a restore nor an import.</summary>
     public const int EarlyRerankers = 7;
 
+    /// <summary>The state records which replicas are far behind their group, so that routes can avoid them.</summary>
+    public const int LaggingReplicas = 8;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = DefaultLocations;
+    public const int Newest = LaggingReplicas;
 }
