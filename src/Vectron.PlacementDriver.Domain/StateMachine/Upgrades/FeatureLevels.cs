@@ -222,6 +222,15 @@ public static class FeatureLevels
     /// <summary>When a freeze ends, ids and the assignments epoch avoid the values of an earlier restore.</summary>
     internal const int RepeatedRestores = 8;
 
+    /// <summary>An imported shard may have more replicas than its factor, if the old driver added them later.</summary>
+    public const int ImportedExtras = 8;
+
+    /// <summary>Of a shard's surplus replicas, those that lacked vectors in a scrub are removed first.</summary>
+    public const int LackingCopiesFirst = 8;
+
+    /// <summary>The state records the replicas that their group has removed without this driver's order.</summary>
+    public const int RemovedReplicas = 8;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = LaggingReplicas;
 }
