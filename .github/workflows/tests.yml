@@ -19,4 +19,10 @@ jobs:
       - uses: actions/setup-dotnet@v5.0.0
         with:
           global-json-file: global.json
-      - run: tests/run
+      - name: Build with the analyzers and style rules
+        run: dotnet build -p:RunAnalyzers=true
+      - name: Check the formatting
+        run: |
+          dotnet format whitespace src --folder --verify-no-changes
+          dotnet format whitespace tests --folder --verify-no-changes
+      - run: tests/run --no-build
