@@ -16,12 +16,12 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     private readonly Func<Replica, bool> isLiveAndStopping = replica =>
         replica.IsLive && stopping.ContainsKey(replica.WorkerId);
 
-    private readonly Func<Replica, bool> takesPartAfterStop = replica =>
-        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId);
+    private readonly Func<Replica, bool> keepsUpAfterStop = replica =>
+        replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId);
 
     // A worker may be stopped during its maintenance, and afterwards until a heartbeat shows that it runs.
-    private readonly Func<Replica, bool> takesPartDespiteMaintenance = replica =>
-        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
+    private readonly Func<Replica, bool> keepsUpDespiteMaintenance = replica =>
+        replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
 
     /// <summary>The shards that have no majority even before the stop.</summary>
     public List<ulong> AlreadyWithoutQuorum { get; } = [];
@@ -49,7 +49,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             return;
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, takesPartAfterStop))
+        if (!GroupMajority.IsCertain(snapshot, shard, keepsUpAfterStop))
         {
             LosingQuorum.Add(shard.Id);
         }
@@ -58,7 +58,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             LosingRedundancy.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, takesPartDespiteMaintenance))
+        if (!GroupMajority.IsCertain(snapshot, shard, keepsUpDespiteMaintenance))
         {
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
@@ -75,7 +75,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
 
         // A worker whose maintenance has just ended is usually back soon, so here it counts towards the majority.
         Func<Replica, bool> countsTowardsMajority = replica =>
-            takesPartAfterStop(replica) && !replica.Worker!.IsInMaintenance;
+            keepsUpAfterStop(replica) && !replica.Worker!.IsInMaintenance;
 
         var workerIds = LosingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])

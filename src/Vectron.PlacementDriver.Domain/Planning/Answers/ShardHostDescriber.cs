@@ -26,11 +26,12 @@ internal static class ShardHostDescriber
         var hasCopyOnDisk = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
         var copyNote = hasCopyOnDisk ? DescribeCopyOnDisk(snapshot, snapshot.GetReplica(shard, worker)) : "";
         var health = DescribeReplicaHealth(snapshot, shard, worker);
+        var lagNote = DescribeLag(snapshot.GetReplica(shard, worker));
 
         // A freeze withholds the lists of all workers, so ShardOutlook reports it once for the whole shard.
         var reasonForNoList = snapshot.Freeze is null ? FindReasonForNoAssignments(snapshot, worker) : null;
         var listNote = reasonForNoList is null ? "" : $" It gets no assignment list, {reasonForNoList}.";
-        return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {health}.{copyNote}{listNote}");
+        return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {health}.{lagNote}{copyNote}{listNote}");
     }
 
     /// <summary>Says whether a host is told to run the shard. The text follows "Worker 7".</summary>
@@ -59,6 +60,17 @@ internal static class ShardHostDescriber
         }
 
         return id == shard.LeaderId ? "leader" : "follower";
+    }
+
+    private static string DescribeLag(in Replica replica)
+    {
+        if (LagAdvice.FindLagToReport(replica) is not { } lag)
+        {
+            return "";
+        }
+
+        var advice = Wording.ToSentence(LagAdvice.Advise(replica.State, [lag]));
+        return InvariantText.Of($" It is {lag.EntryCount} log entries behind, so routes avoid it. {advice}");
     }
 
     private static string DescribeCopyOnDisk(PlacementSnapshot snapshot, in Replica replica)

@@ -13,7 +13,7 @@ public sealed record StopForecast
 
     /// <summary>
     /// Shards that have a live majority now and would lose it, sorted by id. After the stop, only the replicas that
-    /// <see cref="Health.Replica.TakesPart">take part</see> count.
+    /// <see cref="Health.Replica.TakesPart">take part</see> and are not behind count.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
@@ -22,7 +22,7 @@ public sealed record StopForecast
 
     /// <summary>
     /// Shards that would lose their last live and complete copy, sorted by id. A copy on another worker counts only if
-    /// its replica takes part.
+    /// its replica takes part and is not behind.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 

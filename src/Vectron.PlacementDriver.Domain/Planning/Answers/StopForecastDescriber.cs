@@ -46,11 +46,18 @@ internal static class StopForecastDescriber
 
     private static IEnumerable<string> DescribeDangers(PlacementSnapshot snapshot, StopForecast forecast)
     {
-        var uncountedIds = FindWorkersTakingNoPart(snapshot, forecast);
+        var uncountedIds = FindUncountedWorkers(snapshot, forecast, replica => replica.IsLive && !replica.TakesPart);
         if (uncountedIds.Length > 0)
         {
             yield return $"The replicas on {Wording.FormatWorkers(uncountedIds)} do not count: "
                 + "their worker may have crashed, or they name no leader, as while they open after a restart.";
+        }
+
+        var behindIds = FindUncountedWorkers(snapshot, forecast, replica => replica.TakesPart && replica.IsBehind);
+        if (behindIds.Length > 0)
+        {
+            yield return $"The replicas on {Wording.FormatWorkers(behindIds)} do not count: "
+                + "they are far behind their groups, and must catch up first.";
         }
 
         if (!forecast.ShardsLosingLastCopy.IsEmpty)
@@ -69,11 +76,12 @@ internal static class StopForecastDescriber
 
     // Finds the other workers whose replicas are live, but do not count towards a majority. The worker list shows them
     // as up, so an operator would not understand the forecast unless it names them.
-    private static ulong[] FindWorkersTakingNoPart(PlacementSnapshot snapshot, StopForecast forecast) =>
+    private static ulong[] FindUncountedWorkers(
+        PlacementSnapshot snapshot, StopForecast forecast, Func<Replica, bool> isUncounted) =>
     [
         .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
             .SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
-            .Where(replica => replica is { IsLive: true, TakesPart: false })
+            .Where(isUncounted)
             .Select(replica => replica.WorkerId)
             .Except(forecast.WorkerIds)
             .Order(),

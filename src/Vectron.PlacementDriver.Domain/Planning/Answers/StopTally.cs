@@ -46,7 +46,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         replacements.Add(shard);
     }
 
-    // The count errs on the safe side: any live, complete copy can be lost, but only one that takes part is relied on.
+    // The count errs on the safe side: any live, complete copy can be lost, but only one that keeps up is relied on.
     private void CheckCopies(Shard shard)
     {
         var losesCompleteCopy = false;
@@ -63,7 +63,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
             {
                 losesCompleteCopy = true;
             }
-            else if (replica.TakesPart)
+            else if (replica.KeepsUp)
             {
                 copiesLeft++;
             }

@@ -29,6 +29,10 @@ public static class HealthNames
         _ => "dead",
     };
 
+    /// <summary>The display name of a replica's status: its health, or "behind" for a live one that lags.</summary>
+    public static string OfReplica(in Replica replica) =>
+        replica is { Health: ReplicaHealth.Live, IsBehind: true } ? "behind" : Of(replica.Health);
+
     /// <summary>The display name of a copy's health.</summary>
     public static string Of(CopyHealth health) => health switch
     {

@@ -107,6 +107,7 @@ public static class RouteChanges
             // Routes do not use these.
             LastShard = current.LastShard,
             LeftFolders = current.LeftFolders,
+            OutdatedEpoch = current.OutdatedEpoch,
             AssignmentsRevision = current.AssignmentsRevision,
         };
         var areAllChangesIrrelevant = current.DiffersOnlyInHeartbeatData(previousWithIrrelevantChanges);

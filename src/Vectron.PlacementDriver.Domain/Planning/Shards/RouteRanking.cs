@@ -2,7 +2,12 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
-using Rank = (Vectron.PlacementDriver.Domain.Shards.RouteTier Tier, bool IsSuspect, bool IsLeaving, bool MayBeStopped);
+using Rank = (
+    Vectron.PlacementDriver.Domain.Shards.RouteTier Tier,
+    bool IsBehind,
+    bool IsSuspect,
+    bool IsLeaving,
+    bool MayBeStopped);
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
@@ -14,10 +19,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 internal static class RouteRanking
 {
     private static readonly Rank BestPossibleRank =
-        (RouteTier.Complete, IsSuspect: false, IsLeaving: false, MayBeStopped: false);
+        (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false);
 
     private static readonly Rank WorstPossibleRank =
-        (RouteTier.Unusable, IsSuspect: true, IsLeaving: true, MayBeStopped: true);
+        (RouteTier.Unusable, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true);
 
     /// <summary>Returns the shard's leader if it has the best possible rank; otherwise null.</summary>
     public static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard)
@@ -63,10 +68,18 @@ internal static class RouteRanking
     private static Rank GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var replica = snapshot.GetReplica(shard, worker);
-        return (GetTier(replica), worker.IsSuspect, replica.IsLeaving, worker.MayBeStoppedForMaintenance);
+        var tier = GetTier(replica);
+        return (tier, replica.IsBehind, worker.IsSuspect, replica.IsLeaving, worker.MayBeStoppedForMaintenance);
     }
 
     private static RouteTier GetTier(in Replica replica)
+    {
+        // Being behind never improves a replica's tier.
+        var tier = GetTierByHealthAndCopy(replica);
+        return tier < RouteTier.Behind && replica.IsBehind ? RouteTier.Behind : tier;
+    }
+
+    private static RouteTier GetTierByHealthAndCopy(in Replica replica)
     {
         var hasCompleteCopy = replica.Copy == CopyHealth.Complete;
 

@@ -112,6 +112,12 @@ public static class SteadyHeartbeat
                 return false;
             }
 
+            // Buffered indexes reach the state late. Against them, a replica would seem to have caught up too soon.
+            if (replica is { IsBehind: true, IsLive: true })
+            {
+                return false;
+            }
+
             // With the setting trust_replicas, no copy has to be proven.
             var needsProofs = !state.Settings.TrustsReplicas;
             if (needsProofs && NeedsFreshReports(replica))

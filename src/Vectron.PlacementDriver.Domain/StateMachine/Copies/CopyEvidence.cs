@@ -83,7 +83,8 @@ internal static partial class CopyEvidence
         return othersIndex > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
     }
 
-    private static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)
+    /// <summary>The worker's replicas of the shards that are not being deleted, in order of shard id.</summary>
+    public static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.Shards)
         {

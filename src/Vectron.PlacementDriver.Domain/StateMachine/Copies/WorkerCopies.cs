@@ -92,6 +92,7 @@ public static class WorkerCopies
         { Worker.IsServing: false } => "it is starting",
         { IsStopped: true } => "it does not run the shard",
         { IsCatchingUp: true } => "it is still catching up",
+        { TakesPart: true, IsBehind: true } => "it is far behind its group, and still catching up",
         _ => null,
     };
 }

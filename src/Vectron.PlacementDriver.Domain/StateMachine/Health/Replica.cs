@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// and <see cref="Workers.Worker"/>; health, routes and moves read them through this view. It is not persisted.
 /// </summary>
 /// <remarks>
-/// This file has the basic facts. Replica.Health.cs concludes from them whether the replica runs, and Replica.Copy.cs
-/// how far its copy can be trusted.
+/// This file has the basic facts. Replica.Health.cs concludes from them whether the replica runs, Replica.Lag.cs
+/// whether it is behind, and Replica.Copy.cs how far its copy can be trusted.
 /// </remarks>
 public readonly partial struct Replica
 {

@@ -207,6 +207,14 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.PromptDeletion)]
     public LeftFolders? LeftFolders { get; init; }
 
+    /// <summary>The replicas that were far behind at the last heartbeat, ascending by shard; null for none.</summary>
+    [SinceLevel(FeatureLevels.LaggingReplicas)]
+    public ImmutableArray<LagRecord>? Lags { get; init; }
+
+    /// <summary>A shard that the worker runs at a lower epoch than its assignment list has; null for none.</summary>
+    [SinceLevel(FeatureLevels.LaggingReplicas)]
+    public OutdatedEpoch? OutdatedEpoch { get; init; }
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
@@ -295,4 +303,7 @@ public sealed partial record Worker
     /// heartbeats; 0 if the last heartbeat reported the shard as running.
     /// </summary>
     public long GetStoppedSinceUnixMs(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
+
+    /// <summary>A shard's entry in <see cref="Lags"/>; null for none.</summary>
+    internal LagRecord? FindLag(ulong shardId) => Lags is { } lags ? IShardKeyed.Find(lags.AsSpan(), shardId) : null;
 }

@@ -118,11 +118,19 @@ public sealed record RecordHeartbeat(
             draft.MarkWorkerListChanged(after.Id);
         }
 
+        var outdatedEpoch = OutdatedEpoch.Find(draft, before, after, this);
+        if (outdatedEpoch != after.OutdatedEpoch)
+        {
+            after = after with { OutdatedEpoch = outdatedEpoch };
+        }
+
         RecordReturnFromSilence(draft, before);
         draft.Put(after);
 
-        // CopyEvidence compares the old worker with the new one, which it reads from the draft. It also needs the old
-        // leaders, so it must run ahead of RecordLeaderViews.
+        // LagTracking and CopyEvidence compare the old worker with the new one, which they read from the draft. They
+        // also need the old leaders, so they must run ahead of RecordLeaderViews. LagTracking comes first, because
+        // CopyEvidence raises outdated indexes, which hides a lag.
+        LagTracking.ApplyHeartbeat(draft, before, this);
         CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, after);
         RecordLeaderViews(draft, after);

@@ -1,0 +1,80 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Tests.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>What routes, forecasts and reports make of a replica that is behind.</summary>
+public sealed class LaggingReplicaTests
+{
+    private readonly LagFixture fixture = LagFixture.WithThirdBehind();
+
+    [Fact]
+    public void Routes_PreferEvenSilentReplicas_UntilItHasCaughtUp()
+    {
+        fixture.RouteTargets.Should().Equal(1, 2);
+
+        fixture.Cluster.MarkUnhealthy(1, 2);
+        fixture.Report(index: 500, 3);
+        fixture.RouteTargets.Should().Equal(1, 2);
+
+        fixture.Report(index: 800, 3);
+        fixture.RouteTargets.Should().Equal(3);
+    }
+
+    [Fact]
+    public void Routes_PreferItToIncompleteCopies_UnlessItIsIncompleteToo()
+    {
+        fixture.Cluster.SetReasons(1, CopyReason.Gap, 1, 2);
+        fixture.RouteTargets.Should().Equal(3);
+
+        fixture.Cluster.SetReasons(1, CopyReason.Gap, 1, 2, 3);
+        fixture.RouteTargets.Should().Equal(1, 2);
+    }
+
+    [Fact]
+    public void CanStop_DoesNotCountOnIt()
+    {
+        var forecast = StopForecaster.Forecast(fixture.State, [1]);
+        forecast.CanStop.Should().BeFalse();
+        forecast.Sentences.Should().ContainMatch("The replicas on worker 3 do not count: they are far behind*");
+        StopForecaster.Forecast(fixture.State, [1, 2]).ShardsLosingLastCopy.Should().Equal(1);
+        StopForecaster.Forecast(fixture.State, [3]).CanStop.Should().BeTrue();
+
+        fixture.Report(index: 800, 3);
+        StopForecaster.Forecast(fixture.State, [1]).CanStop.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Reports_NameTheReplicaAndItsLag()
+    {
+        fixture.State.GetFindingsText("replicas-behind").Should().Match("worker 3 * shard 1 * 300 log entries*: wait*");
+        fixture.State.GetFinding("replicas-behind")!.DegradesCluster.Should().BeTrue();
+        ShardExplainer.Explain(fixture.State, fixture.Shard).Sentences
+            .Should().ContainMatch("Worker 3 * 300 log entries behind*");
+        HealthNames.OfReplica(fixture.Third).Should().Be("behind");
+        WorkerCopies.FindObstacleToComparison(fixture.Third).Should().Contain("behind");
+    }
+
+    [Theory]
+    [InlineData(2_000UL, 119_000, "wait until*meanwhile")]
+    [InlineData(2_000UL, 120_000, "pause the writes*CompactionOverhead*")]
+    [InlineData(800UL, 120_000, "wait until*after 5 min without writes")]
+    public void Advice_DependsOnTheTimeAndTheWrites(ulong groupIndex, long afterMs, string advice)
+    {
+        fixture.Round(groupIndex, thirdIndex: 0, afterMs);
+
+        fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match(advice);
+    }
+
+    [Fact]
+    public void DeletedCollection_EndsTheFindingAndTheRecord()
+    {
+        fixture.Cluster.DeleteCollection("docs");
+        fixture.State.GetFinding("replicas-behind").Should().BeNull();
+
+        fixture.Report(index: 0, 3);
+        fixture.Cluster.Worker(3).Lags.Should().BeNull();
+    }
+}
