@@ -42,7 +42,7 @@ public sealed class IgnoredListTests
 
     [Fact]
     public void EarlierLevel_RecordsNothing() =>
-        ShouldRecordNothing(CreateFixture(FeatureLevels.LaggingReplicas - 1), AtEpoch(1));
+        ShouldRecordNothing(CreateFixture(FeatureLevels.IgnoredLists - 1), AtEpoch(1));
 
     [Fact]
     public void Freeze_EndsTheFinding()

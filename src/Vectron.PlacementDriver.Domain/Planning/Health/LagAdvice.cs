@@ -35,7 +35,8 @@ internal static class LagAdvice
         if (lags.Any(lag => LastsUnderWrites(state, lag)))
         {
             return "pause the writes until it has caught up: the log may move on faster than it installs snapshots. "
-                + "To prevent this, raise the workers' CompactionOverhead to 10,000; see docs/vectron-workers.md";
+                + "To prevent this, give the workers a longer log: a CompactionOverhead of 10,000 or more. "
+                + "See docs/vectron-workers.md";
         }
 
         const string WaitAdvice = "wait until it has caught up, and stop no other worker meanwhile";

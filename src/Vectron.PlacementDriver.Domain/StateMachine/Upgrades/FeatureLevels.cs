@@ -219,6 +219,9 @@ public static class FeatureLevels
     /// <summary>The state records which replicas are far behind their group, so that routes can avoid them.</summary>
     public const int LaggingReplicas = 8;
 
+    /// <summary>The state records since when a worker has run a shard at a lower epoch than its list has.</summary>
+    public const int IgnoredLists = 8;
+
     /// <summary>When a freeze ends, ids and the assignments epoch avoid the values of an earlier restore.</summary>
     internal const int RepeatedRestores = 8;
 

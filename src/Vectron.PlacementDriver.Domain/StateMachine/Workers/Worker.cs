@@ -212,7 +212,7 @@ public sealed partial record Worker
     public ImmutableArray<LagRecord>? Lags { get; init; }
 
     /// <summary>A shard that the worker runs at a lower epoch than its assignment list has; null for none.</summary>
-    [SinceLevel(FeatureLevels.LaggingReplicas)]
+    [SinceLevel(FeatureLevels.IgnoredLists)]
     public OutdatedEpoch? OutdatedEpoch { get; init; }
 
     /// <summary>

@@ -18,7 +18,7 @@ public sealed record OutdatedEpoch(ulong ShardId, ulong Epoch, long SinceUnixMs)
     internal static OutdatedEpoch? Find(PlacementDraft draft, Worker before, Worker after, RecordHeartbeat heartbeat)
     {
         var getsLists = draft.Freeze is null && !after.AreAssignmentsWithheld;
-        if (draft.FeatureLevel < FeatureLevels.LaggingReplicas || !getsLists)
+        if (draft.FeatureLevel < FeatureLevels.IgnoredLists || !getsLists)
         {
             return null;
         }
