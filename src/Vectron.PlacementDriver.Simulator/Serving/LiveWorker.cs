@@ -86,6 +86,9 @@ public sealed partial class LiveWorker : IAsyncDisposable
         heartbeatLoop = new BackgroundLoop(worker.Profile.HeartbeatInterval, TrySendHeartbeatAsync);
     }
 
+    /// <inheritdoc cref="StopAsync(CancellationToken)"/>
+    public Task StopAsync() => StopAsync(CancellationToken.None);
+
     /// <summary>
     /// Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on. Its connection to the driver
     /// closes, as that of a real worker does, so the driver soon suspects it.
