@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
-/// A simulated worker's process. It registers once and then sends heartbeats. If several heartbeats in a row are
-/// refused, for example because the worker was removed, the process restarts, as it would under a supervisor.
+/// A simulated worker's process. It registers once and then sends heartbeats. Like the real worker, it keeps its shards
+/// and does not register again when its heartbeats are refused.
 /// </summary>
 internal sealed class WorkerLoop(
     SimulatedWorker worker,
@@ -16,13 +16,10 @@ internal sealed class WorkerLoop(
     CollectionVerifier collectionVerifier,
     TimeProvider time)
 {
-    private const int MaxRefusedHeartbeats = 3;
-
     private static readonly TimeSpan RegisterRetryDelay = TimeSpan.FromSeconds(1);
 
     // The worker registers again after each restart, but counts as only one registered worker.
     private bool isRegistrationCounted;
-    private int consecutiveRefusals;
 
     /// <summary>Runs the worker until cancelled. The data on its simulated disk is kept when it stops.</summary>
     /// <param name="startDelay">
@@ -39,13 +36,6 @@ internal sealed class WorkerLoop(
             {
                 var startTimestamp = time.GetTimestamp();
                 await SendHeartbeatAsync(cancellationToken);
-                if (consecutiveRefusals >= MaxRefusedHeartbeats)
-                {
-                    consecutiveRefusals = 0;
-                    worker.Stop();
-                    await RegisterAsync(cancellationToken);
-                }
-
                 await Task.Delay(GetRestOfInterval(startTimestamp), time, cancellationToken);
             }
         }
@@ -103,7 +93,6 @@ internal sealed class WorkerLoop(
         }
 
         counters.CountHeartbeat(latency);
-        consecutiveRefusals = response.Ok ? 0 : consecutiveRefusals + 1;
         worker.ApplyHeartbeatResponse(response);
 
         // Changes to the worker's groups take time, and delay the next heartbeat until none is left.

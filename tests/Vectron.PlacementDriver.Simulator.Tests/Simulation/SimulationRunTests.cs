@@ -69,6 +69,31 @@ public sealed class SimulationRunTests
     }
 
     [Fact]
+    public async Task Run_DriverLosesItsState_WorkersDoNotRegisterAgain()
+    {
+        var replication = new InMemoryReplicationHost(TimeProvider.System);
+        await using var server = await RunningServer.StartAsync(replication, TimeProvider.System);
+        var emptyState = replication.Current;
+        var options = new SimulationOptions
+        {
+            Addresses = [server.Grpc.Authority],
+            Workers = 3,
+            HeartbeatInterval = TimeSpan.FromMilliseconds(50),
+        };
+        await using var run = new SimulationRun(options, TimeProvider.System);
+        using var cancellation = new CancellationTokenSource();
+        var runTask = run.RunAsync(cancellation.Token);
+        await Eventually.TrueAsync(() => CountStartedReplicas(run) == 48);
+
+        replication.Restore(emptyState with { AppliedIndex = replication.Current.AppliedIndex });
+        await Eventually.TrueAsync(() => run.Tally.RefusedHeartbeats >= 5 * options.Workers);
+        await cancellation.CancelAsync();
+        await runTask;
+
+        replication.Current.Workers.Count.Should().Be(0);
+    }
+
+    [Fact]
     public async Task Run_OtherClientsCreateAndDeleteCollections_ReportsNoBreach()
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);
