@@ -68,6 +68,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,
         Protocol.Admin.V1.SetMaintenanceRequest maintenance => (await client.Admin.SetMaintenanceAsync(maintenance)).Value,
         Protocol.Admin.V1.CanStopRequest canStop => (await client.Admin.CanStopAsync(canStop)).Value,
+        Protocol.Admin.V1.DescribeCopiesRequest copies => (await client.Admin.DescribeCopiesAsync(copies)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,
         ListWorkersRequest list => (await client.ListWorkersAsync(list)).Value,
         CreateCollectionRequest create => (await client.CreateCollectionAsync(create)).Value,

@@ -20,7 +20,12 @@ internal sealed class SimulatedCluster
         Scenario = scenario;
         Timeline = timeline;
         var random = new Random(scenario.Seed);
-        Groups = new ShardGroups((ulong)scenario.Seed, timeline, GroupTimings.Realistic);
+        var timings = GroupTimings.Realistic with
+        {
+            InstallTime = scenario.InstallTime,
+            LogLength = scenario.LogLength,
+        };
+        Groups = new ShardGroups((ulong)scenario.Seed, timeline, timings);
         Network = new Network(driver, timeline, Inspector, random, quality);
         var workerCount = scenario.Workers + scenario.Spare + scenario.SearchOnly;
         Processes = [.. Enumerable.Range(1, workerCount).Select(CreateProcess)];

@@ -14,8 +14,6 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class SimulatedGateway(
     Timeline timeline, CachedRoutes routes, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
-    private static readonly TimeSpan LoadInterval = TimeSpan.FromSeconds(1);
-
     // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
     private static readonly TimeSpan UpsertRetryTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan UpsertRetryDelay = TimeSpan.FromMilliseconds(100);
@@ -36,6 +34,9 @@ internal sealed class SimulatedGateway(
 
     /// <summary>The outcomes of <see cref="WriteFirst"/>.</summary>
     public RequestTally FirstWrites { get; } = new();
+
+    /// <summary>Whether <see cref="GenerateLoad"/> leaves out its writes for now.</summary>
+    public bool AreWritesPaused { get; set; }
 
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
@@ -102,18 +103,19 @@ internal sealed class SimulatedGateway(
     }
 
     /// <summary>
-    /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
+    /// Generates load. In each round, the gateway writes a vector, reads a vector, and runs two searches: one on a
     /// single shard and one on all shards.
     /// </summary>
     /// <param name="writes">Whether the load includes the write.</param>
-    public void GenerateLoad(bool writes = true)
+    /// <param name="roundsPerSecond">The number of rounds per second.</param>
+    public void GenerateLoad(bool writes = true, int roundsPerSecond = 1)
     {
         if (collections.Count > 0)
         {
-            SendRandomRequests(writes);
+            SendRandomRequests(includesWrite: writes && !AreWritesPaused);
         }
 
-        timeline.Schedule(LoadInterval, () => GenerateLoad(writes));
+        timeline.Schedule(TimeSpan.FromSeconds(1) / roundsPerSecond, () => GenerateLoad(writes, roundsPerSecond));
     }
 
     private void SendRandomRequests(bool includesWrite)

@@ -14,10 +14,10 @@ internal sealed class GroupReplica
     /// <summary>When the replica last stopped.</summary>
     public DateTimeOffset StoppedAt { get; set; }
 
-    /// <summary>The number of writes that the replica had applied when it last stopped.</summary>
+    /// <summary>The number of writes that the replica had applied when it last stopped or ended an install.</summary>
     public int AppliedWritesAtStop { get; set; }
 
-    /// <summary>The Raft index where the replica's own log ended when it last stopped.</summary>
+    /// <summary>The Raft index where the replica's own log ended when it last stopped or ended an install.</summary>
     public ulong RaftLogEndAtStop { get; set; }
 
     /// <summary>
@@ -31,6 +31,9 @@ internal sealed class GroupReplica
 
     /// <summary>When the first copy will be finished; null while no leader is sending it.</summary>
     public DateTimeOffset? FirstCopyEndsAt { get; set; }
+
+    /// <summary>The snapshot that the replica is installing; null if there is none.</summary>
+    public SnapshotInstall? Install { get; set; }
 
     /// <summary>The last leader that the replica knew; 0 for none.</summary>
     public ulong KnownLeaderId { get; set; }

@@ -45,7 +45,7 @@ internal sealed partial class ShardGroup
     {
         var lastIndexOfReplica = replica.RaftLogEndAtStop;
         var isBehindLeadersLogStart = lastIndexOfReplica < leader.RaftLogStart;
-        var isBehindCompaction = lastIndexOfReplica + EntriesKeptBeforeSnapshot < SnapshotIndex;
+        var isBehindCompaction = lastIndexOfReplica + (ulong)timings.LogLength < SnapshotIndex;
         return isBehindLeadersLogStart || isBehindCompaction;
     }
 

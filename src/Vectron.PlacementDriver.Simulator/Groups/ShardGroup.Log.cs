@@ -8,9 +8,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     // The real worker's Raft library, dragonboat, takes a snapshot once it has applied more than SnapshotEntries (100)
-    // entries since the last one. Its CompactionOverhead is the number of older entries that it then keeps.
+    // entries since the last one.
     private const ulong SnapshotInterval = 101;
-    private const ulong EntriesKeptBeforeSnapshot = 50;
 
     // The Raft index of each write, oldest first. The writes of a batch share an index, as in [5, 5, 6].
     private readonly List<ulong> writeIndexes = [];
@@ -27,12 +26,19 @@ internal sealed partial class ShardGroup
     // The Raft index of the newest snapshot; 0 before the first.
     private ulong SnapshotIndex => SnapshotCount * SnapshotInterval;
 
-    /// <summary>The applied index of a running replica; 0 until it has its first copy. A hang stops it.</summary>
+    /// <summary>
+    /// The applied index of a running replica; 0 until it has its first copy. A hang or an install stops it.
+    /// </summary>
     public ulong GetAppliedIndex(ulong workerId)
     {
         if (!HasFirstCopy(workerId))
         {
             return 0;
+        }
+
+        if (IsInstalling(workerId))
+        {
+            return GetIndexOnDisk(workerId);
         }
 
         return replicas[workerId].HungAtIndex ?? LastWriteIndex;

@@ -22,6 +22,7 @@ internal sealed partial class ShardGroup
 
         // MaxValue means that no event is scheduled. The calls below schedule the next event, if there is one.
         nextEventAt = DateTimeOffset.MaxValue;
+        FinishDueInstalls(now);
         UpdateLeader(now);
         UpdateReplicas(now);
         UpdateRedundancyFloor(now);
@@ -74,7 +75,8 @@ internal sealed partial class ShardGroup
             return [];
         }
 
-        var mostWrites = liveIds.Max(workerId => CountAppliedWrites(replicas[workerId]));
+        // A member that is installing a snapshot is no candidate, but it refuses to vote for a shorter log.
+        var mostWrites = memberIds.Where(IsRunning).Max(workerId => CountReceivedWrites(replicas[workerId]));
         return Array.FindAll(liveIds, workerId => CountAppliedWrites(replicas[workerId]) == mostWrites);
     }
 
@@ -149,7 +151,7 @@ internal sealed partial class ShardGroup
     {
         replica.KnownLeaderId = Leader;
 
-        // Only the first copy, onto an empty disk, takes time. The replica waits here, and then gets all at once.
+        // The first copy, onto an empty disk, always takes time.
         if (!replica.HasFirstCopy)
         {
             replica.FirstCopyEndsAt ??= now + timings.CatchUpTime;
@@ -162,8 +164,17 @@ internal sealed partial class ShardGroup
             replica.HasFirstCopy = true;
         }
 
-        // A new or restarted replica gets the writes that it missed. That takes no time.
-        if (!replica.FollowsLog)
+        if (replica.FollowsLog || replica.Install is not null)
+        {
+            return;
+        }
+
+        // A new or restarted replica gets the writes that it missed. Reading them from the log takes no time.
+        if (NeedsSlowInstall(replica))
+        {
+            BeginInstall(replica, now);
+        }
+        else
         {
             StartFollowingLog(replica);
         }

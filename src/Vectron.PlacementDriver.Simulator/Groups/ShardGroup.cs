@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <remarks>
 /// <para>
 /// A new replica has an empty disk until it gets its <em>first copy</em> of the group's data. Here a replica is
-/// <em>live</em> if it runs and has that copy. This file has the membership. The class's other files have the log, the
-/// data, reshapes, timers and safety checks.
+/// <em>live</em> if it runs, has that copy and is not installing a snapshot. This file has the membership. The class's
+/// other files have the log, the data, installs, reshapes, timers and safety checks.
 /// </para>
 /// <para>
 /// Not thread-safe. <see cref="ShardGroups"/> takes a lock, and calls <see cref="ApplyDueEvents"/> to let time pass.
@@ -73,8 +73,8 @@ internal sealed partial class ShardGroup(
     // Every running member can vote, even before it has its first copy.
     private bool HasQuorum => memberIds.Count(IsRunning) >= Majority;
 
-    // A commit needs more than a quorum: a leader, and a majority of live members to confirm the entry.
-    private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
+    // A commit needs more than a quorum: a leader, and a majority of members to confirm the entry.
+    private bool CanCommit => HasLeader && memberIds.Count(CanConfirmEntry) >= Majority;
 
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member copies it from the others.
@@ -123,6 +123,12 @@ internal sealed partial class ShardGroup(
         }
 
         ApplyDueEvents(now);
+        if (replica.Install is { } install)
+        {
+            // The snapshot is already on the disk, so the replica will start from it.
+            FinishInstall(replica, install);
+        }
+
         if (replica.FollowsLog)
         {
             // While a replica follows the log, its progress is the group's. From now on it needs its own.
@@ -146,6 +152,7 @@ internal sealed partial class ShardGroup(
         if (replicas.GetValueOrDefault(workerId) is { } replica)
         {
             replica.HasFirstCopy = false;
+            replica.Install = null;
             replica.FollowsLog = false;
             replica.AppliedWritesAtStop = 0;
             replica.RaftLogStart = 0;
@@ -273,7 +280,7 @@ internal sealed partial class ShardGroup(
     private bool HasFirstCopy(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true };
 
     private bool IsLive(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasFirstCopy: true };
+        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasFirstCopy: true, Install: null };
 
     private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
 }

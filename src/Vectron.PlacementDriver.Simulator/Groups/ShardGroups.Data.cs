@@ -37,6 +37,10 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.CanServe"/>
     public bool CanServe(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.CanServe(workerId));
 
+    /// <inheritdoc cref="ShardGroup.IsInstalling"/>
+    public bool IsInstalling(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.IsInstalling(workerId));
+
     /// <inheritdoc cref="ShardGroup.HasWorseCopy"/>
     public bool HasWorseCopy(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.HasWorseCopy(workerId));

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>
 /// Simulates an operator who restarts workers one at a time. For each worker the operator runs <c>worker maintenance ID
 /// TIME --wait</c>, retrying if it fails, and restarts the process. While the process is still starting, the operator
-/// runs <c>worker maintenance ID 0</c> and moves on to the next worker.
+/// runs <c>worker maintenance ID 0</c>, with <c>--wait</c> if the step says so, and moves on to the next worker.
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="step">Specifies the workers and how long each one is down.</param>
@@ -21,6 +21,7 @@ internal sealed class RollingRestart(
     Func<WorkerProcess, TimeSpan> getStartupTime)
 {
     private static readonly TimeSpan MaintenanceMargin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // The operator waits until the gateway's cached routes have expired, plus this margin. Routes that were sent just
     // before the maintenance began may reach the gateway a moment later.
@@ -83,9 +84,40 @@ internal sealed class RollingRestart(
             process.Start(getStartupTime(process));
 
             // An end time of 0 ends the maintenance.
-            SetMaintenance(process, untilUnixMs: 0, onAccepted: RestartNextWorker);
+            Action nextAction = step.Wait ? () => WaitUntilServing(process) : RestartNextWorker;
+            SetMaintenance(process, untilUnixMs: 0, onAccepted: nextAction);
         });
     }
+
+    private void WaitUntilServing(WorkerProcess process, ulong afterShardId = 0)
+    {
+        var request = new DescribeCopiesRequest
+        {
+            WorkerId = process.Id.ToString(CultureInfo.InvariantCulture),
+            AfterShardId = afterShardId,
+        };
+        sendUntilOk(request, result =>
+        {
+            var page = (DescribeCopiesResponse)result.Response!;
+            var copies = page.Shards.SelectMany(shard => shard.Copies).Where(copy => copy.WorkerId == process.Id);
+            if (!copies.All(IsServing))
+            {
+                cluster.Timeline.Schedule(PollInterval, () => WaitUntilServing(process));
+                return;
+            }
+
+            if (page.More)
+            {
+                WaitUntilServing(process, afterShardId: page.Shards[^1].ShardId);
+                return;
+            }
+
+            cluster.Log($"worker {process.Id} serves again");
+            RestartNextWorker();
+        });
+    }
+
+    private static bool IsServing(CopyDescription copy) => copy is { MayBeStopped: false, Obstacle: "", TakesPart: true };
 
     private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted)
     {

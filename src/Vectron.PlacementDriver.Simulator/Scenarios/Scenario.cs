@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Simulator.Cluster;
+using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
@@ -86,6 +87,18 @@ internal sealed record Scenario
     /// <summary>How long a restarted worker takes to open a replica that has data.</summary>
     public TimeSpan OpenTime { get; init; }
 
+    /// <summary>How long a replica takes to install a snapshot that contains vectors.</summary>
+    public TimeSpan InstallTime { get; init; }
+
+    /// <summary>The number of entries that a shard's log keeps before its newest snapshot, at least 1.</summary>
+    public int LogLength { get; init; } = GroupTimings.DefaultLogLength;
+
+    /// <summary>The time between a worker's heartbeats, at least 100 ms.</summary>
+    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How many times a second the gateway writes, reads and searches, 1 to 1,000.</summary>
+    public int RequestRate { get; init; } = 1;
+
     /// <summary>How long the gateway keeps the routes of a collection.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan RouteCache { get; init; } = CachedRoutes.TimeToLive;
@@ -136,6 +149,7 @@ internal sealed record Scenario
             Zone = zone,
             ReportsDiskId = ReportsDiskIds,
             OpenTime = OpenTime,
+            HeartbeatInterval = HeartbeatInterval,
             MemoryBytes = GetMemoryMebibytes(number) * BytesPerMebibyte,
 
             // Every second worker reports its groups' members one heartbeat late. The seed picks odd or even workers.

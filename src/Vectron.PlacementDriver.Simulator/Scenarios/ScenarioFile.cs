@@ -9,6 +9,8 @@ internal static class ScenarioFile
     private const int MaxCollections = 1_000;
     private const int MaxStepRepetitions = 10_000;
     private const int MaxVectors = 10_000;
+    private const int MaxRequestRate = 1_000;
+    private const int MinHeartbeatIntervalMs = 100;
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="ScenarioFormatException">The file is missing, not JSON, or not a valid scenario.</exception>
@@ -54,6 +56,15 @@ internal static class ScenarioFile
         EnsureInRange("vectors", scenario.Vectors, 0, MaxVectors);
         EnsureInRange("batch_size", scenario.BatchSize, 1, MaxVectors);
         EnsureInRange("loss_per_mille", scenario.LossPerMille, 0, 900);
+        EnsureInRange("log_length", scenario.LogLength, 1, int.MaxValue);
+        EnsureInRange("request_rate", scenario.RequestRate, 1, MaxRequestRate);
+        var heartbeatMs = (long)scenario.HeartbeatInterval.TotalMilliseconds;
+        if (heartbeatMs < MinHeartbeatIntervalMs)
+        {
+            throw new FormatException(
+                $"heartbeat_interval is {heartbeatMs}ms, must be at least {MinHeartbeatIntervalMs}ms");
+        }
+
         EnsureInRange("end.replicas", scenario.End.Replicas, 1, 7);
         if (scenario.End.Refusals is { } refusals)
         {
@@ -98,7 +109,13 @@ internal static class ScenarioFile
                 + "but it is required for set steps and not allowed for other steps");
         }
 
-        var affectsWholeCluster = step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver;
+        if (step.Wait && step.Do != StepKind.RestartInTurn)
+        {
+            throw new FormatException($"{step}: wait is allowed only for restart_in_turn steps");
+        }
+
+        var affectsWholeCluster =
+            step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver or StepKind.PauseWrites;
         var needsWorkers = !needsCollection && !affectsWholeCluster;
         if (needsWorkers)
         {

@@ -6,7 +6,6 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <content>Prepares the cluster for the steps: starts the workers, then creates and fills the collections.</content>
 internal sealed partial class ScenarioRun
 {
-    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan StartupRetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
@@ -21,7 +20,7 @@ internal sealed partial class ScenarioRun
         foreach (var process in InitialWorkers)
         {
             // Stagger the starts over one heartbeat interval, so that the heartbeats are not in sync.
-            process.Start(HeartbeatInterval * process.Number / workerCount);
+            process.Start(scenario.HeartbeatInterval * process.Number / workerCount);
         }
 
         WaitForWorkers();

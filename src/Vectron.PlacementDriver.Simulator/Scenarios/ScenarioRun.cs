@@ -71,7 +71,7 @@ internal sealed partial class ScenarioRun
             }
         }
 
-        Cluster.Gateway.GenerateLoad(writes: !scenario.Idle);
+        Cluster.Gateway.GenerateLoad(writes: !scenario.Idle, scenario.RequestRate);
         Poll();
     }
 

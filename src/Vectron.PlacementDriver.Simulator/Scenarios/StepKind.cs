@@ -72,4 +72,7 @@ internal enum StepKind
 
     /// <summary>Simulates a fault in the driver, such as the loss of its leader.</summary>
     Driver,
+
+    /// <summary>The gateway sends no writes for the step's duration. It still reads and searches.</summary>
+    PauseWrites,
 }

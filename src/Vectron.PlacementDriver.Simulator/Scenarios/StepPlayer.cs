@@ -49,6 +49,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 rollingRestarts.Add(restart);
                 restart.RestartNextWorker();
                 break;
+            case StepKind.PauseWrites:
+                ApplyForDuration(step, isActive => cluster.Gateway.AreWritesPaused = isActive);
+                break;
             case StepKind.Driver:
                 InjectDriverFault(step);
                 break;

@@ -109,6 +109,7 @@ public sealed class LiveWorkers : IAsyncDisposable
             Kind = kind,
             IsSearchOnly = isSearchOnly,
             HeartbeatInterval = HeartbeatInterval,
+            MembershipReportInterval = 3 * HeartbeatInterval,
         };
         var worker = new LiveWorker(profile, groups, clientOptions, time);
         workers.Add(worker);

@@ -3,11 +3,9 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
-/// <summary>How a worker reports the members of the groups that it leads, about every third heartbeat.</summary>
+/// <summary>How a worker reports the members of the groups that it leads.</summary>
 internal sealed partial class SimulatedWorker
 {
-    private const int HeartbeatsPerMembershipReport = 3;
-
     private ImmutableArray<ShardMembershipInfo> unsentMemberships = [];
 
     // When this process last collected at least one membership; null if it never has.
@@ -34,11 +32,8 @@ internal sealed partial class SimulatedWorker
         unsentMemberships = [];
     }
 
-    private bool IsTimeToCollectMembership(DateTimeOffset now)
-    {
-        var reportInterval = Profile.HeartbeatInterval * HeartbeatsPerMembershipReport;
-        return membershipCollectedAt is null || now - membershipCollectedAt.Value >= reportInterval;
-    }
+    private bool IsTimeToCollectMembership(DateTimeOffset now) =>
+        membershipCollectedAt is null || now - membershipCollectedAt.Value >= Profile.MembershipReportInterval;
 
     private ImmutableArray<ShardMembershipInfo> CollectMembership()
     {

@@ -100,7 +100,7 @@ internal sealed partial class SimulatedWorker
             return groups.GetWriteCount(shardId) == 0;
         }
 
-        if (replica.IsOpening)
+        if (replica.IsOpening || groups.IsInstalling(shardId, Id))
         {
             return false;
         }

@@ -49,10 +49,11 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>Whether the worker sends and reads the fields that were added after the original specification.</summary>
     public bool SupportsNewerFields => Kind != WorkerKind.Specification;
 
-    /// <summary>
-    /// The heartbeat interval. Every third heartbeat includes the members of the groups that the worker leads.
-    /// </summary>
+    /// <summary>The heartbeat interval.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often a heartbeat includes the members of the groups that the worker leads.</summary>
+    public TimeSpan MembershipReportInterval { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a replica with data takes to open after a restart. A real one took 43 s for 20,000 vectors.</summary>
     public TimeSpan OpenTime { get; init; }

@@ -15,7 +15,7 @@ public sealed class RandomScenarioTests
     private const int QuickTestSeedCount = 1;
 
     /// <summary>
-    /// The environment variable that sets the seed range of the long test, as <c>first-last</c>. The default is 1-10.
+    /// The environment variable that sets the seed range of the long tests, as <c>first-last</c>.
     /// </summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
 
@@ -32,19 +32,32 @@ public sealed class RandomScenarioTests
     [Trait("Category", "Long")]
     public void Play_ManyRandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind)
     {
-        var (firstSeed, lastSeed) = GetSeedRange();
+        var (firstSeed, lastSeed) = GetSeedRange(defaultRange: "1-10");
 
         Play(firstSeed, lastSeed, kind);
     }
 
-    private static void Play(int firstSeed, int lastSeed, WorkerKind kind)
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
+    {
+        var (firstSeed, lastSeed) = GetSeedRange(defaultRange: "1-2");
+
+        Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed).WithHeartbeatEverySecond());
+    }
+
+    private static void Play(int firstSeed, int lastSeed, WorkerKind kind) =>
+        Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed, kind));
+
+    private static void Play(int firstSeed, int lastSeed, Func<int, Scenario> createScenario)
     {
         var failureMessages = new List<string>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
-            var (report, failures, state) = Play(RandomScenario.Of(seed, kind));
+            var (report, failures, state) = Play(createScenario(seed));
             if (failures.Length > 0)
             {
+                var kind = report.Scenario.Kind;
                 var history = string.Join('\n', state.History.Entries.TakeLast(MaxHistoryEntries).Select(entry => $"{entry.UnixMs} {entry.Text}"));
                 failureMessages.Add($"seed {seed}: {kind}: {string.Join("; ", failures)}\n{ScenarioReportFormatter.FormatDiagnostics(report)}\nThe driver's history:\n{history}");
             }
@@ -58,13 +71,14 @@ public sealed class RandomScenarioTests
     private static ScenarioVerdict Play(Scenario scenario)
     {
         var verdict = ScenarioVerdict.Play(scenario);
-        var reserveSpareStep = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "reserve_spare_worker", Value = 1 };
-        return verdict.IsWaitingForSpareWorker ? ScenarioVerdict.Play(scenario with { Steps = scenario.Steps.Insert(0, reserveSpareStep) }) : verdict;
+        return verdict.IsWaitingForSpareWorker
+            ? ScenarioVerdict.Play(scenario.WithSetting("reserve_spare_worker", 1))
+            : verdict;
     }
 
-    private static (int First, int Last) GetSeedRange()
+    private static (int First, int Last) GetSeedRange(string defaultRange)
     {
-        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-10").Split('-');
+        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? defaultRange).Split('-');
         return (int.Parse(bounds[0], CultureInfo.InvariantCulture), int.Parse(bounds[^1], CultureInfo.InvariantCulture));
     }
 }

@@ -10,4 +10,15 @@ internal static class ScenarioExtensions
     public static Scenario WithWorkerKind(this Scenario scenario, WorkerKind kind) => kind == WorkerKind.Specification
         ? scenario with { SpecificationOnly = true, ReportsDiskIds = false, CanSplit = false }
         : scenario with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
+
+    /// <summary>The same scenario with the manual's optional heartbeat, and the setting that goes with it.</summary>
+    public static Scenario WithHeartbeatEverySecond(this Scenario scenario) =>
+        scenario.WithSetting("suspect_after_ms", 3000) with { HeartbeatInterval = TimeSpan.FromSeconds(1) };
+
+    /// <summary>The same scenario with a cluster setting that is changed before the first step.</summary>
+    public static Scenario WithSetting(this Scenario scenario, string setting, long value)
+    {
+        var step = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Set, Setting = setting, Value = value };
+        return scenario with { Steps = scenario.Steps.Insert(0, step) };
+    }
 }

@@ -16,6 +16,7 @@ public sealed class ScenarioFileTests
               // Comments are allowed.
               "about": "Uses every field.", "seed": 7, "workers": 4, "spare": 2, "zones": ["a", "b"], "collections": 3,
               "names_disks": true, "loss_per_mille": 10,
+              "install_time": "45s", "log_length": 10000, "heartbeat_interval": "1s", "request_rate": 10,
               "steps": [
                 { "at": "1m", "do": "lie", "workers": "2-3", "lie": "reports_lower_epoch", "for": "5s" },
                 { "at": "2m", "do": "driver", "fault": "leader_killed", "for": "4s", "every": "10s", "times": 3 },
@@ -35,6 +36,10 @@ public sealed class ScenarioFileTests
             Collections = 3,
             ReportsDiskIds = true,
             LossPerMille = 10,
+            InstallTime = TimeSpan.FromSeconds(45),
+            LogLength = 10_000,
+            HeartbeatInterval = TimeSpan.FromSeconds(1),
+            RequestRate = 10,
             Steps =
             [
                 new ScenarioStep
@@ -103,6 +108,10 @@ public sealed class ScenarioFileTests
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": 1 } ] }""", "$.steps[0].workers is 1, must be a string")]
     [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "kill", "workers": null } ] }""", "$.steps[0].workers is null")]
     [InlineData("""{ "workers": 3, "end": { "moves": 1.5 } }""", "$.end.moves is 1.5, must be a whole number")]
+    [InlineData("""{ "workers": 3, "log_length": 0 }""", "log_length is 0, must be 1 to")]
+    [InlineData("""{ "workers": 3, "request_rate": 0 }""", "request_rate is 0, must be 1 to 1000")]
+    [InlineData("""{ "workers": 3, "heartbeat_interval": "5ms" }""", "interval is 5ms, must be at least 100ms")]
+    [InlineData("""{ "workers": 3, "steps": [ { "at": "1s", "do": "pause_writes", "wait": true } ] }""", "only for")]
     [InlineData("{}", "$.workers is missing")]
     [InlineData("null", "$ is null, must be an object")]
     [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]

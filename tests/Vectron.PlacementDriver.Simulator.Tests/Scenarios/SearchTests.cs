@@ -97,6 +97,26 @@ public sealed class SearchTests
     }
 
     [Fact]
+    public void Play_WorkerFallsSilentWithAHeartbeatEverySecond_SearchesFailOnlyForSeconds()
+    {
+        var scenario = ScenarioFile.Parse(
+            """
+            {
+              "workers": 3, "route_cache": "1s", "request_rate": 5,
+              "steps": [ { "at": "20s", "do": "restart", "workers": "2", "for": "20s" } ],
+              "end": { "quiet": "10s", "moves": 0 },
+            }
+            """,
+            "silent worker");
+
+        var report = VirtualScenario.Play(scenario.WithHeartbeatEverySecond());
+
+        report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        var silentSince = report.ReadyAt + scenario.Steps[0].At;
+        (report.FanOutSearches.LastFailureTime - silentSince).Should().BeLessThan(TimeSpan.FromSeconds(5));
+    }
+
+    [Fact]
     public void Play_RestartWithoutMaintenance_SomeSearchesFail()
     {
         var scenario = ReadRollingRestartScenario();

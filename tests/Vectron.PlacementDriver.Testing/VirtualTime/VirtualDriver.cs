@@ -217,7 +217,9 @@ public sealed class VirtualDriver : IDisposable
             GetWorkerRequest worker => GetCompletedResult(service.GetWorker(worker, context)),
             ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
-            SetMaintenanceRequest maintenance => GetCompletedResult(ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(nodeServices).SetMaintenance(maintenance, context)),
+            SetMaintenanceRequest maintenance =>
+                GetCompletedResult(CreateWorkerService().SetMaintenance(maintenance, context)),
+            DescribeCopiesRequest copies => GetCompletedResult(CreateWorkerService().DescribeCopies(copies, context)),
 
             // The service computes forecasts on another thread.
             CanStopRequest canStop => OperationsResponses.Of(
@@ -228,6 +230,9 @@ public sealed class VirtualDriver : IDisposable
         };
         return context.Status.StatusCode == StatusCode.OK ? response : throw new RpcException(context.Status);
     }
+
+    private Server.Rpc.Workers.WorkerService CreateWorkerService() =>
+        ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(nodeServices);
 
     // The response comes from a cache, in serialized form. Every scenario checks that it is not outdated.
     private GetCollectionStatusResponse ParseAndVerify(GetCollectionStatusResponse response)
