@@ -65,15 +65,12 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
     };
 
     /// <summary>Fetches the cluster's status.</summary>
-    public async Task<GetClusterStatusResponse> FetchStatusAsync(CancellationToken cancellationToken) =>
-        (await Admin.GetClusterStatusAsync(call: null, cancellationToken)).Value;
+    public Task<GetClusterStatusResponse> FetchStatusAsync(CancellationToken cancellationToken) =>
+        new StatusReader(this, Timeout).ReadLinearizableAsync(attemptTimeout: null, cancellationToken);
 
-    /// <summary>Fetches the status as one node knows it. This works without a leader, but may be outdated.</summary>
-    public async Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken)
-    {
-        var localRead = new PlacementCallOptions { Consistency = Consistency.Local };
-        return (await Admin.GetClusterStatusAsync(localRead, cancellationToken)).Value;
-    }
+    /// <summary>Fetches the best-connected node's status. This works without a leader, but may be outdated.</summary>
+    public Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken) =>
+        new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
 
     /// <summary>Fetches the state of scheduling, such as the pauses and the freeze.</summary>
     public async Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>

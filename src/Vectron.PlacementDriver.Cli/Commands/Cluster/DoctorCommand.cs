@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -50,8 +49,7 @@ internal static class DoctorCommand
             await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: true, cancellationToken);
             return status;
         }
-        catch (PlacementDriverException failure)
-            when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        catch (PlacementDriverException failure) when (StatusReader.IsOutage(failure))
         {
             ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
             return localStatus;
