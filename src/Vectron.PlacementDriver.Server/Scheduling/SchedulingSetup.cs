@@ -22,5 +22,6 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, RestoreMonitor>()
         .AddSingleton<StateArchive>()
         .AddSingleton<IScheduledTask>(services => services.GetRequiredService<StateArchive>())
+        .AddHostedService<FirstValueCheck>()
         .AddHostedService<SchedulerLoop>();
 }

@@ -62,7 +62,7 @@ internal static class OptionsReader
         };
         var isInsecure = reader.ReadBool(NodeSettings.Insecure);
         new SettingsValidator(values, errors).Validate(options, isInsecure);
-        return options;
+        return options with { GivenFirstValues = FirstValue.FindGiven(values, options.Seed) };
     }
 
     // The default list, "1:localhost:7001", follows the port of -raft-addr, unless an address is advertised explicitly.

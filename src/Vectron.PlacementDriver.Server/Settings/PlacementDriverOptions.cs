@@ -120,6 +120,9 @@ internal sealed record PlacementDriverOptions
     /// <summary>The cluster settings that a new cluster is seeded with. An existing cluster ignores them.</summary>
     public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
 
+    /// <summary>The values of <see cref="Seed"/> that the operator gave. The others are defaults.</summary>
+    public ImmutableArray<FirstValue> GivenFirstValues { get; init; } = [];
+
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>
         Path.Combine(DataDirectory, string.Create(CultureInfo.InvariantCulture, $"node-{NodeId}"));
