@@ -27,9 +27,10 @@ internal static class WatchUpdateFormatter
 
         var baseline = before ?? update.Picture;
         return DescribeWorkers(update.Changes, baseline)
-            .Concat(DescribeCollections(update.Changes))
+            .Concat(DescribeCollections(update.Changes, baseline))
             .Concat(DescribeShards(update.Changes, baseline))
             .Concat(update.Changes.Nodes.Select(DescribeNode))
+            .Concat(update.Changes.RemovedNodeIds.Select(id => $"node {id} removed"))
             .Concat(DescribeSettings(update.Changes, baseline));
     }
 
@@ -67,18 +68,40 @@ internal static class WatchUpdateFormatter
         }
     }
 
-    private static IEnumerable<string> DescribeCollections(StateView changes)
+    private static IEnumerable<string> DescribeCollections(StateView changes, ClusterPicture before)
     {
         foreach (var collection in changes.Collections)
         {
-            yield return Markup.Escape(
-                $"collection {collection.Name} created, dimension {collection.Dimension}, {collection.Distance}");
+            var oldCollection = before.Collections.GetValueOrDefault(collection.Name);
+            yield return Markup.Escape(DescribeCollection(oldCollection, collection));
         }
 
         foreach (var name in changes.RemovedCollections)
         {
             yield return Markup.Escape($"collection {name} deleted");
         }
+    }
+
+    private static string DescribeCollection(CollectionView? before, CollectionView after)
+    {
+        var shape = $"dimension {after.Dimension}, {after.Distance}";
+        if (before is null)
+        {
+            return $"collection {after.Name} created, {shape}";
+        }
+
+        // One update can cover several commands.
+        if (before.CreatedUnixMs != after.CreatedUnixMs)
+        {
+            return $"collection {after.Name} deleted and created again, {shape}";
+        }
+
+        var differences = new List<string>();
+        AddIfChanged(differences, $"{before.ReplicationFactor}", $"{after.ReplicationFactor}", "replication factor ");
+        AddIfChanged(differences, FormatProtection(before), FormatProtection(after));
+        return differences.Count > 0
+            ? $"collection {after.Name}: {string.Join(", ", differences)}"
+            : $"collection {after.Name} changed";
     }
 
     private static IEnumerable<string> DescribeShards(StateView changes, ClusterPicture before)
@@ -157,6 +180,9 @@ internal static class WatchUpdateFormatter
 
     private static string FormatMaintenance(WorkerView worker) =>
         worker.InMaintenance ? "in maintenance" : "in service";
+
+    private static string FormatProtection(CollectionView collection) =>
+        collection.DeleteProtected ? "protected" : "not protected";
 
     private static string FormatLeader(ShardView shard) => Display.FormatWorkerOrDash(shard.LeaderId);
 
