@@ -7,8 +7,6 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>Limits the call rate of each identity with a token bucket that holds one second's worth of calls.</summary>
 internal sealed class CallerRateLimiter : IDisposable
 {
-    private const int MaxRefillsPerSecond = 10;
-
     // Has a bucket for each key. A key has one of three types:
     // - Identity, for an authenticated caller;
     // - PublicCallKey, for an anonymous caller's public calls, which need no credentials (health checks, for example);
@@ -57,18 +55,16 @@ internal sealed class CallerRateLimiter : IDisposable
     private static RateLimitPartition<object> CreateBucket(object key, int callsPerSecond) =>
         RateLimitPartition.GetTokenBucketLimiter(key, _ => CreateBucketOptions(callsPerSecond));
 
-    private static TokenBucketRateLimiterOptions CreateBucketOptions(int callsPerSecond)
+    /// <summary>Describes the bucket for a rate.</summary>
+    internal static TokenBucketRateLimiterOptions CreateBucketOptions(int callsPerSecond) => new()
     {
-        // Each refill must add at least one token, so a low rate has fewer refills.
-        var refillsPerSecond = Math.Min(callsPerSecond, MaxRefillsPerSecond);
-        return new TokenBucketRateLimiterOptions
-        {
-            TokenLimit = callsPerSecond,
-            TokensPerPeriod = callsPerSecond / refillsPerSecond,
-            ReplenishmentPeriod = TimeSpan.FromSeconds(1.0 / refillsPerSecond),
-            AutoReplenishment = true,
-        };
-    }
+        TokenLimit = callsPerSecond,
+        TokensPerPeriod = callsPerSecond,
+        ReplenishmentPeriod = TimeSpan.FromSeconds(1),
+
+        // The partitioned limiter refills its buckets ten times a second, in proportion to the time that has passed.
+        AutoReplenishment = false,
+    };
 
     private sealed record PublicCallKey(IPAddress Address);
 }

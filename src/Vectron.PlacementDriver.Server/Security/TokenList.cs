@@ -47,7 +47,10 @@ internal sealed class TokenList
     {
         var resultsByHash = new Dictionary<string, AuthenticationResult>(StringComparer.Ordinal);
         var lineNumber = 0;
-        foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries))
+
+        // A list that was joined from several files may have a byte-order mark before each part.
+        var lines = text.Replace('\uFEFF', ' ').Split(["\r\n", "\r", "\n"], StringSplitOptions.TrimEntries);
+        foreach (var line in lines)
         {
             lineNumber++;
             if (line.Length == 0 || line[0] == '#')

@@ -206,6 +206,19 @@ public sealed class CredentialsTests : IAsyncLifetime
             .Should().Throw<CredentialException>().WithMessage("tokens line 1 has the hash of an empty token for operator/tom: *");
     }
 
+    [Theory]
+    [InlineData("\r")]
+    [InlineData("\r\n")]
+    [InlineData("\n\uFEFF")]
+    public void ParseTokens_AnyLineEnding_ReadsAndCountsEveryLine(string lineEnding)
+    {
+        var text = $"# operators{lineEnding}operator anna {TokenHash}{lineEnding}";
+
+        TokenList.Parse("tokens", text).Count.Should().Be(1);
+        FluentActions.Invoking(() => TokenList.Parse("tokens", text + "wrong"))
+            .Should().Throw<CredentialException>().WithMessage("tokens line 3 *");
+    }
+
     [Fact]
     public void ParseTokens_DuplicateHash_IsRefused() =>
         FluentActions.Invoking(() => TokenList.Parse("tokens", $"operator anna {TokenHash}\nworker w:1 {TokenHash.ToUpperInvariant()}"))
