@@ -125,12 +125,9 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
 
         var listensOnAnotherPort = ownMember.RaftAddress.Port != options.RaftListen.Port;
-        if (listensOnAnotherPort && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
+        if (listensOnAnotherPort && !HasText(NodeSettings.AdvertiseRaftAddr))
         {
-            AddError(
-                NodeSettings.RaftAddr,
-                $"listens on a different port than this node's entry in -initial-members ({ownMember.RaftAddress}); "
-                + $"if a proxy or a port mapping is in between, set -advertise-raft-addr {ownMember.RaftAddress}");
+            ReportDifferentRaftPort(ownMember.RaftAddress);
         }
 
         var isOnlyNode = options.InitialMembers.Length == 1;
@@ -153,6 +150,21 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
                 NodeSettings.InitialMembers,
                 $"\"{ownMember}\" is a loopback address, which nodes on other machines cannot reach");
         }
+    }
+
+    private void ReportDifferentRaftPort(HostPort dialedAddress)
+    {
+        var problem = $"listens on a different port than this node's entry in -initial-members ({dialedAddress}); "
+            + $"if a proxy or a port mapping is in between, set -advertise-raft-addr {dialedAddress}";
+        if (!values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
+        {
+            AddError(NodeSettings.RaftAddr, problem);
+            return;
+        }
+
+        // Existing nodes may run behind a port mapping with an empty -advertise-raft-addr, and must still start.
+        var listenValue = values[NodeSettings.RaftAddr];
+        errors.Warnings.Add($"{listenValue.Name} = {SettingErrors.Quote(listenValue.Text)} {problem}");
     }
 
     private void CheckMembers(PlacementDriverOptions options)
@@ -253,7 +265,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     }
 
     // Unlike IsExplicit, this is false for a setting that the operator has set to "".
-    private bool HasText(Setting setting) => values[setting].Text.Length > 0;
+    private bool HasText(Setting setting) => !string.IsNullOrWhiteSpace(values[setting].Text);
 
     private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);

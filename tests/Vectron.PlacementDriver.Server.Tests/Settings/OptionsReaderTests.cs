@@ -7,6 +7,22 @@ namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
 public sealed class OptionsReaderTests
 {
+    [Theory]
+    [InlineData("7009", "", 1)]
+    [InlineData("7009", "\r", 1)]
+    [InlineData("7009", "localhost:7001", 0)]
+    [InlineData("7001", "", 0)]
+    public void Read_AdvertisedRaftAddress_WarnsOfADifferentPortIfEmpty(string port, string advertised, int warnings)
+    {
+        var errors = new SettingErrors();
+
+        TestSettingsReader.Read(errors, $"-raft-addr localhost:{port}", $"VECTRON_PD_ADVERTISE_RAFT_ADDR={advertised}");
+
+        errors.HasErrors.Should().BeFalse();
+        errors.Warnings.Should().HaveCount(warnings);
+        errors.Warnings.ForEach(warning => warning.Should().ContainAll("different port", ":7009", ":7001"));
+    }
+
     private const string ThreeNodeFlags = "-initial-members=1:pd1:7001,2:pd2:7001,3:pd3:7001 -raft-addr=0.0.0.0:7001 -insecure";
 
     [Fact]
