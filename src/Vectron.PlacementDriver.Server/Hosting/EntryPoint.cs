@@ -142,8 +142,9 @@ internal static partial class EntryPoint
         using var ignoredSignals = new IgnoredSignals();
         try
         {
+            var folderWarnings = NodeFolderCheck.Run(options);
             GoDriverData.ThrowIfPresent(options);
-            return await RunUntilShutdownAsync(BuildApp(options), warnings, ignoredSignals);
+            return await RunUntilShutdownAsync(BuildApp(options), [.. warnings, .. folderWarnings], ignoredSignals);
         }
 #pragma warning disable CA1031 // The outermost handler: every exception becomes a message and an exit code.
         catch (Exception exception)

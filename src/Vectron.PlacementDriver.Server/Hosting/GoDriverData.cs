@@ -15,6 +15,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal static class GoDriverData
 {
     private const string NodePrefix = "node-";
+    private const string GoDataPrefix = "nodehost-";
 
     /// <summary>
     /// Throws if the data directory holds data of the Go driver but no data of this program. Writes nothing.
@@ -27,7 +28,7 @@ internal static class GoDriverData
             throw new DataDirectoryException(
                 $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver " +
                 $"({Path.GetFullPath(goDataPath)}), which this program cannot read. Nothing was changed. " +
-                "Restart the Go driver with this directory, start this program with another -data-dir and other " +
+                "Restart the Go driver on its data, start this program with another -data-dir and other " +
                 "ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
         }
     }
@@ -45,13 +46,15 @@ internal static class GoDriverData
     // Go data in other nodes' folders is tolerated once a node of this program uses the data directory.
     private static string? FindConflictingGoDataOfOtherNodes(string dataDirectory)
     {
-        var nodeDirectories = ListNodeDirectories(dataDirectory);
+        var nodeDirectories = ListDirectories(dataDirectory, NodePrefix);
         if (nodeDirectories.Any(HasDataOfThisProgram))
         {
             return null;
         }
 
-        return nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null);
+        // The data directory may also be a Go node's own folder.
+        return nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null)
+            ?? ListDirectories(dataDirectory, GoDataPrefix).FirstOrDefault();
     }
 
     private static bool HasDataOfThisProgram(string nodeDirectory) =>
@@ -60,15 +63,15 @@ internal static class GoDriverData
     private static string? FindGoData(string nodeDirectory)
     {
         var nodeId = Path.GetFileName(nodeDirectory)[NodePrefix.Length..];
-        var path = Path.Combine(nodeDirectory, "nodehost-" + nodeId);
+        var path = Path.Combine(nodeDirectory, GoDataPrefix + nodeId);
         return Directory.Exists(path) ? path : null;
     }
 
-    private static string[] ListNodeDirectories(string root)
+    private static string[] ListDirectories(string root, string prefix)
     {
         try
         {
-            return [.. Directory.EnumerateDirectories(root, NodePrefix + "*").Order(StringComparer.Ordinal)];
+            return [.. Directory.EnumerateDirectories(root, prefix + "*").Order(StringComparer.Ordinal)];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

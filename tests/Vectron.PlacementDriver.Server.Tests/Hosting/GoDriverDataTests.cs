@@ -17,12 +17,14 @@ public sealed class GoDriverDataTests : IDisposable
     [Theory]
     [InlineData("node-1/nodehost-1/dragonboat.ds")]
     [InlineData("node-2/nodehost-2/dragonboat.ds")]
+    [InlineData("nodehost-1/dragonboat.ds")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-2/identity.json")]
     public void ThrowIfPresent_DirectoryWithGoDriverData_ThrowsAndNamesTheDirectory(params string[] files) =>
         PrepareStartupCheck(files).Should().Throw<DataDirectoryException>().WithMessage($"*{Path.GetDirectoryName(files[0])}*vectron-pd import*");
 
     [Theory]
     [InlineData]
+    [InlineData("nodehost-1/dragonboat.ds", "node-1/identity.json")]
     [InlineData("node-1/lock", "node-notes/readme")]
     [InlineData("node-1/nodehost-1/dragonboat.ds", "node-1/identity.json")]
     [InlineData("node-2/nodehost-2/dragonboat.ds", "node-2/identity.json")]
