@@ -3,6 +3,7 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Offline;
+using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Offline;
@@ -56,6 +57,11 @@ internal static class OfflineCommands
 
         try
         {
+            if (args is [_, var path, ..])
+            {
+                await WarnAboutInnerFoldersAsync(path, error);
+            }
+
             return await DispatchAsync(args, output, error, cancellationToken);
         }
         catch (FormatException e)
@@ -63,10 +69,20 @@ internal static class OfflineCommands
             await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.WrongSettings;
         }
-        catch (Exception e) when (e is DataDirectoryException or UnreadableStateException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is DataDirectoryException or UnreadableStateException or InvalidDataException
+            or IOException or UnauthorizedAccessException)
         {
             await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.DataDirectoryRefused;
+        }
+    }
+
+    private static async Task WarnAboutInnerFoldersAsync(string path, TextWriter error)
+    {
+        foreach (var inner in NodeFolderCheck.FindInnerFolders(path))
+        {
+            await error.WriteLineAsync(
+                $"warning: this reads the data in {path} itself, but a node with that -data-dir uses {inner}");
         }
     }
 
@@ -90,9 +106,9 @@ internal static class OfflineCommands
             case [DiffCommand, var path, var secondBackup] when IsBackupFile(path):
                 await CompareBackupsAsync(path, secondBackup, output, cancellationToken);
                 return ServerExitCode.Ok;
-            case [DiffCommand, var path, var secondBackup, _] when IsBackupFile(path): // The last operand is ignored.
-                await CompareBackupsAsync(path, secondBackup, output, cancellationToken);
-                return ServerExitCode.Ok;
+            case [DiffCommand, var path, _, var extra] when IsBackupFile(path):
+                throw new FormatException(
+                    $"unexpected argument \"{extra}\": give two backups, or a data directory and one or two indexes");
             case [DiffCommand, var path, var from]:
                 await CompareIndexesAsync(path, from, to: null, output, cancellationToken);
                 return ServerExitCode.Ok;
@@ -237,7 +253,9 @@ internal static class OfflineCommands
         }
 
         await using var file = File.OpenRead(path);
-        var state = SnapshotCodec.Read(file);
+        using var lines = BackupLineReader.Read(file, path).GetEnumerator();
+        await using var content = new ConcatenatedStream(lines);
+        var state = SnapshotCodec.Read(content);
         if (index is not null && index != state.AppliedIndex)
         {
             throw new DataDirectoryException(

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 

@@ -1,10 +1,10 @@
 using System.Text;
 
-namespace Vectron.PlacementDriver.Cli.Commands.Backups;
+namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
 /// Reads a backup's lines in their original form. Editors, shells and secret stores may add a byte-order mark,
-/// convert to UTF-16, change line endings, and add or drop a line break at the end. This class reverses those changes.
+/// convert to UTF-16, change line endings, and add or drop white space around lines. This class reverses those changes.
 /// The backup's checksum later shows whether the original bytes were recovered.
 /// </summary>
 internal static class BackupLineReader
@@ -53,13 +53,13 @@ internal static class BackupLineReader
         while (terminator != EndOfStream);
     }
 
-    // Returns what ended the line: a line feed or EndOfStream.
+    // Returns what ended the line: a line break or EndOfStream. JSON escapes the line breaks in its strings.
     private static int CopyRestOfLine(BufferedStream input, MemoryStream line, string name)
     {
         while (true)
         {
             var nextByte = input.ReadByte();
-            if (nextByte is '\n' or EndOfStream)
+            if (nextByte is '\n' or '\r' or EndOfStream)
             {
                 return nextByte;
             }
@@ -76,7 +76,7 @@ internal static class BackupLineReader
     // Returns the line without a byte-order mark and with one line feed at the end; null if the line is empty.
     private static byte[]? Normalize(MemoryStream line)
     {
-        var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
+        var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim(" \t\r\n"u8);
         if (text.StartsWith(Encoding.UTF8.Preamble))
         {
             text = text[Encoding.UTF8.Preamble.Length..];
