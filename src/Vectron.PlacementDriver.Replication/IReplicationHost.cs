@@ -55,8 +55,8 @@ public interface IReplicationHost
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ReplicationException">There is no leader, or the leader cannot reach a majority.</exception>
     /// <exception cref="OperationCanceledException">
-    /// <paramref name="cancellationToken"/> was cancelled. Cancellation may take effect late, but a read always ends
-    /// within 30 seconds.
+    /// <paramref name="cancellationToken"/> was cancelled. A read without a deadline may notice that late, but always
+    /// ends within 30 seconds.
     /// </exception>
     ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken);
 

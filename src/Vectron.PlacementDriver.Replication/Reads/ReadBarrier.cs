@@ -52,7 +52,9 @@ internal sealed class ReadBarrier
     /// Returns the state to answer the read from. During an election, this method waits briefly for a new leader.
     /// </summary>
     /// <param name="deadline">The time (UTC) at which the caller stops waiting.</param>
-    /// <param name="cancellationToken">Checked between rounds; a round ends by itself within seconds.</param>
+    /// <param name="cancellationToken">
+    /// Ends a read with a deadline at once. Other reads check it between rounds, which end by themselves.
+    /// </param>
     /// <exception cref="ReplicationException">
     /// There is no leader, the leader cannot reach a majority, or this node lags far behind.
     /// </exception>
@@ -62,22 +64,23 @@ internal sealed class ReadBarrier
         using var span = ReplicationTracing.Source.StartActivity("read barrier");
         var startTimestamp = time.GetTimestamp();
 
+        // Each wait with a token registers a callback. Thousands of reads without a deadline would share one token.
+        var waitToken = deadline == DateTime.MaxValue ? CancellationToken.None : cancellationToken;
+
         // A single node proves its leadership without a message, which costs less than waiting for a shared round.
         // If it is not the leader yet, the read joins a round after all.
-        if (node.HasOneMember && await ProveLeadershipAsync() is { } readIndex)
+        if (node.HasOneMember && await ProveLeadershipAsync(waitToken) is { } readIndex)
         {
             RecordSingleNodeRead(startTimestamp);
-            return await WaitForCaughtUpStateAsync(readIndex);
+            return await WaitForCaughtUpStateAsync(readIndex).WaitAsync(waitToken);
         }
 
         while (true)
         {
-            // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
-            // can be thousands of callers.
-            var round = await rounds.JoinAsync(CancellationToken.None);
+            var round = await rounds.JoinAsync(waitToken);
             if (round.HasReadIndex)
             {
-                return await round.CaughtUpStateTask;
+                return await round.CaughtUpStateTask.WaitAsync(waitToken);
             }
 
             // The round got no read index, so wait for a leader and try again.
@@ -96,7 +99,11 @@ internal sealed class ReadBarrier
         callerCount > MaxCallersWithoutPause ? PauseAfterBusyRound : TimeSpan.Zero;
 
     // Returns the read index, or null if this node is not the leader.
-    private ValueTask<long?> ProveLeadershipAsync() => node.ProveLeadershipAsync(witness: default, node.Lifetime);
+    private ValueTask<long?> ProveLeadershipAsync(CancellationToken waitToken)
+    {
+        var proof = node.ProveLeadershipAsync(witness: default, node.Lifetime);
+        return proof.IsCompleted ? proof : new ValueTask<long?>(proof.AsTask().WaitAsync(waitToken));
+    }
 
     // Records the metrics of a read that joined no round. Only a sample of these reads is timed, because timing costs
     // more than the proof of leadership. The counter only picks the sample, so it need not be thread-safe.
@@ -114,7 +121,9 @@ internal sealed class ReadBarrier
 
     private async Task<RoundResult> RunRoundAsync()
     {
-        var readIndex = node.IsLeader ? await ProveLeadershipAsync() : await RequestReadIndexAsync();
+        var readIndex = node.IsLeader
+            ? await ProveLeadershipAsync(CancellationToken.None)
+            : await RequestReadIndexAsync();
         if (readIndex is null)
         {
             return new RoundResult(CaughtUpStateTask: null);

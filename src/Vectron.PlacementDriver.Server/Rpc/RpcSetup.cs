@@ -38,7 +38,9 @@ internal static class RpcSetup
     /// <summary>Registers the placement and admin services, and gRPC reflection.</summary>
     public static IServiceCollection AddPlacementRpc(this IServiceCollection services)
     {
-        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = Listeners.MaxMessageBytes);
+        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = Listeners.MaxMessageBytes)
+            .AddServiceOptions<ReflectionServiceImpl>(service => service.Interceptors.Add<ReflectionInterceptor>())
+            .AddServiceOptions<ReflectionV1ServiceImpl>(service => service.Interceptors.Add<ReflectionInterceptor>());
         return services
             .AddSingleton<WatchFeed>()
             .AddSingleton<AdmissionLimiters>()

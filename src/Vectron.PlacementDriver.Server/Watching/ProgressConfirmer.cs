@@ -13,7 +13,9 @@ internal sealed class ProgressConfirmer(IReplicationHost replication, TimeProvid
         var startTimestamp = time.GetTimestamp();
         try
         {
-            _ = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
+            // A read without a deadline notices a cancellation late, but a watch must end on time.
+            var read = replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken).AsTask();
+            _ = await read.WaitAsync(cancellationToken);
             return time.GetElapsedTime(startTimestamp);
         }
         catch (ReplicationException)

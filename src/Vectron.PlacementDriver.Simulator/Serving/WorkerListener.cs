@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
@@ -21,6 +22,7 @@ internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
             kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
         builder.Services.AddSingleton(endpoint).AddSingleton<IHostLifetime, NoSignalsLifetime>().AddGrpc();
         var app = builder.Build();
+        app.Use(CallDeadline.InvokeAsync);
         app.MapGrpcService<WorkerEndpoint>();
         await app.StartAsync(cancellationToken);
         return new WorkerListener(app);

@@ -1,18 +1,20 @@
 using System.Globalization;
 using Microsoft.Extensions.Primitives;
 
-namespace Vectron.PlacementDriver.Server.Rpc.Calls;
+namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses the request header that holds the caller's timeout: up to eight digits and a unit
-/// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md).
+/// Parses the request header that holds the caller's timeout: a number and a unit
+/// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). The protocol allows eight digits. Like the gRPC
+/// library, this class accepts any 32-bit number.
 /// </summary>
 internal static class GrpcTimeout
 {
     /// <summary>The header's name.</summary>
     public const string Header = "grpc-timeout";
 
-    private const int MaxDigits = 8;
+    // More hours could overflow a TimeSpan.
+    private const int MaxHours = 99_999_999;
 
     /// <summary>Reads the header.</summary>
     /// <returns>
@@ -29,11 +31,6 @@ internal static class GrpcTimeout
 
         var digits = text.AsSpan(..^1);
         var unit = text[^1];
-        if (digits.IsEmpty || digits.Length > MaxDigits)
-        {
-            return null;
-        }
-
         if (!int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var amount))
         {
             return null;
@@ -41,7 +38,7 @@ internal static class GrpcTimeout
 
         return unit switch
         {
-            'H' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerHour),
+            'H' => TimeSpan.FromTicks(Math.Min(amount, MaxHours) * TimeSpan.TicksPerHour),
             'M' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMinute),
             'S' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerSecond),
             'm' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMillisecond),
