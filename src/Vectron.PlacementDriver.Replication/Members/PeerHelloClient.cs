@@ -45,7 +45,9 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
         var request = new HelloRequest { Sender = local.CreateNodeIdentity(isEmpty) };
         try
         {
-            return await client.HelloAsync(request, deadline: deadline, cancellationToken: cancellationToken);
+            var response = await client.HelloAsync(request, deadline: deadline, cancellationToken: cancellationToken);
+            local.Checksums.RequireIntact(response, nodeId);
+            return response;
         }
         catch (RpcException cancelled) when (cancellationToken.IsCancellationRequested)
         {

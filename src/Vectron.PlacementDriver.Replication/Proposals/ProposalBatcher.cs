@@ -194,8 +194,8 @@ internal sealed partial class ProposalBatcher(
         {
             pending.Fail(new ReplicationException(
                 ReplicationFailure.OutcomeUnknown,
-                "leadership changed during the write, so it may or may not have been applied: read before " +
-                "you retry, or retry with an idempotency key"));
+                "leadership changed during the write, or the leader's answer was lost, so the write " +
+                "may or may not have been applied: read before you retry, or retry with an idempotency key"));
         }
     }
 
@@ -217,7 +217,8 @@ internal sealed partial class ProposalBatcher(
     }
 
     [LoggerMessage(2301, LogLevel.Warning,
-        "The outcome of a batch (proposals: {Count}, first: {ProposalId}) is unknown: leadership changed before its commit was confirmed")]
+        "The outcome of a batch (proposals: {Count}, first: {ProposalId}) is unknown: " +
+        "leadership changed before its commit was confirmed, or the leader's answer was lost")]
     private static partial void LogOutcomeUnknown(ILogger logger, int count, Guid proposalId);
 
     [LoggerMessage(2303, LogLevel.Error, "A batch (proposals: {Count}) failed unexpectedly; its outcome is unknown")]

@@ -52,7 +52,8 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
     }
 
     /// <summary>Returns true if the leader refused the batch or if the call never left this node.</summary>
+    /// <remarks>A status has no checksum. Every refusal gives a reason, which a damaged OK would lack.</remarks>
     private static bool IsSafeToRetry(RpcException exception) =>
-        exception.StatusCode == StatusCode.FailedPrecondition
+        exception.Status is { StatusCode: StatusCode.FailedPrecondition, Detail.Length: > 0 }
         || PeerCallFailure.IsUnsent(exception);
 }

@@ -66,13 +66,14 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             throw DataDirectory.WrapDiskError(Directory.Path, e);
         }
 
-        Local = new LocalPeer(options, Directory, savedMemberList);
+        Local = new LocalPeer(options, Directory, savedMemberList, new ChecksumGuard(logger));
         PeerMember CreateMember(RaftEngine engine, PeerIdentity identity) =>
             new(identity, engine, Local, Snapshots, options.Timings, time, logger);
         Engine = new RaftEngine(options.Timings, log, Local, savedMemberList, CreateMember, logger);
 
         appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
-        snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
+        snapshotReceiver = new SnapshotReceiver(
+            Engine, appendGate, Local.Checksums, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
         earlyElection = new EarlyElection(Engine, elections, appendGate, options, time, logger);
         firstElection = new FirstElection(this, elections, time, logger);

@@ -106,9 +106,15 @@ internal sealed class AppendStream : IDisposable
                 await call.RequestStream.WriteAsync(request);
             }
         }
-        catch (Exception e) when (e is RpcException or IOException or InvalidOperationException or OperationCanceledException)
+        catch (Exception e)
+            when (e is RpcException or IOException or ObjectDisposedException or OperationCanceledException)
         {
-            // Stop writing. The task that reads the responses reports the error.
+            // The call has ended. The task that reads the responses reports why.
+        }
+        catch (InvalidOperationException e)
+        {
+            // gRPC has refused the write but left the call open, so the reader would see only a timeout.
+            Fail(StatusCode.Internal, e.Message);
         }
     }
 

@@ -16,26 +16,28 @@ internal static class AppendStreamReceiver
     /// <summary>Answers every request in turn until the leader or <paramref name="cancellationToken"/> ends the stream.</summary>
     /// <param name="requests">The leader's requests.</param>
     /// <param name="responses">The responses to the leader.</param>
+    /// <param name="verify">Checks each request as it arrives, before it is merged.</param>
     /// <param name="appendAsync">Handles one append, which may consist of several merged requests.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <exception cref="RpcException">
-    /// <paramref name="appendAsync"/> refused an append, which ends the stream.
+    /// <paramref name="verify"/> or <paramref name="appendAsync"/> refused an append, which ends the stream.
     /// </exception>
     public static async Task RunAsync(
         IAsyncStreamReader<AppendEntriesRequest> requests, IAsyncStreamWriter<AppendEntriesResponse> responses,
-        Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync, CancellationToken cancellationToken)
+        Action<AppendEntriesRequest> verify, Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync,
+        CancellationToken cancellationToken)
     {
         using var readCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
 
         // This is always the read of the first request that has not been taken yet. It runs while an append is written.
-        var nextRead = requests.MoveNext(readCancellation.Token);
+        var nextRead = ReadAsync(requests, verify, readCancellation.Token);
         try
         {
             while (await nextRead)
             {
                 var request = requests.Current;
                 var mergedCount = 1;
-                nextRead = requests.MoveNext(readCancellation.Token);
+                nextRead = ReadAsync(requests, verify, readCancellation.Token);
 
                 // Merge only requests that have already arrived, so the await never waits. A read that is not merged
                 // stays in nextRead: the outer loop then finds the stream's end, or the start of the next append.
@@ -48,7 +50,7 @@ internal static class AppendStreamReceiver
                     }
 
                     mergedCount++;
-                    nextRead = requests.MoveNext(readCancellation.Token);
+                    nextRead = ReadAsync(requests, verify, readCancellation.Token);
                 }
 
                 // The leader expects one response for each request, so merged requests all get the same response.
@@ -65,6 +67,19 @@ internal static class AppendStreamReceiver
             await readCancellation.CancelAsync();
             await ((Task)nextRead).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private static async Task<bool> ReadAsync(
+        IAsyncStreamReader<AppendEntriesRequest> requests, Action<AppendEntriesRequest> verify,
+        CancellationToken cancellationToken)
+    {
+        var hasRequest = await requests.MoveNext(cancellationToken);
+        if (hasRequest)
+        {
+            verify(requests.Current);
+        }
+
+        return hasRequest;
     }
 
     /// <summary>

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>What this node tells its peers about itself, and how it connects to them.</summary>
 /// <remarks>LocalPeer.Addresses.cs keeps track of the other members' addresses.</remarks>
-internal sealed partial class LocalPeer(ReplicationOptions options, DataDirectory directory, MemberListStore members)
+internal sealed partial class LocalPeer(
+    ReplicationOptions options, DataDirectory directory, MemberListStore members, ChecksumGuard checksums)
 {
     /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
@@ -26,6 +27,9 @@ internal sealed partial class LocalPeer(ReplicationOptions options, DataDirector
     /// stays out of Raft. Otherwise null.
     /// </summary>
     public string? CopiedDirectoryReason { get; set; }
+
+    /// <summary>Checks the messages that this node receives from its peers.</summary>
+    public ChecksumGuard Checksums => checksums;
 
     /// <summary>The cluster's number.</summary>
     public ulong ClusterNumber => directory.Identity.ClusterNumber;

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -51,18 +52,18 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
 
     /// <summary>Asks whether the peer would vote for this node.</summary>
     public Task<PreVoteResponse> PreVoteAsync(VoteRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.PreVoteAsync(request, options), deadline, cancellationToken);
+        CallAsync(controlClient.PreVoteAsync, request, deadline, cancellationToken);
 
     /// <summary>Asks for the peer's vote.</summary>
     public Task<VoteResponse> VoteAsync(VoteRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.VoteAsync(request, options), deadline, cancellationToken);
+        CallAsync(controlClient.VoteAsync, request, deadline, cancellationToken);
 
     /// <summary>
     /// Sends entries or a heartbeat. The caller need not wait for the response before calling again. Requests reach the
     /// peer in the order of the calls.
     /// </summary>
     public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        await GetOrOpenStream().SendAsync(request).WaitAsync(cancellationToken);
+        RequireIntact(await GetOrOpenStream().SendAsync(PeerChecksum.Add(request)).WaitAsync(cancellationToken));
 
     /// <summary>Asks the peer to give up its leadership.</summary>
     public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>
@@ -75,15 +76,13 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     {
         var request = new StandForElectionRequest { Term = term };
         var response = await CallAsync(
-            options => controlClient.StandForElectionAsync(request, options),
-            timings.ControlCallTimeout,
-            cancellationToken);
+            controlClient.StandForElectionAsync, request, timings.ControlCallTimeout, cancellationToken);
         return response.Standing;
     }
 
     /// <summary>Asks for the peer's commit index.</summary>
     public Task<SynchronizeResponse> SynchronizeAsync(SynchronizeRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.SynchronizeAsync(request, options), timings.AppendTimeout, cancellationToken);
+        CallAsync(controlClient.SynchronizeAsync, request, timings.AppendTimeout, cancellationToken);
 
     /// <summary>Asks for the peer's term.</summary>
     public async Task<long> AskTermAsync(CancellationToken cancellationToken)
@@ -106,19 +105,19 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// FAILED_PRECONDITION when the peer is not the leader; any other status means that the call itself failed.
     /// </exception>
     public Task<ReadIndexResponse> ReadIndexAsync(long term, TimeSpan deadline, CancellationToken cancellationToken) =>
-        CallAsync(options => bulkClient.ReadIndexAsync(new ReadIndexRequest { Term = term }, options), deadline, cancellationToken);
+        CallAsync(bulkClient.ReadIndexAsync, new ReadIndexRequest { Term = term }, deadline, cancellationToken);
 
     /// <summary>Asks for the peer's state hashes.</summary>
     public Task<CompareStateResponse> CompareStateAsync(CompareStateRequest request, CancellationToken cancellationToken) =>
-        CallAsync(options => bulkClient.CompareStateAsync(request, options), timings.CompareStateTimeout, cancellationToken);
+        CallAsync(bulkClient.CompareStateAsync, request, timings.CompareStateTimeout, cancellationToken);
 
     /// <summary>Passes proposals to the leader.</summary>
     /// <exception cref="RpcException">
-    /// FAILED_PRECONDITION when the peer is not the leader and appended nothing; after any other status, the outcome is
-    /// unknown.
+    /// FAILED_PRECONDITION when the peer appended nothing, because it is not the leader or the request was damaged.
+    /// After any other status, the outcome is unknown.
     /// </exception>
     public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
-        CallAsync(options => bulkClient.ProposeAsync(request, options), deadline, cancellationToken);
+        CallAsync(bulkClient.ProposeAsync, request, deadline, cancellationToken);
 
     /// <summary>Asks for the peer's status.</summary>
     public Task<DescribeResponse> DescribeAsync(TimeSpan deadline, CancellationToken cancellationToken) =>
@@ -141,8 +140,9 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public async Task<ChangeMembersResponse> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
         var metadata = GetCallerMetadata().Metadata;
-        using var call = bulkClient.ChangeMembersAsync(request, metadata, cancellationToken: cancellationToken);
-        return await call.ResponseAsync;
+        using var call = bulkClient.ChangeMembersAsync(
+            PeerChecksum.Add(request.Clone()), metadata, cancellationToken: cancellationToken);
+        return RequireIntact(await call.ResponseAsync);
     }
 
     /// <summary>
@@ -159,7 +159,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             var options = new CallOptions(GetCallerMetadata().Metadata, cancellationToken: linked.Token);
             using var call = bulkClient.InstallSnapshot(options);
             await WriteSnapshotAsync(call, header, content, onChunkWritten: RestartTimeout, linked.Token);
-            return await call.ResponseAsync;
+            return RequireIntact(await call.ResponseAsync);
         }
         catch (Exception e) when ((e is RpcException or OperationCanceledException) && HasTimedOut())
         {
@@ -181,7 +181,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         CancellationToken cancellationToken)
     {
         var buffer = new byte[ChunkSize];
-        var part = new InstallSnapshotRequest { Header = header };
+        var part = new InstallSnapshotRequest { Header = PeerChecksum.Add(header) };
         while (await TryWriteAsync(part))
         {
             onChunkWritten();
@@ -192,7 +192,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
                 return;
             }
 
-            part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, bytesRead) };
+            part = new InstallSnapshotRequest { Chunk = ByteString.CopyFrom(buffer, 0, bytesRead) };
         }
 
         // Waits for the write or the end of the call, whichever comes first. If the peer ends the call during a write,
@@ -217,13 +217,29 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         bulkChannel.Dispose();
     }
 
+    private Task<TResponse> CallAsync<TRequest, TResponse>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan deadline,
+        CancellationToken cancellationToken)
+        where TRequest : IMessage
+        where TResponse : IMessage<TResponse>, new() =>
+        CallAsync(options => call(PeerChecksum.Add(request), options), deadline, cancellationToken);
+
+    // Requests without fields need no checksum, so they use this overload directly.
     private async Task<TResponse> CallAsync<TResponse>(
         Func<CallOptions, AsyncUnaryCall<TResponse>> call, TimeSpan deadline, CancellationToken cancellationToken)
+        where TResponse : IMessage<TResponse>, new()
     {
         var metadata = GetCallerMetadata().Metadata;
         var expiresAt = time.GetUtcNow() + deadline;
         using var activeCall = call(new CallOptions(metadata, expiresAt.UtcDateTime, cancellationToken));
-        return await activeCall.ResponseAsync;
+        return RequireIntact(await activeCall.ResponseAsync);
+    }
+
+    private TResponse RequireIntact<TResponse>(TResponse response)
+        where TResponse : IMessage<TResponse>, new()
+    {
+        local.Checksums.RequireIntact(response, peer.NodeId);
+        return response;
     }
 
     private AppendStream GetOrOpenStream()

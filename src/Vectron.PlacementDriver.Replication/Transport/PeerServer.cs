@@ -1,4 +1,5 @@
 using DotNext.Net.Cluster.Consensus.Raft;
+using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
@@ -32,6 +33,14 @@ internal sealed class PeerServer(
         gate.RequireNoHistoryConflict();
     }
 
+    private PeerCaller RequireIntactFromMember<T>(T request, ServerCallContext context)
+        where T : IMessage<T>, new()
+    {
+        var caller = guard.RequireMember(context);
+        local.Checksums.RequireIntact(request, caller.FromNodeId);
+        return caller;
+    }
+
     private RpcException CreateNotServingError()
     {
         // The first reason is set only if this process runs on a copy of a running node's data directory.
@@ -51,7 +60,7 @@ internal sealed class PeerServer(
             response.KnownIncarnations[member.NodeId] = member.Incarnation.ToString("N");
         }
 
-        return Task.FromResult(response);
+        return Task.FromResult(PeerChecksum.Add(response));
     }
 
     private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
@@ -69,7 +78,7 @@ internal sealed class PeerServer(
             PreVoteResult.RejectedByLeader => PreVoteOutcome.RejectedByLeader,
             _ => PreVoteOutcome.RejectedByFollower,
         };
-        return new PreVoteResponse { Term = result.Term, Outcome = outcome };
+        return PeerChecksum.Add(new PreVoteResponse { Term = result.Term, Outcome = outcome });
     }
 
     /// <inheritdoc />
@@ -79,7 +88,7 @@ internal sealed class PeerServer(
         var caller = await AdoptNewerListAndRequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandleVoteAsync(caller, request, context.CancellationToken));
-        return new VoteResponse { Term = result.Term, Granted = result.Value };
+        return PeerChecksum.Add(new VoteResponse { Term = result.Term, Granted = result.Value });
     }
 
     // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
@@ -87,6 +96,7 @@ internal sealed class PeerServer(
     private async Task<PeerCaller> AdoptNewerListAndRequireMemberAsync(
         VoteRequest request, ServerCallContext context)
     {
+        local.Checksums.RequireIntact(request, PeerMetadata.Read(context.RequestHeaders).FromNodeId);
         PeerRequestValidator.Validate(request);
 
         var carriesMemberList = request.ConfigurationVersion > 0;
@@ -109,12 +119,14 @@ internal sealed class PeerServer(
         return caller;
     }
 
-    // DotNext cancels a pending vote when the node stops. Without this, gRPC would log the cancellation as an error.
-    private async ValueTask<T> FailIfStoppingAsync<T>(ValueTask<T> vote)
+    private ValueTask<T> FailIfStoppingAsync<T>(Task<T> work) => FailIfStoppingAsync(new ValueTask<T>(work));
+
+    // DotNext cancels its pending work when the node stops. Without this, gRPC would log the cancellation as an error.
+    private async ValueTask<T> FailIfStoppingAsync<T>(ValueTask<T> work)
     {
         try
         {
-            return await vote;
+            return await work;
         }
         catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
         {
@@ -127,7 +139,8 @@ internal sealed class PeerServer(
     {
         RequireServingWithoutConflict();
         var leader = guard.RequireLeader(context);
-        return await ReceiveAppendAsync(request, leader, context.CancellationToken);
+        local.Checksums.RequireIntact(request, leader.FromNodeId);
+        return await FailIfStoppingAsync(ReceiveAppendAsync(request, leader, context.CancellationToken));
     }
 
     /// <inheritdoc />
@@ -138,6 +151,9 @@ internal sealed class PeerServer(
         RequireServingWithoutConflict();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, engine.Lifetime);
         AppendEntriesRequest? lastRequest = null;
+        var senderId = PeerMetadata.Read(context.RequestHeaders).FromNodeId;
+
+        void Verify(AppendEntriesRequest request) => local.Checksums.RequireIntact(request, senderId);
 
         Task<AppendEntriesResponse> AppendAsync(AppendEntriesRequest request)
         {
@@ -147,9 +163,20 @@ internal sealed class PeerServer(
             return ReceiveAppendAsync(request, leader, context.CancellationToken);
         }
 
+        // The stream may have ended because the leader's process is gone.
+        void ReportEndOnce()
+        {
+            if (Interlocked.Exchange(ref lastRequest, null) is { } request)
+            {
+                earlyElection.OnStreamEnded(request.Term, request.Sequence);
+            }
+        }
+
+        // Report a lost connection at once. After a slow write, this node would already have refused the pre-vote.
+        using var registration = context.CancellationToken.Register(ReportEndOnce);
         try
         {
-            await AppendStreamReceiver.RunAsync(requestStream, responseStream, AppendAsync, linked.Token);
+            await AppendStreamReceiver.RunAsync(requestStream, responseStream, Verify, AppendAsync, linked.Token);
         }
         catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
         {
@@ -157,11 +184,7 @@ internal sealed class PeerServer(
         }
         finally
         {
-            if (lastRequest is not null)
-            {
-                // The stream may have ended because the leader's process is gone.
-                earlyElection.OnStreamEnded(lastRequest.Term, lastRequest.Sequence);
-            }
+            ReportEndOnce();
         }
     }
 
@@ -169,16 +192,17 @@ internal sealed class PeerServer(
         AppendEntriesRequest request, PeerCaller leader, CancellationToken cancellationToken)
     {
         using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
-        return await gate.AppendAsync(request, leader, cancellationToken);
+        return PeerChecksum.Add(await gate.AppendAsync(request, leader, cancellationToken));
     }
 
     /// <inheritdoc />
-    public override Task<InstallSnapshotResponse> InstallSnapshot(
+    public override async Task<InstallSnapshotResponse> InstallSnapshot(
         IAsyncStreamReader<InstallSnapshotRequest> requestStream, ServerCallContext context)
     {
         RequireServingWithoutConflict();
         var leader = guard.RequireLeader(context);
-        return snapshotReceiver.ReceiveAsync(requestStream, leader, context.CancellationToken);
+        var installation = snapshotReceiver.ReceiveAsync(requestStream, leader, context.CancellationToken);
+        return PeerChecksum.Add(await FailIfStoppingAsync(installation));
     }
 
     /// <inheritdoc />
@@ -186,32 +210,33 @@ internal sealed class PeerServer(
     {
         RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
-        return new ResignResponse { Resigned = await engine.GiveUpLeadershipAsync(context.CancellationToken) };
+        var hasResigned = await FailIfStoppingAsync(engine.GiveUpLeadershipAsync(context.CancellationToken));
+        return PeerChecksum.Add(new ResignResponse { Resigned = hasResigned });
     }
 
     /// <inheritdoc />
     public override async Task<StandForElectionResponse> StandForElection(StandForElectionRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        _ = guard.RequireMember(context);
-        return new StandForElectionResponse
-        {
-            Standing = await elections.StartElectionAsync(request.Term, context.CancellationToken),
-        };
+        _ = RequireIntactFromMember(request, context);
+        var stands = await FailIfStoppingAsync(elections.StartElectionAsync(request.Term, context.CancellationToken));
+        return PeerChecksum.Add(new StandForElectionResponse { Standing = stands });
     }
 
     /// <inheritdoc />
     public override async Task<SynchronizeResponse> Synchronize(SynchronizeRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        _ = guard.RequireMember(context);
+        _ = RequireIntactFromMember(request, context);
         var response = new SynchronizeResponse();
-        if (await engine.HandleSynchronizeAsync(request.CommitIndex, context.CancellationToken) is { } index)
+        var commitIndex = await FailIfStoppingAsync(
+            engine.HandleSynchronizeAsync(request.CommitIndex, context.CancellationToken));
+        if (commitIndex is { } index)
         {
             response.CommitIndex = index;
         }
 
-        return response;
+        return PeerChecksum.Add(response);
     }
 
     /// <inheritdoc />
@@ -219,14 +244,14 @@ internal sealed class PeerServer(
     {
         RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
-        return Task.FromResult(new AskTermResponse { Term = engine.AuditTrail.Term });
+        return Task.FromResult(PeerChecksum.Add(new AskTermResponse { Term = engine.AuditTrail.Term }));
     }
 
     /// <inheritdoc />
     public override async Task<ReadIndexResponse> ReadIndex(ReadIndexRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        var caller = guard.RequireMember(context);
+        var caller = RequireIntactFromMember(request, context);
         var handler = handlers.ReadIndex ?? throw CreateNotServingError();
 
         // The caller's term shows that it has not voted for a leader of a newer term.
@@ -235,38 +260,40 @@ internal sealed class PeerServer(
 
         // The caller now waits to apply the log up to this index, so tell it at once that those entries are committed.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
-        return response;
+        return PeerChecksum.Add(response);
     }
 
     /// <inheritdoc />
-    public override Task<CompareStateResponse> CompareState(CompareStateRequest request, ServerCallContext context)
+    public override async Task<CompareStateResponse> CompareState(
+        CompareStateRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        _ = guard.RequireMember(context);
+        _ = RequireIntactFromMember(request, context);
         var handler = handlers.CompareState ?? throw CreateNotServingError();
-        return handler(request, context);
+        return PeerChecksum.Add(await handler(request, context));
     }
 
     /// <inheritdoc />
     public override async Task<ProposeResponse> Propose(ProposeRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        var caller = guard.RequireMember(context);
+        var caller = RequireIntactFromMember(request, context);
         var handler = handlers.Propose ?? throw CreateNotServingError();
         var response = await handler(request, context);
 
         // The caller now waits to apply its entry, so send it the commit index at once.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.Index);
-        return response;
+        return PeerChecksum.Add(response);
     }
 
     /// <inheritdoc />
-    public override Task<ChangeMembersResponse> ChangeMembers(ChangeMembersRequest request, ServerCallContext context)
+    public override async Task<ChangeMembersResponse> ChangeMembers(
+        ChangeMembersRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
-        _ = guard.RequireMember(context);
+        _ = RequireIntactFromMember(request, context);
         var handler = handlers.ChangeMembers ?? throw CreateNotServingError();
-        return handler(request, context.CancellationToken);
+        return PeerChecksum.Add(await handler(request, context.CancellationToken));
     }
 
     /// <inheritdoc />
@@ -275,6 +302,6 @@ internal sealed class PeerServer(
         // Like Hello, this call only describes the node, so it is answered even after a conflict.
         guard.RequireExpectedRecipient(context);
         var handler = handlers.Describe ?? throw CreateNotServingError();
-        return Task.FromResult(handler());
+        return Task.FromResult(PeerChecksum.Add(handler()));
     }
 }

@@ -10,6 +10,8 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
 {
     private int current = (int)ClusterMemberStatus.Unknown;
     private string lastRefusal = string.Empty;
+    private string? lastLocalFailure;
+    private bool hasLoggedSilence;
 
     /// <summary>The status after the last call.</summary>
     public ClusterMemberStatus Current => (ClusterMemberStatus)Volatile.Read(ref current);
@@ -17,6 +19,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>Records that the peer answered a call.</summary>
     public void RecordSuccess()
     {
+        Volatile.Write(ref hasLoggedSilence, false);
         var previousStatus = ExchangeStatus(ClusterMemberStatus.Available);
         if (previousStatus != ClusterMemberStatus.Available)
         {
@@ -24,20 +27,24 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         }
     }
 
-    /// <summary>Records that a call failed.</summary>
+    /// <summary>Records that a call failed. A failure that repeats is logged only once.</summary>
     public void RecordFailure(Exception failure)
     {
-        var previousStatus = ExchangeStatus(ClusterMemberStatus.Unavailable);
-        if (failure is RpcException { StatusCode: StatusCode.FailedPrecondition } refusal)
+        _ = ExchangeStatus(ClusterMemberStatus.Unavailable);
+        switch (failure)
         {
-            LogRefusalIfNew(refusal.Status.Detail);
-            return;
-        }
-
-        var hasChanged = previousStatus != ClusterMemberStatus.Unavailable;
-        if (hasChanged && failure is not OperationCanceledException)
-        {
-            TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, Describe(failure));
+            case OperationCanceledException or ObjectDisposedException:
+                // This node has given up the call, or has closed the channel of a removed member.
+                break;
+            case RpcException { StatusCode: StatusCode.FailedPrecondition } refusal:
+                LogRefusalIfNew(refusal.Status.Detail);
+                break;
+            case RpcException silence:
+                LogSilenceOnce(silence);
+                break;
+            default:
+                LogLocalFailureIfNew(failure);
+                break;
         }
     }
 
@@ -53,13 +60,22 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         }
     }
 
-    private static string Describe(Exception failure)
+    private void LogSilenceOnce(RpcException failure)
     {
-        if (failure is not RpcException rpc)
+        if (!Interlocked.Exchange(ref hasLoggedSilence, true))
         {
-            return failure.Message;
+            var reason = PeerCallFailure.FindMisconfiguration(failure)
+                ?? $"{failure.StatusCode}: {failure.Status.Detail}";
+            TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
         }
+    }
 
-        return PeerCallFailure.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
+    // Faults of the peer and the network arrive as RpcException, so this is a bug or an error of this node's disk.
+    private void LogLocalFailureIfNew(Exception failure)
+    {
+        if (Interlocked.Exchange(ref lastLocalFailure, failure.Message) != failure.Message)
+        {
+            TransportLog.CallFailedLocally(logger, failure, peer.NodeId);
+        }
     }
 }

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>Receives a snapshot from the leader into a file, verifies it there, and only then passes it to the log.</summary>
 internal sealed class SnapshotReceiver(
-    RaftEngine engine, AppendGate gate, SnapshotStore snapshots, long maxSnapshotBytes, ILogger logger) : IDisposable
+    RaftEngine engine, AppendGate gate, ChecksumGuard checksums, SnapshotStore snapshots, long maxSnapshotBytes,
+    ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim receiveLock = new(1);
 
@@ -22,12 +23,12 @@ internal sealed class SnapshotReceiver(
     /// </summary>
     /// <exception cref="RpcException">
     /// INVALID_ARGUMENT when the stream is not a complete, valid snapshot; ABORTED when a newer transfer has begun;
-    /// RESOURCE_EXHAUSTED when the disk has no room for the snapshot.
+    /// RESOURCE_EXHAUSTED when the disk has no room for the snapshot; DATA_LOSS when the header is damaged.
     /// </exception>
     public async Task<InstallSnapshotResponse> ReceiveAsync(
         IAsyncStreamReader<InstallSnapshotRequest> stream, PeerCaller caller, CancellationToken cancellationToken)
     {
-        var header = await ReadHeaderAsync(stream, cancellationToken);
+        var header = await ReadHeaderAsync(stream, caller, cancellationToken);
         var ownTerm = engine.AuditTrail.Term;
         var isFromFormerLeader = header.Term < ownTerm;
         if (isFromFormerLeader)
@@ -72,7 +73,8 @@ internal sealed class SnapshotReceiver(
         }
     }
 
-    private async Task<SnapshotHeader> ReadHeaderAsync(IAsyncStreamReader<InstallSnapshotRequest> stream, CancellationToken cancellationToken)
+    private async Task<SnapshotHeader> ReadHeaderAsync(
+        IAsyncStreamReader<InstallSnapshotRequest> stream, PeerCaller caller, CancellationToken cancellationToken)
     {
         var hasFirstPart = await stream.MoveNext(cancellationToken);
         var header = hasFirstPart ? stream.Current.Header : null;
@@ -81,6 +83,7 @@ internal sealed class SnapshotReceiver(
             throw PeerRequestValidator.CreateInvalidArgumentError("a snapshot must begin with its header");
         }
 
+        checksums.RequireIntact(header, caller.FromNodeId);
         PeerRequestValidator.Validate(header, maxSnapshotBytes);
         return header;
     }

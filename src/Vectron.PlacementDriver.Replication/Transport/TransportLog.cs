@@ -64,4 +64,12 @@ internal static partial class TransportLog
     // This node refused the leader's snapshot, for example because its disk is full.
     [LoggerMessage(2013, LogLevel.Error, "The leader's snapshot of index {Index} cannot be received: {Reason}")]
     public static partial void SnapshotNotTaken(ILogger logger, long index, string reason);
+
+    [LoggerMessage(2022, LogLevel.Warning,
+        "A message from node {NodeId} ({Kind}) does not match its checksum and was discarded. " +
+        "If this happens again, check the memory of both machines and the network between them")]
+    public static partial void MessageDamaged(ILogger logger, ulong nodeId, string kind);
+
+    [LoggerMessage(2023, LogLevel.Error, "A call to node {NodeId} failed because of an error on this node")]
+    public static partial void CallFailedLocally(ILogger logger, Exception failure, ulong nodeId);
 }

@@ -85,6 +85,21 @@ public sealed class DeadLeaderTests
     }
 
     [Fact]
+    public async Task Voter_ThatIsStillWriting_GrantsThePreVote()
+    {
+        await using var cluster = await StartAsync(3);
+        var (candidate, voter) = (cluster.Followers[0], cluster.Followers[1]);
+        cluster.Memory.SetWriteDelay(voter, Timeout.InfiniteTimeSpan);
+        _ = await cluster.Memory.CommitAsync([cluster.Leader], "slow");
+        await TestWait.UntilAsync(() => cluster.Memory.HasDelayedWrite);
+
+        await cluster.Memory.KillAsync(cluster.Leader);
+
+        await WaitForRefusalAsync(voter);
+        (await WouldVoteAsync(voter, candidate)).Should().BeTrue();
+    }
+
+    [Fact]
     public async Task PlannedStop_NeedsNoEarlyElection()
     {
         await using var cluster = await StartAsync(3);

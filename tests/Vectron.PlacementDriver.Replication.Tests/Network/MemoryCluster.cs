@@ -27,7 +27,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
             Timings = timings ?? new RaftTimings(),
             SnapshotInterval = snapshotInterval,
             ConnectCallback = (peer, cancellationToken) => Network.ConnectAsync(options.Address.Port, peer.Port, cancellationToken),
-            BeforeLogWrite = () => testEnded.Wait(writeDelays.GetValueOrDefault(options.NodeId)),
+            BeforeLogWrite = () => DelayWrite(options.NodeId),
         });
         foreach (var node in Nodes)
         {
@@ -38,6 +38,9 @@ internal sealed class MemoryCluster : IAsyncDisposable
     public MemoryNetwork Network { get; }
 
     public ImmutableArray<TestNode> Nodes => cluster.Nodes;
+
+    /// <summary>Whether any write has met its delay yet.</summary>
+    public bool HasDelayedWrite { get; private set; }
 
     /// <summary>The last lines of each node's log, without debug messages.</summary>
     public string RecentLogs => string.Join('\n', Nodes.Select(node =>
@@ -103,5 +106,14 @@ internal sealed class MemoryCluster : IAsyncDisposable
         testEnded.Set();
         await cluster.DisposeAsync();
         testEnded.Dispose();
+    }
+
+    private void DelayWrite(ulong nodeId)
+    {
+        if (writeDelays.TryGetValue(nodeId, out var delay))
+        {
+            HasDelayedWrite = true;
+            _ = testEnded.Wait(delay);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -5,9 +6,11 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
-/// <summary>A server interceptor that lets a test delay or drop the calls to a node.</summary>
+/// <summary>A server interceptor that lets a test delay, drop or damage the calls to a node.</summary>
 internal sealed class FaultInterceptor : Interceptor
 {
+    private readonly ConcurrentDictionary<Type, Action<object>> damages = new();
+
     /// <summary>A callback that is awaited before each call is handled. It receives the method name.</summary>
     public Func<string, Task>? BeforeCall { get; set; }
 
@@ -20,18 +23,22 @@ internal sealed class FaultInterceptor : Interceptor
     /// <summary>Calls from the node with this id are dropped; 0 for none.</summary>
     public ulong BlockedCallerId { get; set; }
 
+    /// <summary>Changes the next message of a type that this node receives or answers with.</summary>
+    public void DamageNext<T>(Action<T> damage) => damages[typeof(T)] = message => damage((T)message);
+
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         await ApplyFaultsAsync(context);
-        return await continuation(request, context);
+        return Damage(await continuation(Damage(request), context));
     }
 
     public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, ServerCallContext context, ClientStreamingServerMethod<TRequest, TResponse> continuation)
     {
         await ApplyFaultsAsync(context);
-        return await continuation(requestStream, context);
+        var requests = new FaultInjectingStreamReader<TRequest>(requestStream, this, () => Task.CompletedTask);
+        return Damage(await continuation(requests, context));
     }
 
     /// <summary>Treats each append in a stream like a separate call.</summary>
@@ -39,7 +46,19 @@ internal sealed class FaultInterceptor : Interceptor
         IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
         continuation(
-            new FaultInjectingStreamReader<TRequest>(requestStream, () => ApplyFaultsAsync(context, "AppendEntries")), new ObservingStreamWriter<TResponse>(responseStream, this), context);
+            new FaultInjectingStreamReader<TRequest>(
+                requestStream, this, () => ApplyFaultsAsync(context, "AppendEntries")),
+            new ObservingStreamWriter<TResponse>(responseStream, this), context);
+
+    private T Damage<T>(T message)
+    {
+        if (damages.TryRemove(typeof(T), out var damage))
+        {
+            damage(message!);
+        }
+
+        return message;
+    }
 
     private Task ApplyFaultsAsync(ServerCallContext context) => ApplyFaultsAsync(context, context.Method.Split('/')[^1]);
 
@@ -65,11 +84,12 @@ internal sealed class FaultInterceptor : Interceptor
         public Task WriteAsync(T message, CancellationToken cancellationToken)
         {
             faults.OnAppendResponse?.Invoke((AppendEntriesResponse)(object)message!);
-            return stream.WriteAsync(message, cancellationToken);
+            return stream.WriteAsync(faults.Damage(message), cancellationToken);
         }
     }
 
-    private sealed class FaultInjectingStreamReader<T>(IAsyncStreamReader<T> stream, Func<Task> applyFaultsAsync) : IAsyncStreamReader<T>
+    private sealed class FaultInjectingStreamReader<T>(
+        IAsyncStreamReader<T> stream, FaultInterceptor faults, Func<Task> applyFaultsAsync) : IAsyncStreamReader<T>
     {
         public T Current => stream.Current;
 
@@ -79,6 +99,7 @@ internal sealed class FaultInterceptor : Interceptor
             if (hasNext)
             {
                 await applyFaultsAsync();
+                _ = faults.Damage(Current);
             }
 
             return hasNext;

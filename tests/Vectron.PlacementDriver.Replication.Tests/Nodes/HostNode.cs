@@ -18,6 +18,8 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 
     public RecordingLogger Log { get; } = new();
 
+    public FaultInterceptor Faults { get; } = new();
+
     public ulong NodeId => options.NodeId;
 
     public ReplicationHost Host { get; private set; } = null!;
@@ -28,8 +30,12 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         _ = builder.Logging.ClearProviders();
         _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(options.Address.Port, endpoint => endpoint.Protocols = HttpProtocols.Http2));
-        _ = builder.Services.AddSingleton(Host.PeerServer);
-        _ = builder.Services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = null);
+        _ = builder.Services.AddSingleton(Host.PeerServer).AddSingleton(Faults);
+        _ = builder.Services.AddGrpc(grpc =>
+        {
+            grpc.MaxReceiveMessageSize = null;
+            grpc.Interceptors.Add<FaultInterceptor>();
+        });
         listener = builder.Build();
         _ = listener.MapGrpcService<PeerServer>();
         await listener.StartAsync();

@@ -92,7 +92,7 @@ internal sealed class StandaloneFollower : IAsyncDisposable
 
             await call.RequestStream.CompleteAsync();
         }
-        catch (Exception e) when (e is RpcException or InvalidOperationException)
+        catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {
             // The server may refuse the call before the last part is sent. The response contains the reason.
         }

@@ -1,4 +1,6 @@
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
@@ -42,6 +44,35 @@ public sealed class LibraryLogTests
         await cluster.PutUntilAsync(snapshotLogLines.Any);
 
         snapshotLogLines.Should().AllSatisfy(line => line.Should().StartWith(nameof(LogLevel.Debug)));
+    }
+
+    [Fact]
+    public void RoutineEvent_WithAnException_KeepsItsLevel()
+    {
+        using var log = new RecordingLogger();
+        var logger = new DotNextLogger(log);
+
+        logger.Log(LogLevel.Warning, 74010, "unavailable", exception: null, (text, _) => text);
+        logger.Log(LogLevel.Warning, 74010, "unavailable", new IOException(), (text, _) => text);
+
+        log.Lines.Select(line => line.Split(' ')[0]).Should().Equal("Debug", "Warning");
+    }
+
+    // gRPC logs any exception other than RpcException as an error, and answers UNKNOWN.
+    [Fact]
+    public async Task Call_ThatDotNextCancelsAtAStop_FailsAsUnavailable()
+    {
+        var flush = new Stall();
+        await using var follower = await StandaloneFollower.StartAsync(
+            node => node.BeforeFlush = token => flush.WaitAsync().WaitAsync(token));
+        var append = follower.AppendAsync(1, 0, 0, 0, StandaloneFollower.CreateEntry(1, "a=1"));
+        await flush.Entered;
+
+        await follower.Node.Raft.Engine.StopAsync();
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => append);
+        flush.Release();
+        failure.StatusCode.Should().Be(StatusCode.Unavailable);
     }
 
     private static int CountNonDebugLines(TestNode node) => node.Log.Lines.Count(line => !line.StartsWith(nameof(LogLevel.Debug), StringComparison.Ordinal));

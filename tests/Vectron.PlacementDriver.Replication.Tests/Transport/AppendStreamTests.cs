@@ -44,7 +44,7 @@ public sealed class AppendStreamTests
         var received = new List<string>();
         var responses = new RecordingResponseWriter();
 
-        await AppendStreamReceiver.RunAsync(new BufferedRequestReader(queuedRequests), responses, request =>
+        await AppendStreamReceiver.RunAsync(new BufferedRequestReader(queuedRequests), responses, _ => { }, request =>
         {
             received.Add($"{request.PrevIndex}: {string.Join(' ', request.Entries.Select(entry => entry.Data.ToStringUtf8()))}, {request.Sequence}");
             return Task.FromResult(new AppendEntriesResponse { LastIndex = request.Sequence });
@@ -56,12 +56,47 @@ public sealed class AppendStreamTests
     }
 
     [Fact]
+    public async Task Append_ThatFailsVerification_IsNotMerged()
+    {
+        var requests = new BufferedRequestReader([Request(0, 1, "a"), Request(1, 2, "damaged"), Request(2, 3, "c")]);
+        var responses = new RecordingResponseWriter();
+
+        var receive = () => AppendStreamReceiver.RunAsync(
+            requests, responses,
+            verify: request => ArgumentOutOfRangeException.ThrowIfEqual(request.Sequence, 2),
+            request => Task.FromResult(new AppendEntriesResponse { LastIndex = request.Entries.Count }),
+            CancellationToken.None);
+
+        await receive.Should().ThrowAsync<ArgumentOutOfRangeException>();
+        responses.WrittenLastIndexes.Should().Equal(1);
+    }
+
+    [Fact]
+    public async Task Append_ThatGrpcRefusesToWrite_FailsWithTheReason()
+    {
+        await using var follower = await StandaloneFollower.StartAsync();
+        var stall = new Stall();
+        follower.Node.Faults.BeforeCall = _ => stall.WaitAsync();
+        var call = follower.Client.StreamEntries(PeerMetadata.Write(follower.LeaderCaller));
+        await call.RequestStream.WriteAsync(Request(0, 1));
+        await call.RequestStream.CompleteAsync();
+        using var stream = new AppendStream(call, TestWait.Timeout, TimeProvider.System);
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => stream.SendAsync(Request(0, 2)));
+
+        stall.Release();
+        failure.Status.Detail.Should().Contain("already been completed");
+    }
+
+    [Fact]
     public async Task Append_ThatIsRefused_LeavesNoPendingRead()
     {
         var requests = new BlockingRequestReader(Request(0, 1, "a"));
 
         var receive = () => AppendStreamReceiver.RunAsync(
-            requests, new RecordingResponseWriter(), _ => throw new RpcException(new Status(StatusCode.FailedPrecondition, "not admitted")), CancellationToken.None);
+            requests, new RecordingResponseWriter(), verify: _ => { },
+            _ => throw new RpcException(new Status(StatusCode.FailedPrecondition, "not admitted")),
+            CancellationToken.None);
 
         await receive.Should().ThrowAsync<RpcException>();
         requests.PendingRead.IsCompleted.Should().BeTrue("a pending read would conflict with the next call, which reuses the HTTP/2 stream's pipe");
