@@ -19,11 +19,6 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
 {
-    private const ulong SafetyMargin = EpochBump.Increment;
-
-    // The assignments epoch grows with every change in the cluster, so it needs a larger margin.
-    private const ulong AssignmentsEpochMargin = 1UL << 40;
-
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.Freeze is not { } freeze)
@@ -50,7 +45,8 @@ public sealed record LeaveFreeze(bool Force) : Command
         // Heartbeats may have shown ids that this state has not issued yet.
         var nextWorkerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
         var nextShardId = Math.Max(draft.NextShardId, freeze.SeenShardId + 1);
-        if (FindOverflow(draft, freeze, nextWorkerId, nextShardId) is { } overflow)
+        var idMargin = FreezeMargins.GetIdMargin(draft);
+        if (FindOverflow(draft, freeze, nextWorkerId, nextShardId, idMargin) is { } overflow)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ClusterStaysFrozen.With(overflow));
         }
@@ -58,8 +54,7 @@ public sealed record LeaveFreeze(bool Force) : Command
         // A restored state may show splits and merges as unfinished that the workers completed after the backup.
         // Find them now, because the evidence is in the reports that UpdateShards clears.
         var completedReshapes = CompletedReshapes.Find(draft, freeze);
-        draft.RaiseCountersAfterFreeze(
-            nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, discardsLostShards: Force);
+        draft.RaiseCountersAfterFreeze(nextWorkerId + idMargin, nextShardId + idMargin, discardsLostShards: Force);
         draft.EndFreeze();
         UpdateShards(draft, freeze);
         foreach (var reshape in completedReshapes)
@@ -81,8 +76,9 @@ public sealed record LeaveFreeze(bool Force) : Command
         return MessageCode.FreezeObstacles.With(joined);
     }
 
-    // Checks that the next ids and the shard epochs have room for SafetyMargin. Names the first that has none, if any.
-    private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId)
+    // Checks that the next ids and the shard epochs have room for their margins. Names the first that has none, if any.
+    private static CodedMessage? FindOverflow(
+        PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId, ulong idMargin)
     {
         var highestEpoch = freeze.SeenShardEpoch;
         foreach (var shard in draft.AllShards)
@@ -90,8 +86,8 @@ public sealed record LeaveFreeze(bool Force) : Command
             highestEpoch = Math.Max(highestEpoch, shard.Epoch);
         }
 
-        return EpochBump.FindOverflow(MessageCode.NextWorkerIdName.With(), nextWorkerId, uint.MaxValue)
-            ?? EpochBump.FindOverflow(MessageCode.NextShardIdName.With(), nextShardId, uint.MaxValue)
+        return EpochBump.FindOverflow(MessageCode.NextWorkerIdName.With(), nextWorkerId, uint.MaxValue, idMargin)
+            ?? EpochBump.FindOverflow(MessageCode.NextShardIdName.With(), nextShardId, uint.MaxValue, idMargin)
             ?? EpochBump.FindOverflow(MessageCode.HighestShardEpochName.With(), highestEpoch, long.MaxValue);
     }
 
@@ -107,7 +103,7 @@ public sealed record LeaveFreeze(bool Force) : Command
 
             draft.Put(shard with
             {
-                Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,
+                Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + EpochBump.Increment,
 
                 // Gateways get the raised epoch, not an older one.
                 Published = null,

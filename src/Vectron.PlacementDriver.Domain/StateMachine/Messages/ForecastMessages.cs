@@ -12,7 +12,8 @@ internal static class ForecastMessages
 {
     // The second half of the two templates for the end of a freeze. Their first half uses {0}.
     private const string FreezeOutcome =
-        "the members reported by shard leaders would be adopted (shards changed: {1}); the next worker id would be {2}, and the next shard id {3}";
+        "the members reported by shard leaders would be adopted (shards changed: {1}); "
+        + "the next ids would jump ahead, for example to {2} for workers and {3} for shards";
 
     public static MessageTable Table { get; } = new(QuotedText.Of,
     [

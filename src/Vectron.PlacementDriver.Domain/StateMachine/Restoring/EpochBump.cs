@@ -50,10 +50,11 @@ internal static class EpochBump
     }
 
     /// <summary>Returns an error message if a counter is too high to be raised; otherwise null.</summary>
-    public static CodedMessage? FindOverflow(CodedMessage counterName, ulong value, ulong maxValue)
+    public static CodedMessage? FindOverflow(
+        CodedMessage counterName, ulong value, ulong maxValue, ulong margin = Increment)
     {
-        var canBeRaised = value <= maxValue - Increment;
-        return canBeRaised ? null : MessageCode.CounterUsedUp.With(counterName, value, Increment, maxValue);
+        var canBeRaised = value <= maxValue - margin;
+        return canBeRaised ? null : MessageCode.CounterUsedUp.With(counterName, value, margin, maxValue);
     }
 
     private static CodedMessage? FindShardEpochOverflow(PlacementSnapshot backup)

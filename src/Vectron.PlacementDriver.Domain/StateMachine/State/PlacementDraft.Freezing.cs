@@ -30,20 +30,19 @@ internal sealed partial class PlacementDraft
         MarkAllListsChanged();
     }
 
-    /// <summary>Stores higher id counters, and adds a margin to the assignments epoch.</summary>
+    /// <summary>Stores higher id counters, and raises the assignments epoch.</summary>
     /// <remarks>
     /// A <em>lost shard</em> is one that workers run but this state lacks. Its id may be among those that the shard
     /// counter jumps over. Workers keep a lost shard while its id is in <see cref="SkippedShardIds"/>. Otherwise the
     /// shard counts as deleted.
     /// </remarks>
-    public void RaiseCountersAfterFreeze(
-        ulong newNextWorkerId, ulong newNextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
+    public void RaiseCountersAfterFreeze(ulong newNextWorkerId, ulong newNextShardId, bool discardsLostShards)
     {
         var firstSkippedId = NextShardId;
         SkippedShardIds = discardsLostShards ? [] : IdRange.Add(SkippedShardIds, firstSkippedId, end: newNextShardId);
         NextWorkerId = newNextWorkerId;
         NextShardId = newNextShardId;
-        AssignmentsEpoch += assignmentsEpochMargin;
+        AssignmentsEpoch = FreezeMargins.GetRaisedAssignmentsEpoch(this, AssignmentsEpoch);
         hasChanges = true;
     }
 }

@@ -1,0 +1,50 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Freezing;
+
+/// <summary>Decides how far the id counters and the assignments epoch jump when a freeze ends.</summary>
+/// <remarks>
+/// One backup may be restored twice. With constant margins, the second cluster would repeat the numbers of the first,
+/// which the workers remember but do not report.
+/// </remarks>
+internal static class FreezeMargins
+{
+    // A wider range would make a collision less likely, but use up the 32-bit ids sooner.
+    private const uint IdOffsetRange = 1 << 22;
+
+    private const ulong Level7AssignmentsEpochMargin = 1UL << 40;
+
+    /// <summary>The amount to add to the next worker id and to the next shard id.</summary>
+    public static ulong GetIdMargin(PlacementDraft draft)
+    {
+        if (draft.FeatureLevel < FeatureLevels.RepeatedRestores)
+        {
+            return EpochBump.Increment;
+        }
+
+        // Each restore goes into a cluster with a new random id, so the offsets differ even if the clocks agree.
+        var seed = InvariantText.Of($"{draft.Identity?.Uid} {draft.ClockUnixMs}");
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(seed));
+        var offset = BinaryPrimitives.ReadUInt32BigEndian(hash) % IdOffsetRange;
+        return EpochBump.Increment + offset;
+    }
+
+    /// <summary>Returns the assignments epoch that follows the given one.</summary>
+    public static ulong GetRaisedAssignmentsEpoch(PlacementDraft draft, ulong epoch)
+    {
+        if (draft.FeatureLevel < FeatureLevels.RepeatedRestores)
+        {
+            return epoch + Level7AssignmentsEpochMargin;
+        }
+
+        // No added margin is enough, because the lost state may have added it several times. The clock is enough,
+        // because it advances much faster than the epoch.
+        var clockMicroseconds = (ulong)draft.ClockUnixMs * TimeSpan.MicrosecondsPerMillisecond;
+        return Math.Max(epoch + EpochBump.Increment, clockMicroseconds);
+    }
+}
