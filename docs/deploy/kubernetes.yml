@@ -58,6 +58,12 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app: vectron-pd}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {app: vectron-pd}
       containers:
         - name: pd
           image: registry.example.com/vectron-placementdriver:1.4.0

@@ -11,6 +11,14 @@ public sealed class CodeBlockTests
             ("getting-started.md", "docker compose --profile demo up"),
             ("upgrading.md", "docker compose build"),
         ],
+        ["needs Docker; is run by .ci/restore-twice.sh"] =
+        [
+            ("container-recovery.md", "docker compose stop"),
+            ("container-recovery.md", "list_backups"),
+            ("container-recovery.md", "docker volume rm"),
+            ("container-recovery.md", "healthcheck"),
+            ("container-recovery.md", "$node vectron-pd verify"),
+        ],
         ["needs a registry, three hosts or Kubernetes"] =
         [
             ("hosts.md", "docker push"),
@@ -18,6 +26,11 @@ public sealed class CodeBlockTests
             ("hosts.md", "kubectl apply"),
             ("hosts.md", "/eviction"),
             ("hosts.md", "initContainers"),
+            ("hosts.md", "NetworkPolicy"),
+            ("hosts.md", "scrape_configs"),
+            ("container-recovery.md", "rescue.yml"),
+            ("container-recovery.md", "kubectl delete pvc"),
+            ("container-recovery.md", "-- vectron-pd verify"),
         ],
         ["needs Vectron's own programs"] = [("connect.md", "bin/worker"), ("connect.md", "bin/apigateway")],
         ["is run by .ci/packages"] =

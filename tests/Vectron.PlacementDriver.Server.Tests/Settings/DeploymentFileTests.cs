@@ -40,6 +40,7 @@ public sealed partial class DeploymentFileTests
     [Theory]
     [InlineData("docs/deploy/three-hosts.yml")]
     [InlineData("docs/deploy/kubernetes.yml")]
+    [InlineData("docs/deploy/rescue.yml")]
     [InlineData("docs/hosts.md")]
     public void Images_HaveThisVersion(string path) =>
         ImageRegex().Matches(Read(path)).Select(match => match.Groups[1].Value).Distinct()

@@ -15,7 +15,7 @@ vectron-pd collections create docs --dimension 4 --replication-factor 1
 await grep 'now hosting: shard 1 of docs' worker.log
 
 await compgen -G 'backups/*.jsonl'
-basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.md '-cluster-1-'
+basename "$(vectron-pd backup list backups --newest)" | shows roughly backup-directory.md '-cluster-1-'
 
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node

@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Architecture.Tests;
+
+/// <summary>Checks the manual's pods and commands for what a real Kubernetes cluster needs.</summary>
+public sealed partial class KubernetesTests
+{
+    [Theory]
+    [InlineData("deploy/kubernetes.yml", "kind: StatefulSet", 10001)]
+    [InlineData("deploy/kubernetes.yml", "kind: Deployment", 10001)]
+    [InlineData("deploy/rescue.yml", "kind: Pod", 10001)]
+    [InlineData("hosts.md", "initContainers:", 99)]
+    public void Pod_HasTheSettingsOfTheRestrictedSecurityLevel(string file, string marker, int user) =>
+        ReadPart(file, marker).Should().ContainAll(
+            "runAsNonRoot: true",
+            $"runAsUser: {user}",
+            "seccompProfile: {type: RuntimeDefault}",
+            "allowPrivilegeEscalation: false",
+            "capabilities: {drop: [ALL]}");
+
+    [Fact]
+    public void RescuePod_StopsAtOnce_AndIsNotTakenForANode() =>
+        Read("deploy/rescue.yml").Should().Contain("terminationGracePeriodSeconds: 1\n").And.NotContain("labels:");
+
+    [Fact]
+    public void Nodes_NeedSeparateHosts_ButOnlyPreferSeparateZones()
+    {
+        var rules = ReadPart("deploy/kubernetes.yml", "kind: StatefulSet").Split("preferredDuringScheduling");
+
+        rules.Should().SatisfyRespectively(
+            required => required.Should().Contain("kubernetes.io/hostname").And.NotContain("kubernetes.io/zone"),
+            preferred => preferred.Should().Contain("topology.kubernetes.io/zone"));
+    }
+
+    [Fact]
+    public void NetworkPolicy_AdmitsTheScrubber_AndTheProxiesHealthChecks() =>
+        ReadPart("hosts.md", "kind: NetworkPolicy").Should().ContainAll(
+            "{app: vectron-pd}", "{app: vectron-pd-scrub}", "ports: [{port: 6001}, {port: 8001}]");
+
+    [Fact]
+    public void StepsForADeadHost_FreeItsPod() => Read("container-recovery.md").Should()
+        .Contain("kubectl taint node HOST node.kubernetes.io/out-of-service:NoExecute");
+
+    [Fact]
+    public void BackupsInContainers_AvoidTheDataVolume() =>
+        Repository.GetFiles("docs", "*.md")
+            .SelectMany(page => BackupInContainerRegex().Matches(File.ReadAllText(page)))
+            .Select(match => match.Groups["file"].Value)
+            .Should().NotBeEmpty().And.AllSatisfy(file => file.Should().StartWith("/backups/"));
+
+    private static string Read(string file) =>
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", file)).ReplaceLineEndings("\n");
+
+    // Returns the YAML document or the fenced block that contains the marker.
+    private static string ReadPart(string file, string marker) => Read(file)
+        .Split(["\n---\n", "```"], StringSplitOptions.None)
+        .Single(part => part.Contains(marker, StringComparison.Ordinal));
+
+    [GeneratedRegex(@" exec [^`\n]*vectron-pd backup (?!list |check |- )(?<file>\S+)")]
+    private static partial Regex BackupInContainerRegex();
+}
