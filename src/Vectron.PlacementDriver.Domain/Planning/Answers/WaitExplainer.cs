@@ -74,6 +74,11 @@ internal static class WaitExplainer
 
     private static string ExplainNoMajority(PlacementSnapshot snapshot, Shard shard)
     {
+        if (RestartedWorkers.HoldReplica(snapshot, shard))
+        {
+            return $"Its members cannot change without a live majority, and {RestartedWorkers.Advice}.";
+        }
+
         var missingIds = shard.Replicas.Where(id => !snapshot.IsLive(shard, id)).ToArray();
         return $"Its members cannot change without a live majority. Start {Wording.FormatWorkers(missingIds)} again.";
     }

@@ -31,6 +31,11 @@ internal sealed class AtRiskChecker : ShardChecker
                     + "a shard with two replicas needs both for a majority");
         }
 
+        if (shardIds.Any(id => RestartedWorkers.HoldReplica(context.Snapshot, context.Snapshot.Shards[id])))
+        {
+            return $"stop no other worker; {RestartedWorkers.Advice}";
+        }
+
         return "bring the missing workers back before you stop another";
     }
 }

@@ -18,13 +18,26 @@ internal sealed class FreezeChecker : ClusterChecker
         }
         else if (context.Snapshot.Freeze is { } freeze)
         {
-            var obstacles = FreezeReview.Of(context.Snapshot, freeze).Obstacles;
             var problem = $"the cluster has been frozen since {Wording.FormatTime(freeze.SinceUnixMs)}, "
                 + $"so nothing is placed, moved or removed: {freeze.Reason}";
-            var advice = obstacles.Any()
-                ? $"resolve this before you run 'vectron-pd freeze leave': {string.Join("; ", obstacles)}"
-                : "check that every worker is back, then run 'vectron-pd freeze leave'";
-            yield return new Violation(Severity.Error, problem, advice);
+            yield return new Violation(Severity.Error, problem, GetAdvice(context.Snapshot, freeze));
         }
+    }
+
+    private static string GetAdvice(PlacementSnapshot snapshot, ClusterFreeze freeze)
+    {
+        var review = FreezeReview.Of(snapshot, freeze);
+        if (review.Obstacles.IsEmpty)
+        {
+            return "check that every worker is back, then run 'vectron-pd freeze leave'";
+        }
+
+        var obstacles = string.Join("; ", review.Obstacles);
+        if (review.UnreportedShards.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id])))
+        {
+            return $"{obstacles}. Those reports may never come, because {RestartedWorkers.Advice}";
+        }
+
+        return $"resolve this before you run 'vectron-pd freeze leave': {obstacles}";
     }
 }

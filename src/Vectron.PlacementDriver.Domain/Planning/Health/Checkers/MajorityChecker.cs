@@ -20,7 +20,12 @@ internal sealed class MajorityChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeFailure(context.Snapshot, shardIds)}",
-        "bring the missing workers back: a shard without a majority cannot replace its replicas");
+        GetAdvice(context.Snapshot, shardIds));
+
+    private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>
+        shardIds.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id]))
+            ? RestartedWorkers.Advice
+            : "bring the missing workers back: a shard without a majority cannot replace its replicas";
 
     private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
