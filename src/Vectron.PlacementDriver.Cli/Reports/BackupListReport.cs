@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Cli.Output;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The output of <c>backup list</c>.</summary>
-/// <param name="Backups">The intact backups, by cluster and then by log index. Each cluster's newest backup comes last.</param>
+/// <param name="Backups">The intact backups, by cluster and then by log index.</param>
 /// <param name="UnusableFiles">The files that are named like a backup, but are damaged or cannot be read.</param>
 internal sealed record BackupListReport(
     ImmutableArray<BackupListReport.BackupRow> Backups, ImmutableArray<BackupListReport.UnusableFile> UnusableFiles) : Report
@@ -27,8 +27,9 @@ internal sealed record BackupListReport(
         var rows = new List<BackupRow>();
         foreach (var clusterRows in oldestFirst.GroupBy(row => row.Backup.ClusterUid, StringComparer.Ordinal))
         {
+            var reset = BackupWarnings.DescribeReset([.. clusterRows.Select(row => row.Backup)]);
             rows.AddRange(clusterRows.SkipLast(1));
-            rows.Add(clusterRows.Last() with { Newest = true });
+            rows.Add(clusterRows.Last() with { Newest = reset is null });
         }
 
         return new BackupListReport([.. rows], [.. unusableFiles]);
@@ -84,7 +85,9 @@ internal sealed record BackupListReport(
         }
     }
 
-    /// <summary>One intact backup. <c>Newest</c> is true for the last row of each cluster.</summary>
+    /// <summary>
+    /// One intact backup. <c>Newest</c> is true for the last row of each cluster, unless an earlier row has higher ids.
+    /// </summary>
     internal sealed record BackupRow(BackupSummary Backup, long TakenUnixMs, bool FromTheFuture, bool Newest);
 
     /// <summary>A file that cannot be restored. The problem names the file.</summary>

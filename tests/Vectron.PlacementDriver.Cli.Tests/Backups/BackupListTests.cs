@@ -71,6 +71,42 @@ public sealed class BackupListTests : IDisposable
     }
 
     [Theory]
+    [InlineData(100, 5, 17)]
+    [InlineData(100, 4, 33)]
+    [InlineData(100, 3, 33)]
+    [InlineData(120, 4, 33)]
+    public async Task Newest_AfterAResetToOlderData_NamesBothFilesAndChoosesNone(
+        long index, int nextWorkerId, int nextShardId)
+    {
+        _ = WriteBackup("20240101T090000Z", 'a', index: 90, nextIds: (nextWorkerId, nextShardId));
+        var beforeReset = WriteBackup("20240101T100000Z", 'a', index, nextIds: (nextWorkerId, nextShardId));
+        _ = WriteBackup("20240101T110000Z", 'a', index: 110, nextIds: (4, 17));
+        var afterReset = WriteBackup("20240101T120000Z", 'a', index: 120, nextIds: (4, 17));
+
+        var newest = await InProcessCli.RunAsync("backup", "list", directory, "--newest");
+        var list = await InProcessCli.RunAsync("backup", "list", directory);
+
+        (newest.ExitCode, newest.Output).Should().Be(((int)ExitCode.WrongUsage, ""));
+        newest.Errors.Should().ContainAll(beforeReset, afterReset, "reset to older data");
+        list.ExitCode.Should().Be(0);
+        list.Output.Should().NotContain("newest");
+        list.Errors.Should().ContainAll("warning", beforeReset, afterReset);
+    }
+
+    [Fact]
+    public async Task Newest_RanksASalvagedFile_AndIgnoresTheIdsOfOtherClusters()
+    {
+        _ = WriteBackup("20240101T090000Z", 'b', index: 5, nextIds: (900, 900));
+        _ = WriteBackup("20240101T100000Z", 'a', index: 100, nextIds: (4, 17));
+        var salvaged = Path.Combine(directory, "20240101T110000Z-salvaged-1.jsonl");
+        File.Move(WriteBackup("unnamed", 'a', index: 101, nextIds: (4, 33)), salvaged);
+
+        var run = await InProcessCli.RunAsync("backup", "list", directory, "--newest", "--cluster", "aaa");
+
+        (run.ExitCode, run.Output.TrimEnd(), run.Errors).Should().Be((0, salvaged, ""));
+    }
+
+    [Theory]
     [InlineData("", (int)ExitCode.NotFound, "has no intact backup")]
     [InlineData("missing", (int)ExitCode.WrongUsage, "does not exist")]
     public async Task List_WithoutBackups_Fails(string subdirectory, int exitCode, string message)
@@ -118,13 +154,20 @@ public sealed class BackupListTests : IDisposable
         return WriteBackup("20240101T110000Z", 'a', index: 100);
     }
 
-    private string WriteBackup(string namePrefix, char uidCharacter, long index, bool hasCollection = true, long clockUnixMs = PastUnixMs)
+    private string WriteBackup(
+        string namePrefix,
+        char uidCharacter,
+        long index,
+        bool hasCollection = true,
+        long clockUnixMs = PastUnixMs,
+        (int Worker, int Shard)? nextIds = null)
     {
+        var counters = nextIds is { } ids ? $"\"nextWorkerId\":{ids.Worker},\"nextShardId\":{ids.Shard}," : "";
         var uid = new string(uidCharacter, 32);
         string[] lines =
         [
             """{"format":"vectron placement driver snapshot","version":4}""",
-            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},"revision":3,"clockUnixMs":{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
+            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},{{{{counters}}}}"revision":3,"clockUnixMs":{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
             """{"worker":{"id":1}}""",
             .. hasCollection ? ["""{"shard":{"id":1}}""", """{"collection":{"name":"docs","shardIds":[1]}}"""] : Array.Empty<string>(),
         ];

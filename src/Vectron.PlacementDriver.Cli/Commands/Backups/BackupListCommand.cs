@@ -41,7 +41,7 @@ internal static class BackupListCommand
         }
         else
         {
-            CommandOutput.Show(list, session.IsJsonOutput);
+            ShowAll(list, session.IsJsonOutput);
         }
 
         if (list.Backups.IsEmpty)
@@ -106,6 +106,18 @@ internal static class BackupListCommand
         }
     }
 
+    private static void ShowAll(BackupListReport list, bool asJson)
+    {
+        CommandOutput.Show(list, asJson);
+        foreach (var cluster in GroupByCluster(list))
+        {
+            if (BackupWarnings.DescribeReset([.. cluster]) is { } reset)
+            {
+                CommandOutput.WriteNote($"warning: {reset}");
+            }
+        }
+    }
+
     private static void ShowNewest(BackupListReport list, bool asJson)
     {
         foreach (var file in list.UnusableFiles)
@@ -130,10 +142,7 @@ internal static class BackupListCommand
 
     private static BackupSummary? FindNewest(BackupListReport list)
     {
-        var clusters = list.Backups
-            .Select(row => row.Backup)
-            .GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal)
-            .ToArray();
+        var clusters = GroupByCluster(list);
         if (clusters.Length == 0)
         {
             return null;
@@ -150,7 +159,15 @@ internal static class BackupListCommand
                 $"the directory has backups of {candidates.Length} clusters: choose one of {uids} with --cluster");
         }
 
+        if (BackupWarnings.DescribeReset([.. candidates[0]]) is { } reset)
+        {
+            throw new UsageException(reset);
+        }
+
         // The list has each cluster's newest backup last.
         return candidates[0].Last();
     }
+
+    private static IGrouping<string, BackupSummary>[] GroupByCluster(BackupListReport list) =>
+        [.. list.Backups.Select(row => row.Backup).GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal)];
 }

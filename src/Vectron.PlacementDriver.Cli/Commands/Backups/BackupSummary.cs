@@ -36,6 +36,15 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
+    // The counters are private, so they are not part of the JSON output.
+    private ulong NextWorkerId { get; init; }
+
+    private ulong NextShardId { get; init; }
+
+    /// <summary>Whether this backup's state has given out a worker or shard id that the other's has not.</summary>
+    public bool HasHigherIdsThan(BackupSummary other) =>
+        NextWorkerId > other.NextWorkerId || NextShardId > other.NextShardId;
+
     /// <summary>
     /// Returns when the backup was taken, in Unix milliseconds. A scheduled backup has that time at the start of its
     /// name. For any other file, this is <see cref="ClockUnixMs"/>.
@@ -79,6 +88,8 @@ internal sealed record BackupSummary(string File, long Bytes)
             Revision = totals.GetProperty("revision").GetInt64(),
             Index = totals.GetProperty("appliedIndex").GetInt64(),
             ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
+            NextWorkerId = ReadCounter(totals, "nextWorkerId"),
+            NextShardId = ReadCounter(totals, "nextShardId"),
         };
         if (!IsValidTime(summary.ClockUnixMs))
         {
@@ -96,6 +107,9 @@ internal sealed record BackupSummary(string File, long Bytes)
             ClusterUid = identity.GetProperty("uid").GetString() ?? "",
         };
     }
+
+    private static ulong ReadCounter(JsonElement totals, string name) =>
+        totals.TryGetProperty(name, out var counter) ? counter.GetUInt64() : 0;
 
     private static bool IsValidTime(long unixMs) =>
         unixMs >= DateTimeOffset.MinValue.ToUnixTimeMilliseconds()

@@ -35,6 +35,24 @@ internal static class BackupWarnings
         }
     }
 
+    /// <summary>
+    /// Explains why a cluster's last backup may be outdated; null if nothing suggests that. Id counters only grow, so a
+    /// backup with higher ids than the last one belongs to another history.
+    /// </summary>
+    /// <param name="backups">The backups of one cluster, in ascending order of log index. Never empty.</param>
+    public static string? DescribeReset(IReadOnlyList<BackupSummary> backups)
+    {
+        var last = backups[^1];
+        if (backups.LastOrDefault(backup => backup.HasHigherIdsThan(last)) is not { } other)
+        {
+            return null;
+        }
+
+        return $"{last.File} has the highest log index, but {other.File} has higher worker or shard ids. "
+            + "The nodes were probably reset to older data, so choose the file yourself: "
+            + "see docs/restore-problems.md#the-nodes-were-reset-to-older-data";
+    }
+
     // Each format also lacks everything that the next format lacks.
     private static string? DescribeFormatLimits(int version) => version switch
     {
