@@ -57,6 +57,9 @@ internal sealed record ScrubReport(
     /// <summary>The ways in which the replicas of each shard disagree.</summary>
     internal ImmutableArray<Dispute> Disputes { get; init; } = [];
 
+    /// <summary>The shards with a dispute, or with a copy that is not ok, as the driver described them.</summary>
+    internal ImmutableArray<ShardCopies> ShardsWithFindings { get; init; } = [];
+
     /// <summary>
     /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
     /// <see cref="RefillPlan"/>). A command fills this with <see cref="RefillAdvice"/> before it renders the report.
@@ -77,6 +80,7 @@ internal sealed record ScrubReport(
         SkippedShards = reports.Sum(report => report.SkippedShards),
         Differences = [.. reports.SelectMany(report => report.Differences)],
         Disputes = [.. reports.SelectMany(report => report.Disputes)],
+        ShardsWithFindings = [.. reports.SelectMany(report => report.ShardsWithFindings)],
     };
 
     /// <inheritdoc/>
@@ -89,6 +93,17 @@ internal sealed record ScrubReport(
     public string DescribeEmptyShards() => EmptyShardIds.Length == 1
         ? $"shard {EmptyShardIds[0]}"
         : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
+
+    /// <summary>Names the collections of some of the <see cref="ShardsWithFindings"/>.</summary>
+    public string DescribeCollections(IEnumerable<ulong> shardIds)
+    {
+        var ids = shardIds.ToHashSet();
+        var names = ShardsWithFindings.Where(shard => ids.Contains(shard.ShardId))
+            .Select(shard => $"'{shard.Collection}'")
+            .ToImmutableSortedSet(StringComparer.Ordinal);
+        var noun = names.Count == 1 ? "collection" : "collections";
+        return $"{noun} {string.Join(", ", names)}";
+    }
 
     /// <summary>The copies that are not ok. Empty shards are left out, because they are reported separately.</summary>
     public IEnumerable<CopyResult> GetProblems()

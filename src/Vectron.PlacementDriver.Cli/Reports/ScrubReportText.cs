@@ -155,10 +155,12 @@ internal sealed class ScrubReportText(ScrubReport report)
             yield return line;
         }
 
-        if (report.Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
+        var searchCopies = report.Copies.Where(copy => copy.SearchOnly && copy.Status == CopyStatus.Lacking).ToArray();
+        if (searchCopies.Length > 0)
         {
+            var collections = report.DescribeCollections(searchCopies.Select(copy => copy.ShardId));
             yield return "A search-only worker receives only the writes made after it joined. "
-                + "To use it, load the vectors into a new collection.";
+                + $"To use it, load the vectors of {collections} into a new collection.";
         }
     }
 
@@ -170,8 +172,9 @@ internal sealed class ScrubReportText(ScrubReport report)
             var effect = isRecorded
                 ? "Routes avoid a replica with a poor index as long as its shard has a better one."
                 : "Gateways may still search the replicas with a poor index.";
-            yield return effect
-                + " Its vectors are not lost. Repair the index as docs/vectron-workers.md describes, then scrub again.";
+            var shardIds = report.Copies.Where(copy => copy.PoorIndex).Select(copy => copy.ShardId);
+            yield return $"{effect} Its vectors are not lost. Repair the index of "
+                + $"{report.DescribeCollections(shardIds)} as docs/vectron-workers.md describes, then scrub again.";
         }
     }
 

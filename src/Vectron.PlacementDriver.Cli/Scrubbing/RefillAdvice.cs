@@ -51,6 +51,7 @@ internal static class RefillAdvice
 
         return
         [
+            .. DescribeAlternatives(report),
             .. DescribeOutvotedValues(report),
             .. DescribeRepairs(report),
             .. WarnOfEmptiedShards(report),
@@ -58,6 +59,27 @@ internal static class RefillAdvice
             .. WarnOfHarmfulRefills(report),
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
         ];
+    }
+
+    private static IEnumerable<string> DescribeAlternatives(ScrubReport report)
+    {
+        var shardIds = report.Disputes.Select(dispute => dispute.ShardId).ToHashSet();
+        var shards = report.ShardsWithFindings.Where(shard => shardIds.Contains(shard.ShardId)).ToArray();
+        var replicas = shards.SelectMany(shard => shard.Copies).Where(copy => !copy.SearchOnly);
+        if (replicas.Any(replica => !replica.FullSnapshots))
+        {
+            yield return "With unchanged workers, a new collection is safer than a refill, "
+                + "whose restarts can ruin their searches.";
+        }
+
+        yield return $"To repair without a refill, load {report.DescribeCollections(shardIds)} again from your source, "
+            + "under a new name.";
+
+        if (shards.Any(shard => shard.SurplusCheck != SurplusCheck.Unspecified))
+        {
+            yield return "An extra replica needs no repair if the driver can remove it. "
+                + "'vectron-pd doctor' says what a removal waits for.";
+        }
     }
 
     private static List<string> DescribeOutvotedValues(ScrubReport report) => DescribeWithExamples(
@@ -95,18 +117,18 @@ internal static class RefillAdvice
         // Targets share a step if they have the same donor, or the same reason for having none.
         foreach (var targetIds in plan.TargetIds.GroupBy(plan.FindDonor))
         {
-            yield return DescribeStep(FormatWorkers([.. targetIds]), targetIds.Key.Outlook, targetIds.Key.DonorId);
+            var targets = FormatWorkers([.. targetIds]);
+            yield return targetIds.Key.Outlook switch
+            {
+                RefillOutlook.Possible => $"refill {targets} from worker {targetIds.Key.DonorId}.",
+                RefillOutlook.NotCompared =>
+                    $"find a donor for {targets} first: run 'vectron-pd scrub --all' while every replica answers.",
+                RefillOutlook.Tied => $"refill {targets} only from a donor whose values match your source.",
+                _ => $"load a new collection in place of {plan.DescribeDamagedCollections(targetIds.ToHashSet())}: "
+                    + $"no donor is right in every shard of {targets}.",
+            };
         }
     }
-
-    private static string DescribeStep(string targets, RefillOutlook outlook, ulong donorId) => outlook switch
-    {
-        RefillOutlook.Possible => $"refill {targets} from worker {donorId}.",
-        RefillOutlook.NotCompared =>
-            $"find a donor for {targets} first: run 'vectron-pd scrub --all' while every replica answers.",
-        RefillOutlook.Tied => $"refill {targets} only from a donor whose values match your source.",
-        _ => $"load a new collection from your source: no donor is right in every shard of {targets}.",
-    };
 
     private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
@@ -142,7 +164,7 @@ internal static class RefillAdvice
     }
 
     // A refill replaces all of a worker's copies, including the good ones. If worker 1 holds a vector that worker 2
-    // lacks, refilling 1 from 2 loses that vector.
+    // lacks, refilling 1 from 2 removes that vector.
     private static IEnumerable<string> WarnOfHarmfulRefills(ScrubReport report)
     {
         // The operator may decide to refill any worker with a finding, even if the advice does not name it.
@@ -156,7 +178,7 @@ internal static class RefillAdvice
             if (isNewPair && likelyTargetIds.Contains(holderId))
             {
                 yield return $"Refilling worker {holderId} from worker {lackingId} "
-                    + $"would lose vectors of shard {shardId}, such as '{difference.VectorId}'.";
+                    + $"would remove vectors of shard {shardId}, such as '{difference.VectorId}'.";
             }
         }
     }

@@ -58,6 +58,10 @@ internal sealed class RefillPlan
         return idsIfExisting.Order().Union(idsIfDeleted.Order());
     }
 
+    /// <summary>Names the collections in which one of the targets has a wrong copy.</summary>
+    public string DescribeDamagedCollections(IReadOnlySet<ulong> targetIds) => report.DescribeCollections(
+        wrongCopies.Where(copy => targetIds.Contains(copy.WorkerId)).Select(copy => copy.ShardId));
+
     /// <summary>Chooses the donor for a target. The donor's id is 0 unless the refill is possible.</summary>
     public (RefillOutlook Outlook, ulong DonorId) FindDonor(ulong targetId)
     {

@@ -206,6 +206,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             SkippedShards = deletedShardCount,
             Differences = [.. outcomes.SelectMany(GetDifferences)],
             Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
+            ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
         };
     }
 

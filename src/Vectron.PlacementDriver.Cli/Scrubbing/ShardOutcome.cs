@@ -24,6 +24,9 @@ internal sealed record ShardOutcome(
     /// </summary>
     public bool DriverTakesMarksInRecord => Shard.ScrubStart is not null;
 
+    /// <summary>Whether the replicas disagree, or a copy is not ok.</summary>
+    public bool HasFindings => !Disputes.IsEmpty || Results.Any(result => result.Status != CopyStatus.Ok);
+
     /// <summary>Whether the outcome must be recorded without delay.</summary>
     public bool IsUrgent => MayAllowRemoval || MayChangeRoutes;
 

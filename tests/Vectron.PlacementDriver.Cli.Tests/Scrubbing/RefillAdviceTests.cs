@@ -13,7 +13,8 @@ public sealed class RefillAdviceTests
 {
     private const string IfExisting = "If they should exist, as always with inserts only, ";
     private const string IfDeleted = "If they were deleted, ";
-    private const string NoDonor = "a new collection from your source: no donor is right in every shard of ";
+    private const string NoDonor =
+        "a new collection in place of collection 'docs': no donor is right in every shard of ";
 
     private static readonly ulong[] WorkerIds = [1, 2, 3];
 
@@ -41,6 +42,38 @@ public sealed class RefillAdviceTests
     public void Advice_InATieOrWithoutAnAnswer_NamesNoDonor(string readings, string pattern) =>
         RefillAdvice.Describe(Scrub("ooo", readings.Split(' ')))
             .Should().ContainMatch(pattern).And.NotContainMatch("*efill * from worker*");
+
+    [Fact]
+    public void Advice_NamesOnlyTheDamagedCollections()
+    {
+        var report = Scrub("ooo", "11-", "-11", "1-1", "111");
+        report.ShardsWithFindings[0].Collection = "invoices";
+        report.ShardsWithFindings[3].Collection = "sound";
+
+        RefillAdvice.Describe(report).Should()
+            .ContainMatch("Load a new collection in place of collections 'docs', 'invoices': *")
+            .And.NotContainMatch("*sound*");
+    }
+
+    [Theory]
+    [InlineData(false, "With unchanged workers, a new collection is safer than a refill")]
+    [InlineData(true, "To repair without a refill, load collection 'docs' again")]
+    public void Advice_PrefersANewCollection_OnlyForUnchangedWorkers(bool hasFullSnapshots, string start)
+    {
+        var report = Scrub("ooo", "11-");
+        report.ShardsWithFindings[0].Copies.ToList().ForEach(copy => copy.FullSnapshots = hasFullSnapshots);
+
+        RefillAdvice.Describe(report)[0].Should().StartWith(start);
+    }
+
+    [Fact]
+    public void Advice_ForAShardWithExtraReplicas_MentionsTheirRemoval()
+    {
+        var report = Scrub("ooe", "11-");
+        report.ShardsWithFindings[0].SurplusCheck = SurplusCheck.Due;
+
+        RefillAdvice.Describe(report).Should().ContainMatch("An extra replica needs no repair*");
+    }
 
     [Fact]
     public void Donor_InEveryPairOfReadings_HoldsAllThatExists()
@@ -86,7 +119,7 @@ public sealed class RefillAdviceTests
         var (shards, results, disputes) = (new List<ShardCopies>(), new List<CopyResult>(), new List<Dispute>());
         foreach (var reading in readings)
         {
-            var shard = new ShardCopies { ShardId = (ulong)shards.Count + 1 };
+            var shard = new ShardCopies { ShardId = (ulong)shards.Count + 1, Collection = "docs" };
             shard.Copies.AddRange(WorkerIds.Select((id, i) => new CopyDescription
             {
                 WorkerId = id,
@@ -103,6 +136,7 @@ public sealed class RefillAdviceTests
         return new ScrubReport(DryRun: false, shards.Count, [.. results], null, null, [])
         {
             Disputes = [.. disputes],
+            ShardsWithFindings = [.. shards],
             ShardsByWorker = WorkerIds.ToDictionary(id => id, _ => shards.ToImmutableArray()),
         };
     }

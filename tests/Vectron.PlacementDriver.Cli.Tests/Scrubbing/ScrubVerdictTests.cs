@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubVerdictTests
 {
     [Fact]
-    public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndSaysWhatARefillWouldLose()
+    public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndSaysWhatARefillWouldRemove()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
@@ -22,7 +22,7 @@ public sealed class ScrubVerdictTests
         var refused = await ConfirmAsync(fixture, "3");
         refused.ExitCode.Should().Be(5);
         refused.Output.Should().Contain("with inserts only, refill workers 2 and 3 from worker 1.");
-        var loss = $"Refilling worker 1 from worker 2 would lose vectors of shard {fixture.Docs.GetShardId(id)}";
+        var loss = $"Refilling worker 1 from worker 2 would remove vectors of shard {fixture.Docs.GetShardId(id)}";
         (await fixture.RunAsync("scrub", "docs")).Output.Should().ContainAll(loss, id);
         (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().ContainAll(loss, id);
     }

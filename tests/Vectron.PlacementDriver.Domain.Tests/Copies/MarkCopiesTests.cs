@@ -23,7 +23,8 @@ public sealed class MarkCopiesTests
 
         fixture.MarkIncomplete(2);
         fixture.RouteTargets.Should().Equal(1, 3);
-        fixture.State.GetFinding("copies-marked")!.Problem.Should().Be("a scrub found that shard 1 lacks vectors on worker 2");
+        fixture.State.GetFinding("copies-marked")!.Problem.Should()
+            .Be("a scrub found that shard 1 lacks vectors on worker 2, in collection 'docs'");
 
         fixture.MarkIncomplete(1, 3);
         fixture.RouteTargets.Should().Equal(1, 2, 3);

@@ -23,7 +23,7 @@ public sealed class ScrubDifferencesTests
         fixture.RouteTargets.Should().BeEquivalentTo([2, 3]);
         fixture.State.GetFinding("copies-differ").Should().BeNull();
         fixture.State.GetFindingsText("copies-marked").Should()
-            .Contain("Refilling worker 1 from worker 2 would lose vectors of shard 1, such as 'old'");
+            .Contain("Refilling worker 1 from worker 2 would remove vectors of shard 1, such as 'old'");
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class ScrubDifferencesTests
         fixture.LetWorker3MissWrites();
 
         fixture.RouteTargets.Should().Equal(2);
-        fixture.State.GetFindingsText("copies-marked").Should().NotContain("would lose");
+        fixture.State.GetFindingsText("copies-marked").Should().NotContain("would remove");
     }
 
     [Theory]

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Warns of the vectors that a refill is known to lose. A refill overwrites the data of one worker, the target, with
+/// Warns of the vectors that a refill is known to remove. A refill overwrites the data of one worker, the target, with
 /// that of another, the donor.
 /// </summary>
 internal static class RefillLosses
@@ -12,7 +12,7 @@ internal static class RefillLosses
 
     /// <summary>
     /// Returns sentences to append to the advice to refill workers; empty if no loss is known. Each begins by ending
-    /// the previous sentence: ". Refilling worker 1 from worker 2 would lose vectors of shard 7".
+    /// the previous sentence: ". Refilling worker 1 from worker 2 would remove vectors of shard 7".
     /// </summary>
     public static string Describe(PlacementSnapshot snapshot, IEnumerable<ulong> targetIds)
     {
@@ -22,7 +22,7 @@ internal static class RefillLosses
             .ToArray();
         var sentences = string.Concat(losses.Take(MaxLossesShown).Select(DescribeLoss));
         return losses.Length > MaxLossesShown
-            ? $"{sentences}. Other refills lose some too: see 'vectron-pd scrub --all'"
+            ? $"{sentences}. Other refills would remove some too: see 'vectron-pd scrub --all'"
             : sentences;
     }
 
@@ -45,7 +45,7 @@ internal static class RefillLosses
     {
         var refill = InvariantText.Of($"Refilling worker {loss.TargetId} from worker {loss.DonorId}");
         var example = loss.VectorId is null ? "" : $", such as {QuotedText.Of(loss.VectorId)}";
-        return InvariantText.Of($". {refill} would lose vectors of shard {loss.ShardId}{example}");
+        return InvariantText.Of($". {refill} would remove vectors of shard {loss.ShardId}{example}");
     }
 
     private readonly record struct RefillLoss(ulong TargetId, ulong DonorId, ulong ShardId, string? VectorId);

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,8 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class MarkedCopyChecker : ShardChecker
 {
-    private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill would "
-        + "overwrite, so load the vectors from their source into a new collection";
+    private const int MaxListedCollections = 5;
+
+    private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill "
+        + "would remove, so load the vectors from their source into a new collection";
 
     private const string RefillAdvice = "run 'vectron-pd scrub --all' to find a donor. If it names one, "
         + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
@@ -49,24 +52,52 @@ internal sealed class MarkedCopyChecker : ShardChecker
         var hasStaleCopy = shards.Any(HasStaleCopy);
         var missingData = hasStaleCopy ? "vectors or later changes" : "vectors";
         var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
-            + $"{missingData} on {Wording.FormatWorkers(workerIds)}";
-
-        // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
-        // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
-        var lossWarning = RefillLosses.Describe(snapshot, workerIds);
-        var isLossKnown = lossWarning.Length > 0;
-        var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
-        var advice = mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice;
+            + $"{missingData} on {Wording.FormatWorkers(workerIds)}, in {FormatCollections(shards)}";
 
         var fullyMarkedShardIds = shardIds.Where(id => CopyRule.AreAllMarked(snapshot, snapshot.Shards[id])).ToArray();
         if (fullyMarkedShardIds.Length > 0)
         {
             problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "
                 + "so gateways use marked ones";
-            advice = $"{NoDonorAdvice}. Otherwise {advice}";
         }
 
-        return new Violation(Severity.Error, problem, advice + lossWarning);
+        var searchOnlyIds = workerIds.Where(snapshot.SearchOnlyWorkerIds.Contains).ToArray();
+        var replicaIds = workerIds.Except(searchOnlyIds).ToArray();
+        var advice = new List<string>();
+        if (replicaIds.Length > 0)
+        {
+            advice.Add(AdviseRepair(snapshot, replicaIds, hasStaleCopy, lacksDonor: fullyMarkedShardIds.Length > 0));
+        }
+
+        if (searchOnlyIds.Length > 0)
+        {
+            advice.Add($"search-only {Wording.FormatWorkers(searchOnlyIds)} cannot be repaired: stop such a worker and "
+                + "run 'vectron-pd worker remove ID', or load the vectors into a new collection");
+        }
+
+        return new Violation(Severity.Error, problem, string.Join("; ", advice));
+    }
+
+    private static string AdviseRepair(
+        PlacementSnapshot snapshot, ulong[] workerIds, bool hasStaleCopy, bool lacksDonor)
+    {
+        // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
+        // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
+        var lossWarning = RefillLosses.Describe(snapshot, workerIds);
+        var isLossKnown = lossWarning.Length > 0;
+        var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
+        var advice = (mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice) + lossWarning;
+        return lacksDonor ? $"{NoDonorAdvice}. Otherwise {advice}" : advice;
+    }
+
+    private static string FormatCollections(Shard[] shards)
+    {
+        var names = new SortedSet<string>(shards.Select(shard => shard.Collection), StringComparer.Ordinal);
+        var noun = names.Count == 1 ? "collection" : "collections";
+        var listed = string.Join(", ", names.Take(MaxListedCollections).Select(name => QuotedText.Of(name)));
+        return names.Count > MaxListedCollections
+            ? InvariantText.Of($"{noun} {listed} and {names.Count - MaxListedCollections} more")
+            : $"{noun} {listed}";
     }
 
     private static bool IsReplicaOrSearchOnly(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
