@@ -19,18 +19,19 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        foreach (var finding in Findings)
+        var shown = RepeatedPauses.Join(Findings);
+        foreach (var finding in shown)
         {
             finding.Render(console);
         }
 
-        console.MarkupLine(GetConclusion());
+        console.MarkupLine(GetConclusion(shown));
     }
 
-    private string GetConclusion()
+    private static string GetConclusion(List<DoctorFinding> shown)
     {
-        var problems = Findings.Count(finding => !finding.IsRisk);
-        var risks = Findings.Count(finding => finding.IsRisk);
+        var problems = shown.Count(finding => !finding.IsRisk);
+        var risks = shown.Count(finding => finding.IsRisk);
         return (problems, risks) switch
         {
             (0, 0) => "[green]nothing found[/]",

@@ -7,6 +7,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 /// <summary><c>scheduling</c>: pauses and resumes automatic moves.</summary>
 internal static class SchedulingCommand
 {
+    /// <summary>The kinds of scheduling that can be paused.</summary>
+    public static IReadOnlyList<string> Kinds { get; } =
+        ["repair", "drain", "rebalance", "leader-balance", "split", "merge"];
+
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling")
     {
@@ -72,7 +76,7 @@ internal static class SchedulingCommand
     // This list is used only for help and shell completion. The driver decides which kinds exist.
     private static Argument<string> CreateKindArgument(params string[] extraKinds)
     {
-        string[] kinds = ["repair", "drain", "rebalance", "leader-balance", "split", "merge", .. extraKinds];
+        string[] kinds = [.. Kinds, .. extraKinds];
         var kind = new Argument<string>("kind")
         {
             Description = Choices.Describe(kinds),
