@@ -67,7 +67,7 @@ internal static class ImportRequestBuilder
         foreach (var collection in cluster.Collections)
         {
             var part = GetOrAddPartWithRoom(parts, collection.Shards.Count);
-            part.Collections.Add(ToImportedCollection(collection, replicationFactor));
+            part.Collections.Add(ToImportedCollection(cluster, collection, replicationFactor));
         }
 
         // Even an empty cluster is sent as one part. This call adds that part if there is none yet.
@@ -105,21 +105,24 @@ internal static class ImportRequestBuilder
     };
 
     private static ImportedCollection ToImportedCollection(
-        GetCollectionStatusResponse collection, int replicationFactor) => new()
+        OldClusterState cluster, GetCollectionStatusResponse collection, int replicationFactor) => new()
         {
             Name = collection.Name,
             Dimension = collection.Dimension,
             Distance = collection.Distance,
             ReplicationFactor = replicationFactor,
-            Shards = { collection.Shards.OrderBy(shard => shard.KeyRangeStart).Select(ToImportedShard) },
+            Shards =
+            {
+                collection.Shards.OrderBy(shard => shard.KeyRangeStart).Select(each => ToImportedShard(cluster, each)),
+            },
         };
 
-    private static ImportedShard ToImportedShard(ShardStatus shard) => new()
+    private static ImportedShard ToImportedShard(OldClusterState cluster, ShardStatus shard) => new()
     {
         ShardId = shard.ShardId,
         KeyRangeStart = shard.KeyRangeStart,
         KeyRangeEnd = shard.KeyRangeEnd,
-        Epoch = shard.ShardEpoch,
+        Epoch = cluster.GetEpochToImport(shard),
         Replicas = { shard.Replicas },
         LeaderId = shard.LeaderId,
     };

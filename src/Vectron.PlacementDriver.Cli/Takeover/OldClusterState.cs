@@ -23,6 +23,43 @@ internal sealed record OldClusterState(
     ImmutableArray<ImmutableArray<string>>? AddressesByCollection,
     ImmutableArray<string> UnsupportedCalls)
 {
+    /// <summary>How many replicas on search-only workers were dropped, by shard id.</summary>
+    public IReadOnlyDictionary<uint, int> DroppedReplicaCounts { get; private init; } = new Dictionary<uint, int>();
+
+    /// <summary>
+    /// Returns the state without the replicas on search-only workers. The old driver assigns such replicas when it
+    /// repairs or balances, but those workers never take part in a group.
+    /// </summary>
+    public OldClusterState WithoutSearchOnlyReplicas()
+    {
+        var searchOnlyIds = Workers.Where(IsSearchOnly)
+            .Select(worker => ImportRequestBuilder.ParseId(worker.WorkerId))
+            .OfType<ulong>()
+            .ToHashSet();
+        var collections = Collections.Select(collection => collection.Clone()).ToImmutableArray();
+        var droppedCounts = new Dictionary<uint, int>();
+        foreach (var shard in collections.SelectMany(collection => collection.Shards))
+        {
+            foreach (var id in shard.Replicas.Where(searchOnlyIds.Contains).ToArray())
+            {
+                shard.Replicas.Remove(id);
+                droppedCounts[shard.ShardId] = droppedCounts.GetValueOrDefault(shard.ShardId) + 1;
+            }
+        }
+
+        return this with { Collections = collections, DroppedReplicaCounts = droppedCounts };
+    }
+
+    /// <summary>
+    /// Returns a shard's epoch without the changes that added its dropped replicas. The new driver distrusts one
+    /// replica for each epoch after the first. It then raises the epoch by far more than is subtracted here.
+    /// </summary>
+    public ulong GetEpochToImport(ShardStatus shard)
+    {
+        var droppedCount = (ulong)DroppedReplicaCounts.GetValueOrDefault(shard.ShardId);
+        return shard.ShardEpoch - Math.Min(droppedCount, shard.ShardEpoch);
+    }
+
     /// <summary>
     /// Finds a difference between two reads of the cluster, ignoring volatile data; null if the reads agree.
     /// </summary>

@@ -13,7 +13,7 @@ internal static class OldDriverReader
 {
     private const int MaxConcurrentCalls = 16;
 
-    /// <summary>Reads the cluster from one node.</summary>
+    /// <summary>Reads the cluster from one node, without the replicas on search-only workers.</summary>
     /// <param name="address">The node's address, as host:port. TLS is not used.</param>
     /// <param name="timeout">The timeout of each call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
@@ -41,8 +41,9 @@ internal static class OldDriverReader
             unsupportedCalls.Add("ListWorkersForCollection");
         }
 
-        return new OldClusterState(
+        var cluster = new OldClusterState(
             workers, rerankers.Value, names, collections, workerAddressesByCollection, [.. unsupportedCalls]);
+        return cluster.WithoutSearchOnlyReplicas();
     }
 
     /// <summary>

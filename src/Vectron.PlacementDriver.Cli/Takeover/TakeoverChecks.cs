@@ -1,19 +1,17 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>Checks whether a cluster can be imported safely, based on what the old driver reports.</summary>
 /// <remarks>
 /// If the new driver imported the wrong members for a shard, it would make the shard's Raft group change to match them.
-/// So every group must be complete and stable: all members are alive, no move is in progress, and all reports agree.
+/// So all members of every group must be alive, and all reports must agree.
 /// </remarks>
 internal sealed class TakeoverChecks
 {
     private readonly OldClusterState cluster;
-    private readonly int replicationFactor;
     private readonly ImmutableArray<string>.Builder obstacles = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder notes = ImmutableArray.CreateBuilder<string>();
 
@@ -25,10 +23,9 @@ internal sealed class TakeoverChecks
 
     private readonly HashSet<ulong> checkedReplicaHolders = [];
 
-    private TakeoverChecks(OldClusterState cluster, int replicationFactor)
+    private TakeoverChecks(OldClusterState cluster)
     {
         this.cluster = cluster;
-        this.replicationFactor = replicationFactor;
         collectionsByWorker = GroupCollectionsByWorker(cluster);
     }
 
@@ -37,17 +34,21 @@ internal sealed class TakeoverChecks
     /// <summary>Checks a cluster.</summary>
     /// <param name="cluster">The cluster as the old driver reports it.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
+    /// <param name="featureLevel">The new cluster's feature level.</param>
     /// <returns>The problems that prevent the import, and informational notes.</returns>
-    public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(OldClusterState cluster, int replicationFactor)
+    public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(
+        OldClusterState cluster, int replicationFactor, uint featureLevel)
     {
-        var checks = new TakeoverChecks(cluster, replicationFactor);
+        var checks = new TakeoverChecks(cluster);
         checks.CheckWorkers();
         checks.CheckRerankers();
         checks.CheckCollections();
         checks.CheckWorkerCollections();
         checks.CheckCollectionAddresses();
         checks.AddNotes();
-        return (checks.obstacles.ToImmutable(), checks.notes.ToImmutable());
+
+        var counts = new ReplicaCountCheck(cluster, replicationFactor, featureLevel);
+        return ([.. counts.FindObstacles(), .. checks.obstacles], [.. checks.notes, .. counts.GetNotes()]);
     }
 
     private static SortedDictionary<ulong, SortedSet<string>> GroupCollectionsByWorker(OldClusterState cluster)
@@ -153,7 +154,7 @@ internal sealed class TakeoverChecks
         }
 
         CheckLeader(shardLabel, shard);
-        CheckReplicaCount(shardLabel, shard);
+        CheckReplicaList(shardLabel, shard);
         foreach (var id in shard.Replicas)
         {
             CheckReplica(shardLabel, id);
@@ -177,18 +178,13 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void CheckReplicaCount(string shardLabel, ShardStatus shard)
+    private void CheckReplicaList(string shardLabel, ShardStatus shard)
     {
         var replicas = shard.Replicas;
         var hasDuplicate = replicas.Distinct().Count() != replicas.Count;
         if (replicas.Count == 0 || hasDuplicate)
         {
             obstacles.Add($"{shardLabel} has no replicas, or two on one worker: [{string.Join(", ", replicas)}]");
-        }
-        else if (replicas.Count > replicationFactor)
-        {
-            obstacles.Add($"{shardLabel} has {Plural.Of(replicas.Count, "replica")} instead of {replicationFactor}, "
-                + $"on workers {string.Join(", ", replicas)}: a move is in progress, or one was never finished");
         }
     }
 
@@ -205,11 +201,6 @@ internal sealed class TakeoverChecks
         if (isWorkersFirstReplica)
         {
             CheckReplicaHolder(worker);
-        }
-
-        if (OldClusterState.IsSearchOnly(worker))
-        {
-            obstacles.Add($"{shardLabel} has a replica on worker {workerId}, which only serves searches");
         }
     }
 
@@ -336,13 +327,6 @@ internal sealed class TakeoverChecks
         foreach (var call in cluster.UnsupportedCalls)
         {
             notes.Add($"the driver does not support {call}, so the check that needs this call was skipped");
-        }
-
-        var underReplicatedCount = AllShards.Count(shard => shard.Replicas.Count < replicationFactor);
-        if (underReplicatedCount > 0)
-        {
-            notes.Add($"shards with fewer than {replicationFactor} replicas: {underReplicatedCount}; "
-                + "the missing replicas are added once repair is resumed");
         }
 
         foreach (var (id, worker) in workers)

@@ -58,7 +58,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     [InlineData("key ranges of collection 'products' leave a gap", 3)]
     [InlineData("key ranges of collection 'products' overlap", 4)]
     [InlineData("shard 1 of 'products' has no leader", 5)]
-    [InlineData("has 2 replicas instead of 1, on workers 1, 2: a move is in progress", 6)]
+    [InlineData("has 3 original replicas, but the replication factor is 1: import with --replication-factor 3", 6)]
     [InlineData("shard 1 of 'products' has a replica on worker 3 that is not reachable", 7)]
     [InlineData("worker 3 is draining and still holds replicas", 8)]
     [InlineData("shard id 2 is listed twice", 9)]
@@ -149,9 +149,6 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
                 break;
             case (5, GetCollectionStatusResponse status):
                 FindShard(status, 1).LeaderId = 0;
-                break;
-            case (6, GetCollectionStatusResponse status):
-                FindShard(status, 1).Replicas.Remove(3);
                 break;
             case (7, GetCollectionStatusResponse status):
                 FindShard(status, 1).ReplicaGrpcAddresses.Remove("127.0.0.1:26203");

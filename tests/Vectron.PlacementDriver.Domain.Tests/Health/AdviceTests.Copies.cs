@@ -36,6 +36,8 @@ public sealed partial class AdviceTests
         new("search-only", "run 'vectron-pd scrub'",
             () => Distrust(Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()),
             fleet => Scrub(fleet)),
+        new("replicas-removed", "freeze declare", WithReplicaThatItsGroupRemoved,
+            fleet => Apply(Run(Apply(fleet, new DeclareRestore("")), 1), new LeaveFreeze(Force: false)), Extended),
         new("trust-replicas", "trust_replicas=0", () => Set(Running(), "trust_replicas", 1), fleet => Distrust(fleet)),
         new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }, Moving),
     ];
@@ -47,6 +49,14 @@ public sealed partial class AdviceTests
         var fleet = Run(Distrust(AnnounceFullSnapshots(Start("a a a"))).CreateCollection(), 1);
         fleet.Cluster.SetReasons(1, reason, 3);
         return fleet;
+    }
+
+    private Fleet WithReplicaThatItsGroupRemoved()
+    {
+        var fleet = Written();
+        var group = fleet.Workers[1];
+        group.RemoveMember(group.Members.First(id => id != group.Leader));
+        return Run(fleet, 1);
     }
 
     private Fleet WithRemovalThatMightLoseVectors() =>

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Takeover;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
@@ -87,7 +88,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     private void TakeOver()
     {
         var source = ReadOldCluster();
-        var (blockers, _) = TakeoverChecks.Run(source, ReplicationFactor);
+        var (blockers, _) = TakeoverChecks.Run(source, ReplicationFactor, FeatureLevels.Newest);
         if (!blockers.IsEmpty)
         {
             run.Fail($"the cluster cannot be taken over: {string.Join("; ", blockers)}");

@@ -24,7 +24,7 @@ internal static class ImportCommand
 
     private static readonly Option<int?> ReplicationFactor = new("--replication-factor")
     {
-        Description = "Replicas of each shard (default: the new cluster's setting)",
+        Description = "Replicas of each shard, as in the old driver (default: the new cluster's setting)",
     };
 
     /// <summary>
@@ -45,8 +45,9 @@ internal static class ImportCommand
         // the old driver, so that what is imported is as fresh as possible.
         var levelNotes = await FeatureLevelWaiter.WaitAsync(
             () => session.FetchStatusAsync(cancellationToken), session.Timeout, cancellationToken);
+        var status = await session.FetchStatusAsync(cancellationToken);
         var (cluster, differences) = await ReadOldClusterAsync(session, source, cancellationToken);
-        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
+        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor, status.FeatureLevel);
         var isDryRun = session.Get(ChangeCommand.DryRun);
         var report = ImportReport.Of(
             cluster, source, isDryRun, obstacles: [.. differences, .. obstacles], notes: [.. notes, .. levelNotes]);

@@ -11,7 +11,8 @@ internal static class CopyRemovalRank
     /// than false.
     /// </summary>
     /// <remarks>
-    /// IsNotComplete and IsNotNearlyComplete form three groups, which are removed in this order:
+    /// The copies that may lack vectors go first. Next, IsNotComplete and IsNotNearlyComplete form three groups, which
+    /// are removed in this order:
     /// <list type="number">
     /// <item>(true, true): copies that are neither complete nor nearly complete.</item>
     /// <item>(true, false): nearly complete copies. They are marked, but had 90 % or more of a sample right.</item>
@@ -20,16 +21,19 @@ internal static class CopyRemovalRank
     /// The other elements break ties within a group. For example, a newcomer goes before the rest of its group.
     /// </remarks>
     public static (
+        bool MayLackVectors,
         bool IsNotComplete,
         bool IsNotNearlyComplete,
         bool IsNewcomer,
         bool IsMarked,
         bool IsUnproven,
         int BetterCopyCount,
+        int LatePosition,
         bool HasPoorIndex) Of(Replica replica)
     {
         var ranksByMarks = replica.State.FeatureLevel >= FeatureLevels.CopyReasons;
         return (
+            MayLackVectors: SurplusRule.MayLackVectors(replica),
             IsNotComplete: !replica.IsComplete,
             IsNotNearlyComplete: !replica.IsNearlyComplete,
             replica.IsNewcomer,
@@ -37,6 +41,15 @@ internal static class CopyRemovalRank
             IsUnproven: !replica.IsProven,
             // A better copy is one in which a scrub found something that this copy lacks.
             BetterCopyCount: SurplusRule.CountBetterCopies(replica),
+            LatePosition: GetLatePosition(replica),
             replica.HasPoorIndex);
+    }
+
+    // Replicas are listed in the order in which they joined. Of two late copies, the newer one has missed more writes.
+    private static int GetLatePosition(Replica replica)
+    {
+        var ranksByPosition = replica.State.FeatureLevel >= FeatureLevels.LackingCopiesFirst;
+        var isLate = replica is { Reason: CopyReason.Late, HasEvidence: true };
+        return ranksByPosition && isLate ? replica.Shard.IndexOfMember(replica.WorkerId) : 0;
     }
 }

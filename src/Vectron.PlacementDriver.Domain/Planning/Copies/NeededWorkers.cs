@@ -65,10 +65,15 @@ public static class NeededWorkers
     }
 
     // A replica is expected back only if its worker is away or has just restarted. Waiting for a replica that is
-    // dead or cut off from its group could pause the scrub for good.
+    // dead, or cut off or removed from its group, could pause the scrub for good.
     private static bool IsExpectedBack(Replica replica)
     {
         if (replica.TakesPart || replica.IsDead)
+        {
+            return false;
+        }
+
+        if (RemovedReplicas.Include(replica.Shard, replica.WorkerId))
         {
             return false;
         }

@@ -27,6 +27,7 @@ internal static class CheckerList
         new ForeignDiskChecker(),
         new HungWorkerChecker(),
         new IgnoredListChecker(),
+        new RemovedReplicaChecker(),
         new OutsiderChecker(),
         new LagChecker(),
         new ListSizeChecker(),

@@ -157,8 +157,8 @@ internal static class SurplusRule
     }
 
     /// <summary>
-    /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. Copies that are likely to lack vectors
-    /// (<see cref="Replica.HasEvidence"/>) must leave before any other copy may.
+    /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. The copies that
+    /// <see cref="MayLackVectors"/> must leave first. Among equals, those with evidence against them must.
     /// </summary>
     public static bool IsLossAccepted(in Replica replica)
     {
@@ -167,12 +167,33 @@ internal static class SurplusRule
             return false;
         }
 
-        if (replica.HasEvidence)
+        var worstRank = replica.State.GetReplicas(replica.Shard).Select(GetRank).Max();
+        return GetRank(replica).CompareTo(worstRank) >= 0;
+
+        static (bool, bool) GetRank(Replica copy) => (MayLackVectors(copy), copy.HasEvidence);
+    }
+
+    /// <summary>
+    /// Whether a copy lacked something in a scrub, or has evidence against it that no scrub has checked. Always false
+    /// below <see cref="FeatureLevels.LackingCopiesFirst"/>.
+    /// </summary>
+    /// <remarks>
+    /// Evidence alone can mislead. An import may record a shard's only full copy as late.
+    /// </remarks>
+    public static bool MayLackVectors(Replica replica)
+    {
+        if (replica.State.FeatureLevel < FeatureLevels.LackingCopiesFirst)
+        {
+            return false;
+        }
+
+        if (replica.Copy == CopyHealth.Incomplete || CountBetterCopies(replica) > 0)
         {
             return true;
         }
 
-        var mustAnotherLeaveFirst = replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
-        return !mustAnotherLeaveFirst;
+        var evidenceRevision = replica.Shard.FindReasonRecord(replica.WorkerId)?.Revision ?? 0;
+        var wasComparedSince = replica.Shard.Scrub?.Covers(evidenceRevision, [replica.WorkerId]) == true;
+        return replica.HasEvidence && !wasComparedSince;
     }
 }

@@ -56,6 +56,17 @@ public sealed record ImportCluster(
     // have reached.
     private const ulong AssignmentsEpochMargin = 1UL << 40;
 
+    /// <summary>
+    /// True if a shard may exceed its replication factor by the members that the other driver added later. They are
+    /// then removed like any surplus replica.
+    /// </summary>
+    /// <remarks>Use null instead of false. Earlier feature levels do not know this property at all.</remarks>
+    public bool? AllowsExtraReplicas { get; init; }
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() =>
+        AllowsExtraReplicas is null ? base.GetRequiredFeatureLevel() : FeatureLevels.ImportedExtras;
+
     /// <inheritdoc/>
     public override string? Validate() => ImportRule.Validate(this);
 
@@ -210,13 +221,9 @@ public sealed record ImportCluster(
         return shard with { CompleteCopies = completeIds };
     }
 
-    // Each membership change may have added a member, and the other driver lists new members last.
-    private static ImmutableArray<ulong> FindOriginalMembers(ImportedShard shard)
-    {
-        var changeCount = shard.Epoch - 1;
-        var newMemberCount = (int)Math.Min(changeCount, (ulong)shard.Replicas.Length);
-        return [.. shard.Replicas.SkipLast(newMemberCount).Order()];
-    }
+    // The other driver lists new members last.
+    private static ImmutableArray<ulong> FindOriginalMembers(ImportedShard shard) =>
+        [.. shard.Replicas.SkipLast(ImportRule.CountPossiblyAddedMembers(shard)).Order()];
 
     private static ImmutableArray<CopyRecord> RecordOthersAsLate(ImportedShard shard, ImmutableArray<ulong> completeIds)
     {

@@ -38,7 +38,7 @@ public static class ImportRule
         ?? ValidateItemCount(part)
         ?? FindFirstError(part.Workers, ValidateWorker)
         ?? FindFirstError(part.Rerankers, ValidateReranker)
-        ?? FindFirstError(part.Collections, ValidateCollection)
+        ?? FindFirstError(part.Collections, each => ValidateCollection(each, part.AllowsExtraReplicas == true))
         ?? FindDuplicate("worker id", part.Workers.Select(worker => worker.Id))
         ?? FindDuplicate("raft_address", part.Workers.Select(worker => worker.RaftAddress))
         ?? FindDuplicate("grpc_address", part.Workers.Select(worker => worker.GrpcAddress))
@@ -46,6 +46,16 @@ public static class ImportRule
         ?? FindDuplicate("reranker grpc_address", part.Rerankers.Select(reranker => reranker.GrpcAddress))
         ?? FindDuplicate("collection", part.Collections.Select(collection => collection.Name))
         ?? FindDuplicate("shard id", GetShardIds(part));
+
+    /// <summary>
+    /// Counts the replicas that may have joined after the shard's creation. Each epoch after the first stands for one
+    /// membership change, and each change may have added a member.
+    /// </summary>
+    internal static int CountPossiblyAddedMembers(ImportedShard shard)
+    {
+        var changeCount = Math.Max(shard.Epoch, 1) - 1;
+        return (int)Math.Min(changeCount, (ulong)shard.Replicas.Length);
+    }
 
     private static string? ValidateLists(ImportCluster part)
     {
@@ -102,7 +112,7 @@ public static class ImportRule
     private static string? ValidateReranker(ImportedReranker reranker) =>
         ValidateId("reranker", reranker.Id) ?? AddressRule.Validate("reranker grpc_address", reranker.GrpcAddress);
 
-    private static string? ValidateCollection(ImportedCollection collection)
+    private static string? ValidateCollection(ImportedCollection collection, bool allowsExtras)
     {
         var error = CollectionRule.ValidateCollectionName(collection.Name)
             ?? CollectionRule.ValidateDimension(collection.Dimension);
@@ -127,11 +137,11 @@ public static class ImportRule
             return $"collection {QuotedText.Of(collection.Name)} has no shards";
         }
 
-        return FindFirstError(collection.Shards, shard => ValidateShard(shard, factor))
+        return FindFirstError(collection.Shards, shard => ValidateShard(shard, factor, allowsExtras))
             ?? ValidateKeyRanges(collection);
     }
 
-    private static string? ValidateShard(ImportedShard shard, int replicationFactor)
+    private static string? ValidateShard(ImportedShard shard, int replicationFactor, bool allowsExtras)
     {
         if (ValidateId("shard", shard.Id) is { } error)
         {
@@ -144,9 +154,11 @@ public static class ImportRule
         }
 
         var count = shard.Replicas.IsDefault ? 0 : shard.Replicas.Length;
-        if (count == 0 || count > replicationFactor)
+        var allowedExtraCount = allowsExtras && count > 0 ? CountPossiblyAddedMembers(shard) : 0;
+        var maxCount = Math.Min(replicationFactor + allowedExtraCount, MaxReplicas);
+        if (count == 0 || count > maxCount)
         {
-            return InvariantText.Of($"shard {shard.Id} has {count} replicas, must have from 1 to {replicationFactor}");
+            return InvariantText.Of($"shard {shard.Id} has {count} replicas, must have from 1 to {maxCount}");
         }
 
         if (FindDuplicate(InvariantText.Of($"shard {shard.Id}'s replica"), shard.Replicas) is { } duplicate)

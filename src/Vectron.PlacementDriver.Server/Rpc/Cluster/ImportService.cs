@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Takeover;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -27,6 +28,12 @@ internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser l
         var snapshot = isFirstPart
             ? await levelRaiser.RaiseIfNeededAsync(NoMinimumLevel, request.DryRun, context)
             : await calls.ReadAsync(context);
+        if (snapshot.FeatureLevel < FeatureLevels.ImportedExtras)
+        {
+            // At these levels, an extra replica makes the request invalid.
+            command = new RequestValidator().EnsureValid(command with { AllowsExtraReplicas = null });
+        }
+
         if (!request.DryRun)
         {
             var committed = await calls.ProposeOrThrowAsync(command, request, context);
@@ -45,14 +52,15 @@ internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser l
     private static ImportCluster ToCommand(ImportClusterRequest request)
     {
         var validator = new RequestValidator();
-        return validator.EnsureValid(new ImportCluster(
+        var command = new ImportCluster(
             request.ImportId,
             request.Source,
             request.Part,
             request.Parts,
             [.. request.Workers.Select(worker => ToWorker(worker, validator))],
             [.. request.Rerankers.Select(reranker => ToReranker(reranker, validator))],
-            [.. request.Collections.Select(collection => ToCollection(collection, validator))]));
+            [.. request.Collections.Select(collection => ToCollection(collection, validator))]);
+        return validator.EnsureValid(command with { AllowsExtraReplicas = true });
     }
 
     private static Model.ImportedWorker ToWorker(Wire.ImportedWorker worker, RequestValidator validator) => new(

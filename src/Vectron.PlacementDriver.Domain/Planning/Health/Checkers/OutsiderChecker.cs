@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -19,7 +20,7 @@ internal sealed class OutsiderChecker : ShardChecker
 
         // During an election, a replica is briefly an outsider. It stays outside if that lasts longer.
         var replicas = context.Snapshot.GetReplicas(tally.Shard);
-        var hasLastingOutsider = replicas.Any(replica => replica.StaysOutside);
+        var hasLastingOutsider = replicas.Any(IsLastingOutsider);
 
         // Another replica must take part. If none does, the heartbeats do not show which replica is at fault.
         return hasLastingOutsider && replicas.Any(replica => replica.TakesPart);
@@ -35,13 +36,17 @@ internal sealed class OutsiderChecker : ShardChecker
         "after a restart, wait until the worker has opened its shards; "
             + "otherwise check that it and the other workers reach each other at their raft addresses");
 
+    // RemovedReplicaChecker reports the replicas that are no longer members.
+    private static bool IsLastingOutsider(Replica replica) =>
+        replica.StaysOutside && !RemovedReplicas.Include(replica.Shard, replica.WorkerId);
+
     // For example: "worker 3 stays outside the group".
     private static string DescribeOutsiders(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
         ulong[] workerIds =
         [
             .. shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
-                .Where(replica => replica.StaysOutside)
+                .Where(IsLastingOutsider)
                 .Select(replica => replica.WorkerId)
                 .Distinct()
                 .Order(),

@@ -75,6 +75,12 @@ internal sealed class SurplusChecker : ShardChecker
             return wait;
         }
 
+        if (RemovedReplicas.Exist(shard))
+        {
+            // The group is smaller than the list of replicas, so it may have no surplus at all.
+            return new Wait(WaitReason.NeedsOperator, shard);
+        }
+
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
         return planning.RemoveReplicaOrWait(shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), reason);
     }

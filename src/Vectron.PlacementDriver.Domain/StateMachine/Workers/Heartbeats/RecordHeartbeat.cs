@@ -134,6 +134,7 @@ public sealed record RecordHeartbeat(
         CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, after);
         RecordLeaderViews(draft, after);
+        RemovedReplicas.ApplyHeartbeat(draft, this);
         ShardBootstrap.ApplyHeartbeat(draft, after, this);
         if (draft.Freeze is null)
         {
