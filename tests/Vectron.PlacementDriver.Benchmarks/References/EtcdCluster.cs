@@ -27,11 +27,11 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// <summary>Starts the nodes and waits until each passes its health check, which includes a read through the leader.</summary>
     public static async Task<EtcdCluster> StartAsync()
     {
-        _ = Programs.Require("etcd", "install the Debian packages etcd-server and etcd-client");
+        var program = EtcdPrograms.RequireServer();
         var cluster = new EtcdCluster();
         for (var i = 0; i < NodeCount; i++)
         {
-            cluster.StartNode(i);
+            cluster.StartNode(program, i);
         }
 
         try
@@ -70,11 +70,11 @@ internal sealed class EtcdCluster : IAsyncDisposable
         Directory.Delete(directory, recursive: true);
     }
 
-    private void StartNode(int index)
+    private void StartNode(string program, int index)
     {
         var members = string.Join(',', peerAddresses.Select((address, n) => $"e{n}=http://{address}"));
         nodes.Add(ChildProcess.Start(
-            "etcd", "--name", $"e{index}", "--data-dir", Path.Combine(directory, $"e{index}"),
+            program, "--name", $"e{index}", "--data-dir", Path.Combine(directory, $"e{index}"),
             "--listen-client-urls", $"http://{clientAddresses[index]}", "--advertise-client-urls", $"http://{clientAddresses[index]}",
             "--listen-peer-urls", $"http://{peerAddresses[index]}", "--initial-advertise-peer-urls", $"http://{peerAddresses[index]}",
             "--initial-cluster", members));

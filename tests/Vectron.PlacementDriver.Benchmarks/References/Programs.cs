@@ -25,7 +25,9 @@ internal static class Programs
     public static async Task<string> DescribeAsync()
     {
         var buildDescription = $"{(AreNative ? "native" : "JIT-compiled")} programs ({RuntimeInformation.FrameworkDescription})";
-        return IsInstalled("etcd") ? $"{buildDescription} and etcd {(await RunAsync(["etcd", "--version"])).Split('\n')[0].Split(' ')[^1]}" : buildDescription;
+        return EtcdPrograms.IsAvailable
+            ? $"{buildDescription} and {await EtcdPrograms.DescribeAsync()}"
+            : buildDescription;
     }
 
     /// <summary>Runs a command to completion and returns its output.</summary>
@@ -52,6 +54,7 @@ internal static class Programs
         }
     }
 
-    private static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
+    /// <summary>Whether a program is on the PATH.</summary>
+    public static bool IsInstalled(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, program)));
 }

@@ -45,8 +45,9 @@ internal sealed record Figure(string Name, IReadOnlyList<double> Values, string 
         return sorted.Length == 0 ? 0 : sorted[Math.Max(0, (int)Math.Ceiling(sorted.Length * fraction) - 1)];
     }
 
-    /// <summary>Adds etcd's values and makes them the baseline.</summary>
-    public Figure WithEtcdBaseline(IReadOnlyList<double> etcd) => this with { Etcd = etcd, Baseline = new Baseline("etcd", etcd) };
+    /// <summary>Adds etcd's values and makes them the baseline, under a name that includes the version.</summary>
+    public Figure WithEtcdBaseline(string name, IReadOnlyList<double> etcd) =>
+        this with { Etcd = etcd, Baseline = new Baseline(name, etcd) };
 
     /// <summary>Formats the row.</summary>
     public string[] ToCells() =>

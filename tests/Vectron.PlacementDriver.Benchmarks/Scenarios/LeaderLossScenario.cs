@@ -38,7 +38,7 @@ internal sealed class LeaderLossScenario()
             run.ReportProgress(FormattableString.Invariant($"{name}: {driver[^1]:F3} s, etcd {etcd[^1]:F3} s"));
         }
 
-        return new Figure(name, driver, "s").WithEtcdBaseline(etcd);
+        return new Figure(name, driver, "s").WithEtcdBaseline(await EtcdPrograms.DescribeAsync(), etcd);
     }
 
     private static async Task<double> MeasureDriverAsync(int signal, CancellationToken cancellationToken)

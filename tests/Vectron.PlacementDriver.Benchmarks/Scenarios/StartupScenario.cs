@@ -22,7 +22,8 @@ internal sealed class StartupScenario() : Scenario("start", "the first start of 
             run.ReportProgress(FormattableString.Invariant($"{driverSeconds[^1]:F2} s, etcd {etcdSeconds[^1]:F2} s"));
         }
 
-        run.Record(new Figure("three new nodes ready", driverSeconds, "s") { AtMost = 0.7 }.WithEtcdBaseline(etcdSeconds));
+        run.Record(new Figure("three new nodes ready", driverSeconds, "s") { AtMost = 0.7 }
+            .WithEtcdBaseline(await EtcdPrograms.DescribeAsync(), etcdSeconds));
     }
 
     private static async Task<double> MeasureStartupSecondsAsync<T>(Func<Task<T>> startCluster)

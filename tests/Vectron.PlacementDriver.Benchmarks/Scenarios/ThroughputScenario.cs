@@ -52,7 +52,8 @@ internal sealed class ThroughputScenario(string name, string callDescription, Lo
             run.ReportProgress(FormattableString.Invariant($"round {round} of {run.Rounds}: {warmRates[^1]:F0}/s, etcd {etcdWarmRates[^1]:F0}/s"));
         }
 
-        run.Record(new Figure($"{callDescription} a second, {shape}", warmRates) { AtLeast = minRatioToEtcd }.WithEtcdBaseline(etcdWarmRates));
+        run.Record(new Figure($"{callDescription} a second, {shape}", warmRates) { AtLeast = minRatioToEtcd }
+            .WithEtcdBaseline(await EtcdPrograms.DescribeAsync(), etcdWarmRates));
         if (ShouldMeasureColdStart)
         {
             run.Record(new Figure(FormattableString.Invariant($"{callDescription} a second, first {run.Duration.TotalSeconds} s"), coldRates)
