@@ -61,7 +61,7 @@ internal sealed record PageExplanation(
             Worker: workerId,
             Address: replica.Worker?.GrpcAddress ?? "",
             Place: DescribeLocation(replica.Worker),
-            Health: HealthNames.Of(replica.Health),
+            Health: HealthNames.OfReplica(replica),
             Copy: HealthNames.Of(replica.Copy),
             Leads: workerId == shard.LeaderId,
             Names: replica.LeaderView, // The id of the leader that the replica names.

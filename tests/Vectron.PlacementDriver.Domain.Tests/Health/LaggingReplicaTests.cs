@@ -1,7 +1,11 @@
+using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Tests.Workers;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -44,6 +48,30 @@ public sealed class LaggingReplicaTests
 
         fixture.Report(index: 800, 3);
         StopForecaster.Forecast(fixture.State, [1]).CanStop.Should().BeTrue();
+    }
+
+    [Fact]
+    public void LeaderPlanner_AsksItToLeadOnlyOnceItHasCaughtUp()
+    {
+        fixture.Cluster.Register(2, "", WorkerCapability.FullSnapshots, WorkerCapability.LeaderTransfer);
+        fixture.Report(index: 800, 2);
+        fixture.Cluster.SetReasons(1, CopyReason.Gap, 1, 2);
+        LeaderPlanner.Plan(fixture.State).Should().BeEmpty();
+
+        fixture.Report(index: 800, 3);
+
+        LeaderPlanner.Plan(fixture.State).Should().ContainSingle();
+    }
+
+    [Fact]
+    public void Snapshot_KeepsTheLag()
+    {
+        var line = new SnapshotLine { Worker = fixture.Cluster.Worker(3) };
+        var format = SnapshotFormat.Of(fixture.State.FeatureLevel, includeMessages: true);
+
+        var restored = JsonSerializer.Deserialize(JsonSerializer.Serialize(line, format), format)!;
+
+        restored.Worker!.FindLag(1).Should().Be(fixture.Third.Lag!.Value);
     }
 
     [Fact]

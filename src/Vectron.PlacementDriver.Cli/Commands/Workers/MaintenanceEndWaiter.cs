@@ -10,18 +10,18 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// Waits until the worker has sent a heartbeat since its maintenance ended, and takes part in all its groups.
+    /// Waits until the worker has sent a heartbeat since its maintenance ended, takes part in all its groups, and has
+    /// caught up with them. If that makes no progress, notes on standard error say why.
     /// </summary>
     /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(
         Action<int> reportProgress, CancellationToken cancellationToken)
     {
+        var stallReporter = new StallReporter(FetchReasonsAsync, time);
         while (true)
         {
-            var request = new DescribeCopiesRequest { WorkerId = workerId };
-            var listing = await CopyListing.ReadAsync(admin, request, cancellationToken);
-            CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
+            var copies = await ReadCopiesAsync(cancellationToken);
             var remaining = copies.Count(copy => !IsServing(copy));
             reportProgress(remaining);
             if (remaining == 0)
@@ -33,8 +33,31 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
                 return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
             }
 
+            foreach (var note in await stallReporter.UpdateAsync(remaining, cancellationToken))
+            {
+                StallReporter.Write(note);
+            }
+
             await Task.Delay(PollInterval, time, cancellationToken);
         }
+    }
+
+    private async Task<CopyDescription[]> ReadCopiesAsync(CancellationToken cancellationToken)
+    {
+        var request = new DescribeCopiesRequest { WorkerId = workerId };
+        var listing = await CopyListing.ReadAsync(admin, request, cancellationToken);
+        return [.. listing.GetCopiesOnWorker(workerId)];
+    }
+
+    private async Task<IEnumerable<string>> FetchReasonsAsync(CancellationToken cancellationToken)
+    {
+        // After any restart, copies take no part for a while. That needs no note.
+        var copies = await ReadCopiesAsync(cancellationToken);
+        return copies
+            .Where(copy => copy.TakesPart && !copy.SearchOnly && copy.Obstacle.Length > 0)
+            .Select(copy => $"waiting for a replica on worker {workerId}: {copy.Obstacle}. "
+                + "Run 'vectron-pd doctor' for details")
+            .Distinct();
     }
 
     private static bool IsServing(CopyDescription copy)
