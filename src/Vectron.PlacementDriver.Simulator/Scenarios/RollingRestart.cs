@@ -117,7 +117,8 @@ internal sealed class RollingRestart(
         });
     }
 
-    private static bool IsServing(CopyDescription copy) => copy is { MayBeStopped: false, Obstacle: "", TakesPart: true };
+    private static bool IsServing(CopyDescription copy) =>
+        copy is { MayBeStopped: false, Obstacle: "", TakesPart: true };
 
     private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted)
     {

@@ -41,7 +41,7 @@ internal sealed record ScenarioStep
     /// <summary>How many times the step runs, 1 to 10,000.</summary>
     public int Times { get; init; } = 1;
 
-    /// <summary>Whether a <c>restart_in_turn</c> step waits for each worker to serve again before it goes on.</summary>
+    /// <summary>Whether a <c>restart_in_turn</c> step waits for each worker to serve again.</summary>
     public bool Wait { get; init; }
 
     /// <summary>The kind of false report, for a <c>lie</c> step.</summary>
