@@ -11,6 +11,12 @@ internal abstract class Fault
     /// <summary>A description for the test output.</summary>
     public abstract string Description { get; }
 
+    /// <summary>Whether half of the clients' calls must have very short deadlines during the fault.</summary>
+    public virtual bool NeedsShortDeadlines => false;
+
+    /// <summary>Chooses how long the fault lasts.</summary>
+    public virtual TimeSpan ChooseDuration(Random random) => TimeSpan.FromMilliseconds(random.Next(1_000, 4_000));
+
     /// <summary>Returns the reason why the fault cannot be injected into this cluster, or null if it can.</summary>
     public virtual string? GetSkipReason(FaultTestCluster cluster) => null;
 

@@ -75,6 +75,9 @@ internal sealed class HistoryClients : IAsyncDisposable
     /// </summary>
     public bool IsHealing { get; set; }
 
+    /// <summary>Whether half of the calls have a deadline of 1 to 300 ms.</summary>
+    public bool UsesShortDeadlines { get; set; }
+
     public async Task StopAsync()
     {
         await stopping.CancelAsync();
@@ -137,7 +140,18 @@ internal sealed class HistoryClients : IAsyncDisposable
         }
     }
 
-    private static CallOptions DefaultCallOptions => new(deadline: DateTime.UtcNow + CallTimeout);
+    private CallOptions DefaultCallOptions => new(deadline: DateTime.UtcNow + ChooseTimeout());
+
+    private TimeSpan ChooseTimeout()
+    {
+        if (!UsesShortDeadlines || Random.Shared.Next(2) == 0)
+        {
+            return CallTimeout;
+        }
+
+        // Most calls take a few milliseconds, so the shortest timeouts are the most frequent.
+        return TimeSpan.FromMilliseconds(Math.Pow(300, Random.Shared.NextDouble()));
+    }
 
     private Task CreateCollectionAsync(PlacementService.PlacementServiceClient node, int clientId, string family, string name) => RecordWriteAsync(
         History, clientId, family, "create", name,

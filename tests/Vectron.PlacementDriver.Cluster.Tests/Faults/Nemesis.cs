@@ -61,16 +61,18 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
     private async Task<FaultMeasurement> RunFaultAsync(Fault fault, HistoryClients clients, Random random)
     {
         var rateBefore = await MeasureRateAsync(clients, BaselineDuration);
-        var duration = TimeSpan.FromMilliseconds(random.Next(1_000, 4_000));
+        var duration = fault.ChooseDuration(random);
         writeLine($"seed {seed}: {fault.Name}: {fault.Description}, for {duration.TotalSeconds:F1} s; {rateBefore:F0} responses/s before the fault");
         double rateDuring;
         try
         {
             await fault.InjectAsync(cluster, random);
+            clients.UsesShortDeadlines = fault.NeedsShortDeadlines;
             rateDuring = await MeasureRateAsync(clients, duration);
         }
         finally
         {
+            clients.UsesShortDeadlines = false;
             clients.IsHealing = true;
             await fault.HealAsync(cluster);
         }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
@@ -27,6 +28,22 @@ public sealed class NemesisTests(ITestOutputHelper output)
         await RunAsync(asRoot: true);
     }
 
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task StalledThreads_WithShortDeadlines_LeaveEveryHistoryLinearizableAndLogNoError()
+    {
+        await using var cluster = await FaultTestCluster.CreateAsync(asRoot: false);
+        var fault = new StalledThreads();
+        var skipReason = fault.GetSkipReason(cluster);
+        Skip.If(skipReason is not null, skipReason);
+
+        await InjectAndCheckAsync(cluster, [.. Enumerable.Repeat(fault, RunSettings.GetInt32("VECTRON_FAULTS", 1))]);
+
+        output.WriteLine($"stalls: {fault.StallCount}");
+        fault.StallCount.Should().BePositive();
+        NodeLog.FindErrors(cluster.Nodes.Select(node => node.Process)).Should().BeEmpty();
+    }
+
     [Fact]
     public void FaultCatalog_HasUniqueDescriptions()
     {
@@ -45,6 +62,11 @@ public sealed class NemesisTests(ITestOutputHelper output)
         Skip.If(candidateFaults.Length == 0, "this cluster supports none of the faults in VECTRON_ONLY");
         var chosenFaults = Enumerable.Range(0, RunSettings.GetInt32("VECTRON_FAULTS", DefaultFaultCount)).Select(i => candidateFaults[i % candidateFaults.Length]).ToArray();
         output.WriteLine($"faults that this cluster does not support: {string.Join(", ", FaultCatalog.All.Where(fault => fault.GetSkipReason(cluster) is not null).Select(fault => fault.Name))}");
+        await InjectAndCheckAsync(cluster, chosenFaults);
+    }
+
+    private async Task InjectAndCheckAsync(FaultTestCluster cluster, Fault[] chosenFaults)
+    {
         var outputFolder = Environment.GetEnvironmentVariable("VECTRON_REPORT") is { Length: > 0 } file ? Path.GetDirectoryName(Path.GetFullPath(file))! : Path.GetTempPath();
 
         try

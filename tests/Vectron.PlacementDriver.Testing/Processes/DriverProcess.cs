@@ -19,7 +19,7 @@ public sealed class DriverProcess : IAsyncDisposable
     private readonly HttpClient httpClient;
     private readonly string scheme;
     private readonly string? networkNamespace;
-    private readonly ConcurrentQueue<string> output = [];
+    private readonly ConcurrentQueue<(string Program, string Text)> output = [];
     private readonly GrpcChannel channel;
     private Process? process;
     private WebApplication? inProcessNode;
@@ -80,11 +80,14 @@ public sealed class DriverProcess : IAsyncDisposable
     public int ProcessId => process!.Id;
 
     /// <summary>The output of all runs of this node so far.</summary>
-    public string Output => string.Join('\n', output);
+    public string Output => string.Join('\n', output.Select(line => line.Text));
+
+    /// <summary>The lines of <see cref="Output"/>, each with the program that printed it.</summary>
+    public IEnumerable<(string Program, string Text)> OutputLines => output;
 
     /// <summary>How often the node has stood early because its leader refused connections, over all its runs.</summary>
     public int EarlyElectionCount =>
-        output.Count(line => line.Contains("starts an early election", StringComparison.Ordinal));
+        output.Count(line => line.Text.Contains("starts an early election", StringComparison.Ordinal));
 
     /// <summary>Starts the node and calls <see cref="WaitUntilRespondingAsync"/>.</summary>
     public Task StartAndWaitUntilRespondingAsync()
@@ -114,10 +117,11 @@ public sealed class DriverProcess : IAsyncDisposable
             startInfo.Environment[name] = value;
         }
 
+        var startedProgram = Program;
         process?.Dispose();
         process = new Process { StartInfo = startInfo };
-        process.OutputDataReceived += (_, line) => RecordOutput(line.Data);
-        process.ErrorDataReceived += (_, line) => RecordOutput(line.Data);
+        process.OutputDataReceived += (_, line) => RecordOutput(startedProgram, line.Data);
+        process.ErrorDataReceived += (_, line) => RecordOutput(startedProgram, line.Data);
         process.Start();
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
@@ -126,7 +130,7 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>Starts the node in the test process. It runs until it is disposed, and takes no signals.</summary>
     public Task StartInProcessAsync()
     {
-        inProcessNode = InProcessNode.Build([.. arguments], output.Enqueue);
+        inProcessNode = InProcessNode.Build([.. arguments], line => RecordOutput(CurrentProgram, line));
         return inProcessNode.StartAsync();
     }
 
@@ -204,11 +208,11 @@ public sealed class DriverProcess : IAsyncDisposable
         process?.Dispose();
     }
 
-    private void RecordOutput(string? line)
+    private void RecordOutput(string program, string? line)
     {
         if (line is not null)
         {
-            output.Enqueue(line);
+            output.Enqueue((program, line));
         }
     }
 }
