@@ -1,3 +1,4 @@
+using Grpc.AspNetCore.Server.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -23,7 +24,7 @@ public static class ReplicationSetup
         ReplicationOptions options,
         Func<IServiceProvider, ReplicationOptions, ReplicationOptions>? completeOptions = null)
     {
-        services.AddGrpc().AddServiceOptions<PeerServer>(service =>
+        services.AddGrpc().AddServiceOptions<PeerBinder>(service =>
         {
             // Peers are trusted cluster members, and the sender already limits the size of a batch.
             service.MaxReceiveMessageSize = null;
@@ -38,11 +39,12 @@ public static class ReplicationSetup
                 return ReplicationHost.Open(completedOptions, loggerFactory, time);
             })
             .AddSingleton<IReplicationHost>(provider => provider.GetRequiredService<ReplicationHost>())
-            .AddSingleton(provider => provider.GetRequiredService<ReplicationHost>().PeerServer);
+            .AddSingleton(provider => new PeerBinder(provider.GetRequiredService<ReplicationHost>().PeerServer))
+            .AddSingleton<IServiceMethodProvider<PeerBinder>>(provider => provider.GetRequiredService<PeerBinder>());
     }
 
     /// <summary>Maps the service that the other nodes call. Map it on the raft address only.</summary>
-    public static void MapPeerService(this IEndpointRouteBuilder endpoints) => endpoints.MapGrpcService<PeerServer>()
+    public static void MapPeerService(this IEndpointRouteBuilder endpoints) => endpoints.MapGrpcService<PeerBinder>()
         .WithMetadata(new UnlimitedRequestSize());
 
     /// <summary>Removes the request size limit, because a batch may be larger than any client's request.</summary>

@@ -38,7 +38,10 @@ internal sealed class StateDigests
     {
         var periodBefore = before.ClockUnixMs / PeriodMs;
         var periodAfter = after.ClockUnixMs / PeriodMs;
-        if (periodAfter != periodBefore)
+
+        // A new cluster has nothing to compare yet, and a process's first hash is expensive enough to delay its start.
+        var isNewCluster = before.ClockUnixMs == 0;
+        if (periodAfter != periodBefore && !isNewCluster)
         {
             _ = HashAsync(after, after.AppliedIndex);
         }

@@ -15,6 +15,10 @@ internal static partial class IgnoredSettings
     // because .NET programs usually read variables such as PlacementDriver__NodeId.
     private static readonly string[] Prefixes = [Spelling.Normalized(NodeSettings.VariablePrefix), Spelling.Normalized(NodeSettings.Section)];
 
+    // Every variable of the environment is compared with all of these at each start.
+    private static readonly List<(string Name, Setting Setting)> NormalizedVariables =
+        [.. NodeSettings.All.Select(setting => (Spelling.Normalized(setting.Variable), setting))];
+
     /// <summary>Returns a warning for each variable that seems meant for this program but is not a setting.</summary>
     public static IEnumerable<string> FindInEnvironment(IReadOnlyDictionary<string, string> variables)
     {
@@ -103,7 +107,7 @@ internal static partial class IgnoredSettings
         }
 
         // The prefix itself may be misspelt.
-        return NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
+        return NormalizedVariables.Find(known => Spelling.AreNormalizedClose(normalizedName, known.Name)).Setting;
     }
 
     // Kubernetes sets variables for every service in the namespace. For a service named vectron-pd, they look like this

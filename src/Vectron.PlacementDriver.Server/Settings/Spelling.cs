@@ -23,20 +23,28 @@ internal static class Spelling
     }
 
     /// <summary>Whether two names differ by no more than a typing mistake or two.</summary>
-    public static bool IsClose(string given, string known)
+    public static bool IsClose(string given, string known) => AreNormalizedClose(Normalized(given), Normalized(known));
+
+    /// <summary>Like <see cref="IsClose"/>, for names that are already <see cref="Normalized"/>.</summary>
+    public static bool AreNormalizedClose(string normalizedGiven, string normalizedKnown)
     {
-        var normalizedGiven = Normalized(given);
-        var normalizedKnown = Normalized(known);
         var maxEdits = normalizedKnown.Length >= MinLengthForTwoEdits ? 2 : 1;
         var lengthDifference = Math.Abs(normalizedGiven.Length - normalizedKnown.Length);
-        return lengthDifference <= maxEdits && GetEditDistance(normalizedGiven, normalizedKnown) <= maxEdits;
+        if (lengthDifference > maxEdits)
+        {
+            return false;
+        }
+
+        // Each letter that the known name lacks needs an edit. Counting those is much cheaper than the distance.
+        var foreignLetters = normalizedGiven.Count(letter => !normalizedKnown.Contains(letter));
+        return foreignLetters <= maxEdits && GetEditDistance(normalizedGiven, normalizedKnown) <= maxEdits;
     }
 
     /// <summary>Returns only the letters and digits of a name, in upper case.</summary>
     public static string Normalized(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
     private static bool IsCandidate(string given, string known) =>
-        IsClose(given, known) || HasLongPrefix(given, prefix: known) || HasLongPrefix(known, prefix: given);
+        AreNormalizedClose(given, known) || HasLongPrefix(given, prefix: known) || HasLongPrefix(known, prefix: given);
 
     private static bool HasLongPrefix(string name, string prefix) =>
         prefix.Length >= MinPrefixLength && name.StartsWith(prefix, StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -24,10 +25,14 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
     }
 
     /// <inheritdoc/>
-    public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
+    public override void AddMethod<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler) =>
+        AddUnaryMethod(UntypedMethod.Of(method, handler!));
+
+    private void AddUnaryMethod(UntypedMethod untyped)
     {
         // Each interceptor wraps the handler built so far, so the last interceptor runs first.
-        var call = handler!;
+        var (method, call) = untyped;
         if (workerIdentity is not null)
         {
             // This interceptor exists only if TLS is on.
