@@ -121,7 +121,7 @@ internal sealed record PlacementDriverOptions
     public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
 
     /// <summary>The values of <see cref="Seed"/> that the operator gave. The others are defaults.</summary>
-    public ImmutableArray<FirstValue> GivenFirstValues { get; init; } = [];
+    internal ImmutableArray<FirstValue> GivenFirstValues { get; init; } = [];
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>
