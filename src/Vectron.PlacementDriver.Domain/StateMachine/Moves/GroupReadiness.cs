@@ -66,7 +66,9 @@ internal static class GroupReadiness
 
         if (isSourceLive)
         {
-            return FindRedundancyObstacle(shard, move, otherLiveCount) ?? FindRecentRestartObstacle(state, shard, move);
+            return FindRedundancyObstacle(shard, move, otherLiveCount)
+                ?? FindRecentRestartObstacle(state, shard, move)
+                ?? FindLagObstacle(state, shard, move);
         }
 
         return null;
@@ -144,6 +146,28 @@ internal static class GroupReadiness
         return otherLiveCount >= requiredLiveCount
             ? null
             : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);
+    }
+
+    // A replica that is behind does not serve. So a source that keeps up stays until a majority of the others does.
+    // No replica is behind below FeatureLevels.LaggingReplicas.
+    private static CodedMessage? FindLagObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var replicas = state.GetReplicas(shard);
+        var keepingUpCount = replicas.Count(static other => other.KeepsUp, exceptId: move.SourceId);
+        if (IsMajority(keepingUpCount, shard.Replicas.Length - 1) || !state.GetReplica(shard, move.SourceId).KeepsUp)
+        {
+            return null;
+        }
+
+        foreach (var replica in replicas)
+        {
+            if (replica.Lag is { } lag)
+            {
+                return MessageCode.CatchUpProgress.With(replica.WorkerId, lag.Applied, lag.GroupIndex);
+            }
+        }
+
+        return null;
     }
 
     // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no live replica is

@@ -120,6 +120,7 @@ internal sealed class SurplusChecker : ShardChecker
         var mostDispensable = workers.MaxBy(worker => (
             CopyDefects: CopyRemovalRank.Of(snapshot.GetReplica(shard, worker)),
             IsOutsideGroup: snapshot.GetReplica(shard, worker).StaysOutside,
+            snapshot.GetReplica(shard, worker).IsBehind,
             worker.IsDraining,
             BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             NeighboursInZoneAndRack: Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
