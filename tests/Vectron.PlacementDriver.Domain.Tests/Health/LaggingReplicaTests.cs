@@ -1,11 +1,15 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Tests.Workers;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -94,6 +98,73 @@ public sealed class LaggingReplicaTests
         fixture.Round(groupIndex, thirdIndex: 0, afterMs);
 
         fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match(advice);
+    }
+
+    [Fact]
+    public void Advice_ForALagThatOutlastsTheIdleTime_PromisesNoEnd()
+    {
+        fixture.Round(groupIndex: 800, thirdIndex: 730, afterMs: 600_000);
+
+        fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match("check its log*otherwise restart it*");
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.LaggingReplicas, 3UL, "*installing a snapshot, wait*")]
+    [InlineData(FeatureLevels.LaggingReplicas - 1, 3UL, "*installing a snapshot, wait*")]
+    [InlineData(FeatureLevels.LaggingReplicas, 2UL, "check its log and restart it*")]
+    public void Advice_ForAHungWorker_LetsAFollowerFinishItsInstall(int featureLevel, ulong hungId, string advice)
+    {
+        var installing = LagFixture.WithThirdBehind(featureLevel);
+        installing.Round(groupIndex: 2_000, thirdIndex: 500, afterMs: 150_000);
+
+        installing.Cluster.Apply(new MarkHungReplicas([new HungReplicas(hungId, [1])]));
+
+        installing.State.GetFinding("worker-hung")!.Advice.Should().Match(advice);
+    }
+
+    [Fact]
+    public void TwoReplicasBehind_StayBehindWhenTheLeaderDies()
+    {
+        fixture.Report(index: 1_000, 2);
+        fixture.Report(index: 800, 1, 3);
+        fixture.RouteTargets.Should().Equal(2);
+
+        fixture.Cluster.MarkUnhealthy(2);
+        fixture.Report(index: 800, 1, 3);
+        fixture.Third.IsBehind.Should().BeTrue();
+
+        fixture.LeaderId = 1;
+        fixture.Report(index: 1_000, 1);
+        fixture.Report(index: 800, 3);
+        fixture.RouteTargets.Should().Equal(1);
+    }
+
+    [Fact]
+    public void Freeze_NeitherEndsNorProlongsTheLag()
+    {
+        fixture.Cluster.Apply(new DeclareRestore("")).IsAccepted.Should().BeTrue();
+        fixture.Round(groupIndex: 900, thirdIndex: 0);
+        fixture.Cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        fixture.Round(groupIndex: 900, thirdIndex: 0);
+        fixture.RouteTargets.Should().Equal(1, 2);
+
+        fixture.Round(groupIndex: 900, thirdIndex: 900);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
+    }
+
+    [Fact]
+    public void ImpossibleAndRepeatedReports_LeaveNoLastingLag()
+    {
+        fixture.Report(ulong.MaxValue, 1);
+        fixture.Cluster.Apply(fixture.CreateHeartbeat(3, index: 0) with
+        {
+            Leaders = [new ShardLeaderReport(1, 1), new ShardLeaderReport(1, 2)],
+            Progress = [new ShardProgressReport(1, 600, 1), new ShardProgressReport(1, 700, 1)],
+        });
+        fixture.Third.IsBehind.Should().BeTrue();
+
+        fixture.Round(groupIndex: 900, thirdIndex: 900);
+        fixture.RouteTargets.Should().Equal(1, 2, 3);
     }
 
     [Fact]

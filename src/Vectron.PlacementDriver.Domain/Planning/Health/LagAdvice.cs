@@ -39,6 +39,13 @@ internal static class LagAdvice
                 + "See docs/vectron-workers.md";
         }
 
+        // By now a replica without an index would count as caught up, so this one reports an old index.
+        if (lags.Any(lag => OutlastsIdleTime(state, lag)))
+        {
+            return "check its log, because it stays behind even without writes. "
+                + "If it is installing a snapshot, wait; otherwise restart it. Stop no other worker meanwhile";
+        }
+
         const string WaitAdvice = "wait until it has caught up, and stop no other worker meanwhile";
         if (!lags.Any(lag => IsIdle(state, lag)))
         {
@@ -69,6 +76,9 @@ internal static class LagAdvice
 
     private static bool LastsUnderWrites(IPlacementState state, LagRecord lag) =>
         state.ClockUnixMs - lag.SinceUnixMs >= LastingAfterMs && !IsIdle(state, lag);
+
+    private static bool OutlastsIdleTime(IPlacementState state, LagRecord lag) =>
+        state.ClockUnixMs - lag.QuietSinceUnixMs >= state.Settings.CatchUpIdleMs + IdleAfterMs;
 
     private static bool IsIdle(IPlacementState state, LagRecord lag) =>
         state.ClockUnixMs - lag.QuietSinceUnixMs >= IdleAfterMs;

@@ -1,5 +1,8 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -18,10 +21,21 @@ internal sealed class HungWorkerChecker : WorkerChecker
             return null;
         }
 
+        var snapshot = context.Snapshot;
+        var advice = hungShardIds.All(id => MayBeInstalling(snapshot, snapshot.Shards[id], worker))
+            ? "check its log. If it is opening a shard or installing a snapshot, wait, "
+                + "because a restart would begin that work again. Otherwise restart it"
+            : "check its log and restart it";
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it sends heartbeats, "
                 + $"but does not serve {Wording.FormatShards(hungShardIds)}",
-            "check its log and restart it; meanwhile, requests go to other replicas");
+            $"{advice}; meanwhile, requests go to other replicas");
     }
+
+    // A follower's index stands still while it installs a large snapshot, so heartbeats cannot tell that from a hang.
+    private static bool MayBeInstalling(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
+        shard.LeaderId != worker.Id
+        && CopyProof.HaveAllFullSnapshots(snapshot, shard)
+        && ReplicaLag.FindLaggingIndex(snapshot, shard, worker) is not null;
 }
