@@ -176,7 +176,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         using var span = ReplicationTracing.Source.StartActivity("propose");
         span?.SetTag("vectron.command", command.GetType().Name);
-        if (await heartbeats.TryAnswerAsync(command, key) is { } heartbeatResult)
+        if (await heartbeats.TryAnswerAsync(command, key, deadline, cancellationToken) is { } heartbeatResult)
         {
             return heartbeatResult;
         }

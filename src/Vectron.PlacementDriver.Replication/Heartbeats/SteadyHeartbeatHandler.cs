@@ -96,6 +96,20 @@ internal sealed class SteadyHeartbeatHandler
         return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, worker), confirmedState);
     }
 
+    /// <summary>
+    /// Like the other overload, but the token ends the wait of a caller that has a deadline. Its heartbeat is still
+    /// recorded, so that a slow leader does not make the worker look silent.
+    /// </summary>
+    public ValueTask<CommittedCommand?> TryAnswerAsync(
+        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+    {
+        var answer = TryAnswerAsync(command, key);
+
+        // Each wait with a token registers a callback, and all heartbeats without a deadline would share one token.
+        var needsToken = !answer.IsCompleted && deadline != DateTime.MaxValue;
+        return needsToken ? new ValueTask<CommittedCommand?>(answer.AsTask().WaitAsync(cancellationToken)) : answer;
+    }
+
     /// <summary>Answers the steady heartbeats in a follower's batch.</summary>
     /// <returns>Null if the leadership check failed, so that the caller must refuse the whole batch.</returns>
     public async ValueTask<HeartbeatAnswers?> AnswerBatchAsync(

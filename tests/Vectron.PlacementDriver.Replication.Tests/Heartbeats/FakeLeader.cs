@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 /// <summary>A fake <see cref="IConsensus"/> for a node that is always the leader, and applies each entry at once.</summary>
 internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 {
+    /// <summary>The read index that each leadership check waits for.</summary>
+    public Task<long?> Proof { get; init; } = Task.FromResult<long?>(0);
+
     public bool IsLeader => true;
 
     public bool HasOneMember => false;
@@ -22,7 +25,8 @@ internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 
     public CancellationToken Lifetime => CancellationToken.None;
 
-    public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) => new(0L);
+    public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
+        new(Proof);
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 

@@ -78,6 +78,27 @@ public sealed class SteadyHeartbeatHandlerTests
         received.Should().Equal(1, 9);
     }
 
+    [Fact]
+    public async Task Heartbeat_WhileNoMajorityAnswers_EndsAtItsDeadline_ButIsStillRecorded()
+    {
+        var proof = new TaskCompletionSource<long?>();
+        var node = new FakeLeader(machine) { Proof = proof.Task };
+        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs + 5_000));
+        var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
+        var buffer = new HeartbeatBuffer();
+        var recorded = new TaskCompletionSource<ulong>(TaskCreationOptions.RunContinuationsAsynchronously);
+        buffer.Received += beat => recorded.SetResult(beat.WorkerId);
+        var leader = new SteadyHeartbeatHandler(node, () => machine.Current, clock, buffer, TimeProvider.System);
+        using var deadline = new CancellationTokenSource();
+        var expiring = leader.TryAnswerAsync(heartbeat, key: null, DateTime.UnixEpoch, deadline.Token).AsTask();
+
+        await deadline.CancelAsync();
+        proof.SetResult(0);
+
+        await FluentActions.Awaiting(() => expiring).Should().ThrowAsync<OperationCanceledException>();
+        (await recorded.Task.WaitAsync(Eventually.Limit)).Should().Be(1);
+    }
+
     private static Task<ProposeResponse> ForwardAsync(ForwardedProposalHandler leader, params Command[] commands)
     {
         var proposals = new ArrayBufferWriter<byte>();
