@@ -44,6 +44,16 @@ public sealed class RawCallTests : ServiceFixture
         InFlightCount.Should().Be(0);
     }
 
+    [Theory]
+    [InlineData(new byte[] { 0x0A, 0xFF, 0x01 }, "truncated")]
+    [InlineData(new byte[] { 0x0A, 0x01, 0xFF }, "UTF-8")]
+    public async Task Request_ThatDoesNotParse_IsRefusedWithTheReason(byte[] message, string reason)
+    {
+        var status = await SendAsync(CreateFrame(message));
+
+        status.Detail.Should().StartWith("the request is not a valid message for GetWorker").And.Contain(reason);
+    }
+
     [Fact]
     public async Task Read_WithoutADeadline_EndsAtTheDefaultDeadline()
     {

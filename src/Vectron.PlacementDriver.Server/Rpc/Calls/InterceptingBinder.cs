@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Vectron.PlacementDriver.Server.Security;
@@ -41,7 +42,7 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
 
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);
-        methods!.AddUnaryMethod(method, Metadata, (_, request, context) => call(request, context));
+        methods!.AddUnaryMethod(WithParseErrors(method), Metadata, (_, request, context) => call(request, context));
     }
 
     /// <inheritdoc/>
@@ -50,6 +51,27 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
         var call = rpc.Intercept(method, handler!);
         call = audit.Intercept(method, call);
         methods!.AddServerStreamingMethod(
-            method, Metadata, (_, request, responses, context) => call(request, responses, context));
+            WithParseErrors(method), Metadata, (_, request, responses, context) => call(request, responses, context));
+    }
+
+    // Tells the caller why its request does not parse. The library sends the same status code, but without the reason,
+    // and logs the caller's mistake as an error of this node.
+    private static Method<TRequest, TResponse> WithParseErrors<TRequest, TResponse>(Method<TRequest, TResponse> method)
+    {
+        var requests = new Marshaller<TRequest>(method.RequestMarshaller.ContextualSerializer, Parse);
+        return new(method.Type, method.ServiceName, method.Name, requests, method.ResponseMarshaller);
+
+        TRequest Parse(DeserializationContext payload)
+        {
+            try
+            {
+                return method.RequestMarshaller.ContextualDeserializer(payload);
+            }
+            catch (InvalidProtocolBufferException exception)
+            {
+                var reason = $"the request is not a valid message for {method.Name}: {exception.Message}";
+                throw new RpcException(new Status(StatusCode.Unknown, reason));
+            }
+        }
     }
 }
