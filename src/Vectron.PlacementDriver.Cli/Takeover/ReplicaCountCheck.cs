@@ -55,10 +55,21 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int factor, uin
         if (lowCounts.Length > 0)
         {
             yield return $"shards with fewer than {factor} replicas: {lowCounts.Length}; once repair is resumed, they "
-                + "get new replicas, which start empty on unchanged workers. To prevent that, pass "
-                + $"--replication-factor {lowCounts.Min()} to the import, or to 'vectron-pd placement set' before you "
-                + "resume";
+                + $"get new replicas, which start empty on unchanged workers. {AdviseLowerFactor(lowCounts.Min())}";
         }
+    }
+
+    // A factor that suits the smallest shard would make the driver remove the complete replicas of larger ones.
+    private string AdviseLowerFactor(int lowestCount)
+    {
+        if (shards.Any(shard => CountOriginalMembers(shard) > lowestCount))
+        {
+            return "A lower --replication-factor can cost other shards a complete replica: "
+                + "see docs/migration.md#shards-with-too-few-replicas";
+        }
+
+        return $"If the old driver's factor is {lowestCount}, pass --replication-factor {lowestCount} to the import, "
+            + "or to 'vectron-pd placement set' before you resume";
     }
 
     private bool HasExtras(ShardStatus shard) => shard.Replicas.Count > factor;

@@ -75,6 +75,19 @@ public sealed class ImportReplicaCountTests
     }
 
     [Fact]
+    public async Task Notes_WithOneShardThatLostAReplica_AdviseNoFactorThatShrinksTheOthers()
+    {
+        await using var oldDriver = await StartWithAddedWorkersAsync();
+        var cluster = await ReadAsync(oldDriver);
+        cluster.Collections[0].Shards[0].Replicas.RemoveAt(0);
+
+        var (_, notes) = TakeoverChecks.Run(cluster, replicationFactor: 3, featureLevel: 8);
+
+        notes.Should().ContainMatch("shards with fewer than 3 replicas: 1;*empty*--replication-factor can cost*")
+            .And.NotContainMatch("*--replication-factor 2*");
+    }
+
+    [Fact]
     public async Task Doctor_AfterAnImport_PrintsEachReasonForAPauseOnce()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync();
