@@ -44,7 +44,11 @@ internal sealed class CallDeadline(DateTime expiresAt)
     public static void KeepStatus(ServerCallContext call) => Find(call)?.keepsStatus = true;
 
     /// <summary>Hides the caller's timeout from the gRPC library, and runs the call under that timeout.</summary>
-    public static Task InvokeAsync(HttpContext context, RequestDelegate next)
+    /// <param name="context">The call.</param>
+    /// <param name="next">The rest of the pipeline.</param>
+    /// <param name="onExpired">Gets the call and its timeout if its status is replaced with DEADLINE_EXCEEDED.</param>
+    public static Task InvokeAsync(
+        HttpContext context, RequestDelegate next, Action<HttpContext, TimeSpan>? onExpired = null)
     {
         var headers = context.Request.Headers;
         var header = headers.GrpcTimeout;
@@ -68,12 +72,13 @@ internal sealed class CallDeadline(DateTime expiresAt)
         var fitsTimer = timeout <= MaxTimerDelay;
         var deadline = new CallDeadline(Now + (fitsTimer ? timeout : MaxTimerDelay));
         context.Features.Set(deadline);
-        return fitsTimer ? deadline.RunAsync(context, next, timeout) : next(context);
+        return fitsTimer ? deadline.RunAsync(context, next, timeout, onExpired) : next(context);
     }
 
     private static CallDeadline? Find(ServerCallContext call) => call.GetHttpContext().Features.Get<CallDeadline>();
 
-    private async Task RunAsync(HttpContext context, RequestDelegate next, TimeSpan timeout)
+    private async Task RunAsync(
+        HttpContext context, RequestDelegate next, TimeSpan timeout, Action<HttpContext, TimeSpan>? onExpired)
     {
         var requestBody = context.Request.BodyReader;
         using var source = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
@@ -93,6 +98,7 @@ internal sealed class CallDeadline(DateTime expiresAt)
         if (hasTimerFired && !keepsStatus)
         {
             SetDeadlineExceeded(context);
+            onExpired?.Invoke(context, timeout);
         }
 
         void Expire(object? state)

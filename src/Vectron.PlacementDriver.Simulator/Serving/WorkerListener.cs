@@ -22,7 +22,7 @@ internal sealed class WorkerListener(WebApplication app) : IAsyncDisposable
             kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
         builder.Services.AddSingleton(endpoint).AddSingleton<IHostLifetime, NoSignalsLifetime>().AddGrpc();
         var app = builder.Build();
-        app.Use(CallDeadline.InvokeAsync);
+        app.Use(next => context => CallDeadline.InvokeAsync(context, next));
         app.MapGrpcService<WorkerEndpoint>();
         await app.StartAsync(cancellationToken);
         return new WorkerListener(app);

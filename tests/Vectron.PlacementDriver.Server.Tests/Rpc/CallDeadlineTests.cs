@@ -78,7 +78,7 @@ public sealed class CallDeadlineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task IncompleteRequest_EndsAtItsDeadline()
+    public async Task IncompleteRequest_EndsAtItsDeadline_AndIsCounted()
     {
         using var channel = Connect(server.Grpc, "50m");
         var text = Marshallers.StringMarshaller;
@@ -88,6 +88,7 @@ public sealed class CallDeadlineTests : IAsyncLifetime
         using var call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(lookupAsStream, host: null, default);
 
         (await ReadStatusAsync(call.ResponseStream)).Should().Be(StatusCode.DeadlineExceeded);
+        await AssertCountedOnceAsync("GetWorker", StatusCode.DeadlineExceeded);
     }
 
     [Fact]
@@ -131,14 +132,12 @@ public sealed class CallDeadlineTests : IAsyncLifetime
     {
         recorder.AfterHandler = WaitForCancellation;
         using var channel = Connect(server.Grpc, "3S");
-        using var http = new HttpClient();
 
         var response = await new PlacementService.PlacementServiceClient(channel)
             .RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "a:1", RaftAddress = "a:2" });
 
         response.Success.Should().BeTrue();
-        (await http.GetStringAsync(new Uri(server.Http, "/metrics")))
-            .Should().MatchRegex("(?i)_count.*method=\"RegisterWorker\",status=\"OK\"} 1");
+        await AssertCountedOnceAsync("RegisterWorker", StatusCode.OK);
     }
 
     // HarmlessErrors matches messages, so this test fails if a new version of a library rewords them.
@@ -174,6 +173,13 @@ public sealed class CallDeadlineTests : IAsyncLifetime
 
         (await errors.Task.WaitAsync(Eventually.Limit))
             .Should().OnlyContain(error => HarmlessErrors.IsCausedByCancellation(error));
+    }
+
+    private async Task AssertCountedOnceAsync(string method, StatusCode status)
+    {
+        using var http = new HttpClient();
+        var metrics = await http.GetStringAsync(new Uri(server.Http, "/metrics"));
+        metrics.Should().MatchRegex($"_count.*method=\"{method}\",status=\"{status}\"}} 1\\s");
     }
 
     private static async Task AssertIdleStreamsExpireAsync(GrpcChannel channel)
