@@ -31,6 +31,10 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
         // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
         await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
+
+        // Once this state is hashed, a test's damage is noticed only after the next write, and cannot interrupt it.
+        await TestWait.UntilAsync(() => nodes.Any(node =>
+            node.Log.HasLineContaining("Debug 2403 ", $"entry {node.Host.Current.AppliedIndex} ", "equal on 3")));
     }
 
     public async Task DisposeAsync()

@@ -51,8 +51,10 @@ public sealed class FailingLoopTests
 
         await server.StopAsync();
 
+        // FirstValueCheck is no loop, and has ended by itself.
         server.Services.GetServices<IHostedService>().OfType<BackgroundService>()
-            .Where(loop => loop is not SchedulerLoop).Should().OnlyContain(loop => loop.ExecuteTask!.IsFaulted);
+            .Where(loop => loop is not (SchedulerLoop or FirstValueCheck))
+            .Should().OnlyContain(loop => loop.ExecuteTask!.IsFaulted);
         schedulerLog.Lines.Should().Contain(line => line.Level == LogLevel.Warning);
         backupLog.Lines.Should().ContainSingle().Which.Message.Should().EndWith("failed: injected failure");
     }
