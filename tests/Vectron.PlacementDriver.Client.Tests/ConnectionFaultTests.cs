@@ -83,6 +83,7 @@ public sealed class ConnectionFaultTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_FirstNodeIsDownAndSecondHangs_NamesTheNodeThatIsDown()
     {
         await using var hangingNode = await FakeDriverNode.StartAsync(async (request, context) =>

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class RandomBytesTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Node_ReceivesRandomBytesOnEveryPort_KeepsServing()
     {
         await using var cluster = await ProcessCluster.StartLightweightAsync(1);

@@ -17,6 +17,7 @@ public sealed class AccessibilityTests(Browser browser)
         ["overview", "shards", "shards/5", "moves", "moves/5", "workers", "workers/2", "collections", "collections/collection-001", "nodes", "activity"];
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public Task ShardDetails_DesktopLightMode_HaveNoViolation() => CheckAccessibilityAsync("shards/5", ColorScheme.Light, 1400);
 
     [SkippableTheory]

@@ -10,6 +10,7 @@ public sealed class ChartTests(Browser browser)
     private readonly FakeTimeProvider time = new(DateTimeOffset.UtcNow);
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Charts_OnOpening_ShowTheLastThreeMinutes()
     {
         Browser.SkipIfNotInstalled();

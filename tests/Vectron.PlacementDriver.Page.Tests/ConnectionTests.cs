@@ -13,6 +13,7 @@ public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
     public Task DisposeAsync() => browser.CloseSharedPageAsync();
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task StatusLine_NodeSendsNoUpdates_ShowsConnectionLostOnlyAfterTheConnectionCloses()
     {
         Browser.SkipIfNotInstalled();

@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class DetailTests(Browser browser)
 {
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task ShardCell_WithASilentReplica_ShowsTheIdAndMarksLeaderAndReplica()
     {
         Browser.SkipIfNotInstalled();

@@ -47,6 +47,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Overview_WorkersGoSilentAndReturn_ShowsAndClearsProblems()
     {
         Browser.SkipIfNotInstalled();
@@ -68,6 +69,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task ShardMap_ClickOnAShard_ShowsTheShardDetails()
     {
         Browser.SkipIfNotInstalled();
@@ -111,6 +113,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Moves_DuringADrain_ShowProgressAndWaitReasons()
     {
         Browser.SkipIfNotInstalled();
@@ -144,6 +147,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Overview_PausedOrFrozenCluster_ShowsTheReason()
     {
         Browser.SkipIfNotInstalled();
@@ -218,6 +222,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
 
     [SkippableTheory]
     [MemberData(nameof(Views))]
+    [Trait("Category", "Long")]
     public async Task View_OnAPhone_NeedsNoHorizontalScrolling(string view)
     {
         Browser.SkipIfNotInstalled();
@@ -228,6 +233,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task SelectedTheme_AfterReload_IsPreserved()
     {
         Browser.SkipIfNotInstalled();

@@ -22,6 +22,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Backup_ToStandardOutput_PrintsTheSummaryToStandardError()
     {
         var run = await CliProcess.RunAsync("backup", "-", "--address", cluster.Addresses);
@@ -46,6 +47,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Backup_IntoAClosedPipe_FailsWithTheReason()
     {
         // The shell starts the command only after the test has closed the read end of the output pipe.

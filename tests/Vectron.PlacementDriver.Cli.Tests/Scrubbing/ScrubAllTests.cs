@@ -36,6 +36,7 @@ public sealed class ScrubAllTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Results_ShowInShardsWorkersAndCanStop_AndOnlyNewMarksEnterTheHistory()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 public sealed class MaintenanceCommandTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Wait_OnStartingAndEndingMaintenance_ReturnsOnceTheWorkerLeavesOrRejoinsTheRoutes()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 public sealed class StoppedWorkerTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task StoppedWorker_LeavesTheRoutesBeforeItsSilenceCounts_AndReturnsAfterItsStart()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

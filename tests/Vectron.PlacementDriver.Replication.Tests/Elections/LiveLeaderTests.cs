@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Elections;
 public sealed class LiveLeaderTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ResetStreams_WhenThePortRejectsNobody_KeepTheTerm()
     {
         await using var cluster = await StartAsync(3);
@@ -29,6 +30,7 @@ public sealed class LiveLeaderTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task ResetStreams_WhenThePortRejectsOneFollower_KeepTheTermAndLetItStandOnce(int size)
     {
         await using var cluster = await StartAsync(size);
@@ -46,6 +48,7 @@ public sealed class LiveLeaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ResetStreams_WhenThePortRejectsAll_ReplaceTheLeaderWithoutAStaleRead()
     {
         await using var cluster = await StartAsync(3);

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class ClusterLifecycleTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Leader_WhoseOnlyRunningFollowerIsSlowOnce_RemainsLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);

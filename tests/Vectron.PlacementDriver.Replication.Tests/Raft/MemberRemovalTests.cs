@@ -56,6 +56,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task RemoveMember_FromAClusterOfTwo_IsNoticedByTheRemovedNode()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -16,6 +16,7 @@ public sealed class FuzzTargetTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(TargetNames))]
+    [Trait("Category", "Long")]
     public void Target_KnownAndMutatedInputs_AreAcceptedOrRejectedCleanly(string name)
     {
         var target = FuzzTargets.All.Single(candidate => candidate.Name == name);

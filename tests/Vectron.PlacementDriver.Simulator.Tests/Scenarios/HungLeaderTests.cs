@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 public sealed class HungLeaderTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_HungLeader_IsDetectedWithinThreeMinutesAndRecovers()
     {
         var scenario = ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), "leader-hangs.json"));

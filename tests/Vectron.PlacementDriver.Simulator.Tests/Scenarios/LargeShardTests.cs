@@ -47,6 +47,7 @@ public sealed class LargeShardTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(InstallSeconds))]
+    [Trait("Category", "Long")]
     public void RollingRestart_ShortLog_SearchesMissOnlyIfTheDriverIgnoresTheLag(int installSeconds)
     {
         var scenario = CreateScenario(ShortLog, installSeconds, RollingRestart, WritePauses);

@@ -61,6 +61,7 @@ public sealed class ParticipationTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_LowerFactorBesideIsolatedMembersAtLevel4_RemovesAMemberThatIsNeeded()
     {
         var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers, featureLevel: FeatureLevels.Participation - 1);

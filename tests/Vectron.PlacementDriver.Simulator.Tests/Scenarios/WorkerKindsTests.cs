@@ -99,6 +99,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_DrainOfUnwrittenShardsWithoutFullSnapshots_Succeeds()
     {
         var report = VirtualScenario.Play(ReadScenario("drain-one").WithWorkerKind(WorkerKind.Today) with { Vectors = 0, Idle = true });
