@@ -75,7 +75,9 @@ internal sealed class CallDeadline(DateTime expiresAt)
         return fitsTimer ? deadline.RunAsync(context, next, timeout, onExpired) : next(context);
     }
 
-    private static CallDeadline? Find(ServerCallContext call) => call.GetHttpContext().Features.Get<CallDeadline>();
+    // Every call runs this several times. In a native program, the indexer is faster than the generic Get method.
+    private static CallDeadline? Find(ServerCallContext call) =>
+        (CallDeadline?)call.GetHttpContext().Features[typeof(CallDeadline)];
 
     private async Task RunAsync(
         HttpContext context, RequestDelegate next, TimeSpan timeout, Action<HttpContext, TimeSpan>? onExpired)
