@@ -3,6 +3,7 @@
 //   dotnet publish tests/native-runtime.cs -o artifacts/native-runtime && artifacts/native-runtime/native-runtime
 #:property RestorePackagesWithLockFile=false
 #:property RestoreLockedMode=false
+#:property OptimizationPreference=Speed
 
 using System.Collections.Immutable;
 
