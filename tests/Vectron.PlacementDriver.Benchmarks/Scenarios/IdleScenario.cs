@@ -36,7 +36,8 @@ internal sealed class IdleScenario() : Scenario("idle", "an idle three-node clus
         while (statusMs.Count < run.Rounds * CommandsPerRound)
         {
             statusMs.Add(await MeasureCommandMillisecondsAsync([Programs.CliPath, "status", "--address", fixture.Leader.Addresses.Grpc]));
-            etcdStatusMs.Add(await MeasureCommandMillisecondsAsync([etcdctl, "endpoint", "status", "--cluster", "--endpoints", etcd.LeaderAddress]));
+            etcdStatusMs.Add(await MeasureCommandMillisecondsAsync(
+                [etcdctl, "endpoint", "status", "--cluster", "--endpoints", etcd.LeaderAddress]));
         }
 
         run.Record(new Figure("`vectron-pd status`", statusMs, "ms") { Etcd = etcdStatusMs, AtMost = 60 });

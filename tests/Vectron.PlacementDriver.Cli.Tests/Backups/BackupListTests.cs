@@ -167,7 +167,8 @@ public sealed class BackupListTests : IDisposable
         string[] lines =
         [
             """{"format":"vectron placement driver snapshot","version":4}""",
-            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},{{{{counters}}}}"revision":3,"clockUnixMs":{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
+            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},{{{{counters}}}}"revision":3,"clockUnixMs":"""
+                + $$$$"""{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
             """{"worker":{"id":1}}""",
             .. hasCollection ? ["""{"shard":{"id":1}}""", """{"collection":{"name":"docs","shardIds":[1]}}"""] : Array.Empty<string>(),
         ];

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Testing.Faults;
 
 namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 
-/// <summary>Pauses single threads of every node. This shows races inside a node, which a paused process hides.</summary>
+/// <summary>Pauses single threads of every node. This shows the races that a paused process hides.</summary>
 internal sealed class StalledThreads : Fault
 {
     private const string Compiler = "/usr/bin/cc";

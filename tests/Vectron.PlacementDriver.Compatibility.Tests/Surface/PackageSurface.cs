@@ -107,7 +107,8 @@ internal static class PackageSurface
     // Parameter names and defaults are part of the API: callers may use named arguments, and default values are
     // compiled into the caller's code.
     private static string FormatParameterNames(MethodBase method) => string.Join(", ", method.GetParameters()
-        .Select(parameter => parameter.HasDefaultValue ? $"{parameter.Name} = {FormatDefault(parameter)}" : parameter.Name));
+        .Select(parameter =>
+            parameter.HasDefaultValue ? $"{parameter.Name} = {FormatDefault(parameter)}" : parameter.Name));
 
     // This default grows with the constant that it is taken from.
     private static string FormatDefault(ParameterInfo parameter) =>
