@@ -113,6 +113,9 @@ internal sealed class HistoryClients : IAsyncDisposable
             var family = $"{runId}-{group}-{callNumber / CallsPerFamily}";
             var name = $"{family}-{NameSuffixes[random.Next(NameSuffixes.Length)]}";
             var workerAddress = $"127.0.{group}.1:{20_000 + (callNumber / CallsPerWorker % 10_000)}";
+
+            // If a worker returned to an earlier gRPC address, the nodes would log an error about two workers.
+            var grpcAddress = $"127.0.0.1:{30_000 + (callNumber % 30_000)}";
             try
             {
                 await (random.Next(22) switch
@@ -122,7 +125,7 @@ internal sealed class HistoryClients : IAsyncDisposable
                     < 11 => LookUpCollectionAsync(node, clientId, family, name),
                     < 13 => RouteAsync(node, clientId, family, name),
                     < 16 => ListCollectionsAsync(node, clientId, family),
-                    < 17 => RegisterWorkerAsync(node, clientId, workerAddress, $"127.0.0.1:{random.Next(30_000, 30_100)}"),
+                    < 17 => RegisterWorkerAsync(node, clientId, workerAddress, grpcAddress),
                     < 18 => LookUpWorkerAsync(node, clientId, workerAddress),
                     < 20 => SendHeartbeatAsync(node, clientId),
                     < 21 => random.Next(2) == 0 ? RegisterRerankerAsync(node, clientId, workerAddress) : LookUpRerankerAsync(node, clientId, workerAddress),
