@@ -191,6 +191,7 @@ public sealed class PlacementDriverClientTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_NoNodeAvailableBeforeTimeout_ThrowsWithLastStatus()
     {
         await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable, "no leader");

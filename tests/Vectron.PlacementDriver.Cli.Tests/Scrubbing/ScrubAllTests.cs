@@ -15,6 +15,7 @@ public sealed class ScrubAllTests
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task ScrubAll_ChecksEachShardWithSeveralCopiesOnce_AndListsWhatIsMissing(int featureLevel)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);

@@ -210,6 +210,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ScrubAndConfirm_MatchTheirGoldenFiles()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

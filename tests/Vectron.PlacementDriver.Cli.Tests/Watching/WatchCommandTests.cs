@@ -33,6 +33,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Watch_AsJson_PrintsOneObjectPerLine()
     {
         using var watch = StartWatch(sharedCluster.Nodes[0], "--progress", "-o", "json");

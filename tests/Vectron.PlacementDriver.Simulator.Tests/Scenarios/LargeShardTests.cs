@@ -38,6 +38,7 @@ public sealed class LargeShardTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(InstallSeconds))]
+    [Trait("Category", "Long")]
     public void RollingRestart_LongLog_EndsUnderWritesAndNoSearchMisses(int installSeconds)
     {
         var report = VirtualScenario.Play(CreateScenario(LongLog, installSeconds, RollingRestart));
