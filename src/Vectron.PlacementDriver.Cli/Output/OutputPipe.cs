@@ -1,4 +1,6 @@
+using System.IO.Pipes;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
@@ -22,6 +24,39 @@ internal static partial class OutputPipe
         var hasEvents = Poll(ref descriptor, count: 1, timeoutMs: 0) > 0;
         return hasEvents && (descriptor.ReturnedEvents & (PollError | PollHangUp)) != 0;
     }
+
+    /// <summary>Opens standard output as a stream whose writes fail once the reader has gone.</summary>
+    public static Stream Open()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return Console.OpenStandardOutput();
+        }
+
+        // The stream must own its descriptor, or its Dispose hangs. It gets a copy, because the console needs the
+        // original even to write to standard error.
+        var copy = Duplicate(StandardOutput);
+        if (copy < 0)
+        {
+            throw new IOException($"standard output cannot be opened: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
+        var handle = new SafePipeHandle(copy, ownsHandle: true);
+        try
+        {
+            return new AnonymousPipeClientStream(PipeDirection.Out, handle);
+        }
+        catch (IOException)
+        {
+            // Standard output is a file or a device. The console stream does report write errors for those.
+            handle.Dispose();
+            return Console.OpenStandardOutput();
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "dup", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Duplicate(int descriptor);
 
     [LibraryImport("libc", EntryPoint = "poll")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -70,6 +70,23 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         shell.ExitCode.Should().Be((int)ExitCode.WrongUsage);
     }
 
+    // The console can fail to write to standard error once standard output is closed.
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Backup_IntoAPipe_KeepsItOpenUntilTheSummaryIsPrinted()
+    {
+        const string script = """ "$@" 2>errors | { while read -r _; do :; done; test -s errors; } """;
+        string[] backup =
+            [CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses];
+
+        using var shell = Process.Start(
+            new ProcessStartInfo("sh", ["-c", script, "sh", .. backup]) { WorkingDirectory = directory })!;
+        await shell.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+
+        shell.ExitCode.Should().Be(0, "the summary must precede the end of the pipe");
+        (await File.ReadAllTextAsync(Path.Combine(directory, "errors"))).Should().Contain("revision");
+    }
+
     [Fact]
     public async Task Backup_ToAnExistingFile_IsRefused()
     {

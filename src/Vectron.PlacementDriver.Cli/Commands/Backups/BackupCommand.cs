@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.IO.Pipelines;
-using System.IO.Pipes;
-using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -145,7 +143,7 @@ internal static class BackupCommand
     private static BackupSummary CheckAndCopyToStandardOutput(PipeReader backup)
     {
         using var input = backup.AsStream();
-        using var output = OpenStandardOutput();
+        using var output = OutputPipe.Open();
         try
         {
             return BackupFile.Check(input, name: "standard output", copy: output);
@@ -154,30 +152,6 @@ internal static class BackupCommand
         {
             throw new IOException(
                 $"the backup is incomplete, because standard output cannot be written: {failure.Message}", failure);
-        }
-    }
-
-    // If standard output is a pipe, this method does not use the console stream. That stream ignores broken-pipe
-    // errors, so a failed backup would look successful.
-    private static Stream OpenStandardOutput()
-    {
-        if (OperatingSystem.IsWindows())
-        {
-            return Console.OpenStandardOutput();
-        }
-
-        // The stream's Dispose waits until the handle is closed, so it would hang if the stream did not own the handle.
-        const int standardOutputDescriptor = 1;
-        var descriptor = new SafePipeHandle(standardOutputDescriptor, ownsHandle: true);
-        try
-        {
-            return new AnonymousPipeClientStream(PipeDirection.Out, descriptor);
-        }
-        catch (IOException)
-        {
-            // Standard output is a file or a device. The console stream does report write errors for those.
-            descriptor.SetHandleAsInvalid();
-            return Console.OpenStandardOutput();
         }
     }
 
