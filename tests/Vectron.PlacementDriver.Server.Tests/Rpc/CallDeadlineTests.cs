@@ -127,6 +127,31 @@ public sealed class CallDeadlineTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task BlockedWrite_ThatIsCancelled_AlwaysResetsWithTheSameStatus()
+    {
+        using var channel = Connect(server.Raft, "1H");
+        for (var round = 0; round < 50; round++)
+        {
+            var write = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var cancellation = new CancellationTokenSource();
+            scripted.Handler = (_, responses, context) =>
+            {
+                var writer = new DeadlineStreamWriter<Message>(responses, context);
+                write.SetResult(writer.WriteAsync(new Message(new byte[500_000]), cancellation.Token));
+                return write.Task.Unwrap();
+            };
+            using var call = StartScriptedCall(channel);
+            var blockedWrite = await write.Task.WaitAsync(Eventually.Limit);
+            await call.ResponseHeadersAsync;
+
+            await cancellation.CancelAsync();
+
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => blockedWrite.WaitAsync(Eventually.Limit));
+            (await ReadStatusAsync(call.ResponseStream)).Should().Be(StatusCode.Cancelled);
+        }
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Write_ThatSucceedsLate_SendsTheStatusThatTheMetricsCount()
     {
