@@ -75,6 +75,9 @@ public sealed class LiveWorkers : IAsyncDisposable
             {
                 // The responses to these heartbeats tell every worker who the leaders are.
                 await SendHeartbeatsAsync(cancellationToken);
+
+                // A replica that started after the election is in doubt until another one reports an unwritten shard.
+                await SendHeartbeatsAsync(cancellationToken);
                 return new LiveCollection(status, groups);
             }
         }
