@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 public sealed class InProcessNodeTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Node_InTheTestProcess_FollowsItsFlagsAndLogs()
     {
         await using var cluster = ProcessCluster.Create(1, "-shards-per-collection", "3");

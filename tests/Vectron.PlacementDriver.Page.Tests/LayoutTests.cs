@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>The layout neither cuts off text nor leaves empty space.</summary>
 [Collection(Browser.CollectionName)]
+[Trait("Category", "Long")]
 public sealed class LayoutTests(Browser browser)
 {
     [SkippableFact]
@@ -67,7 +68,6 @@ public sealed class LayoutTests(Browser browser)
 
     [SkippableTheory]
     [MemberData(nameof(PageTests.Views), MemberType = typeof(PageTests))]
-    [Trait("Category", "Long")]
     public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {
         Browser.SkipIfNotInstalled();
@@ -120,7 +120,6 @@ public sealed class LayoutTests(Browser browser)
     [InlineData("workers", 1280)]
     [InlineData("collections", 400)]
     [InlineData("collections", 1280)]
-    [Trait("Category", "Long")]
     public async Task Table_SortedByAnyColumn_ShowsWholeHeadersWithoutScrolling(string view, int width)
     {
         Browser.SkipIfNotInstalled();

@@ -17,6 +17,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     [SkippableTheory]
     [InlineData("overview")]
     [InlineData("workers")]
+    [Trait("Category", "Long")]
     public async Task View_WithoutWorkers_SaysHowToGetSome(string view)
     {
         Browser.SkipIfNotInstalled();
@@ -165,6 +166,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task ShardMap_KeyboardInput_MovesTheSelectionAndOpensAndClosesTheDetails()
     {
         Browser.SkipIfNotInstalled();
@@ -208,6 +210,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Page_NodeStops_ShowsConnectionLostAndKeepsTheData()
     {
         Browser.SkipIfNotInstalled();

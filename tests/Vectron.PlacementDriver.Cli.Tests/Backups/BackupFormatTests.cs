@@ -25,6 +25,7 @@ public sealed class BackupFormatTests : IDisposable
         PlacementDriverAdmin.NewestBackupVersion.Should().Be(FeatureLevels.Newest);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Backup_ByEachRoute_EqualsTheStateAtTheNewestLevel()
     {
         await using var fixture = await StartScrubbedClusterAsync();

@@ -44,6 +44,7 @@ public sealed class LowerFactorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task CopiesThatEachHoldSomethingUnique_StayUnlessTheLossIsAccepted()
     {
         await using var fixture = await StartAsync();

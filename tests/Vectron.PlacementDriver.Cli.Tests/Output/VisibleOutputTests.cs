@@ -40,8 +40,8 @@ public sealed class VisibleOutputTests : IDisposable
             """{"format":"vectron placement driver snapshot","version":1}""",
             """{"totals":{"revision":1,"appliedIndex":1,"clockUnixMs":1,"identity":{"number":1,"uid":UID}}}""".Replace("UID", uid, StringComparison.Ordinal));
 
-        var tableRun = await CliProcess.RunAsync("backup", "check", file);
-        var jsonRun = await CliProcess.RunAsync("backup", "check", file, "-o", "json");
+        var tableRun = await InProcessCli.RunAsync("backup", "check", file);
+        var jsonRun = await InProcessCli.RunAsync("backup", "check", file, "-o", "json");
 
         tableRun.Output.Should().Contain(EscapedName).And.NotContainAny("\u2028", "\u202e", "\u001b");
         jsonRun.Output.Should().NotContainAny("\u2028", "\u202e", "\u001b");
@@ -53,7 +53,7 @@ public sealed class VisibleOutputTests : IDisposable
     {
         var file = WriteBackupFile("""{"format":"vectron placement driver snapshot","version":1}""", "{" + JsonSerializer.Serialize(UnsafeName) + ":{}}");
 
-        var run = await CliProcess.RunAsync("backup", "check", file);
+        var run = await InProcessCli.RunAsync("backup", "check", file);
 
         run.Errors.Should().Contain($"'{EscapedName}' is an unknown kind of line").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }

@@ -61,6 +61,7 @@ public sealed class RefillTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfOneOfTwoCollections_LeavesTheChoiceOfTheDonorToAScrubOfAll()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

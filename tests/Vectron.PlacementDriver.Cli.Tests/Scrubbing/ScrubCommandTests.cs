@@ -63,6 +63,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_UnderWritesAndDeletes_FindsNoProblem()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

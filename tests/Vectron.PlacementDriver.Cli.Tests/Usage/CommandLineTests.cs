@@ -17,7 +17,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [Fact]
     public async Task Run_WithAMisspeltOption_NamesTheOptionWithoutPrintingUsage()
     {
-        var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-rum");
+        var run = await InProcessCli.RunAsync("worker", "drain", "1", "--dry-rum");
 
         run.ExitCode.Should().Be((int)ExitCode.WrongUsage);
         run.Errors.Should().Contain("--dry-rum");
@@ -35,7 +35,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
 
     [Fact]
     public async Task Run_WithAnInvalidAddress_NamesTheAddress() => GoldenOutput.ShouldEqual(
-        "wrong-address", await CliProcess.RunAsync("status", "--address", "localhost"), cluster);
+        "wrong-address", await InProcessCli.RunAsync("status", "--address", "localhost"), cluster);
 
     [Fact]
     public async Task Run_WithNoDriverListening_ExitsWithUnreachable()
@@ -53,7 +53,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     {
         await using var olderDriver = await RecordedDriver.StartAsync(untilMs: 80_000);
 
-        var run = await CliProcess.RunAsync("worker", "drain", "1", "--dry-run", "--address", olderDriver.Address);
+        var run = await InProcessCli.RunAsync("worker", "drain", "1", "--dry-run", "--address", olderDriver.Address);
 
         run.ExitCode.Should().Be((int)ExitCode.Refused);
         run.Errors.Trim().Should().Be($"vectron-pd: {olderDriver.Address} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed");
@@ -64,7 +64,7 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     [InlineData("zsh")]
     [InlineData("fish")]
     public async Task Completion_ForEachShell_PrintsTheCompletionScript(string shell) => GoldenOutput.ShouldEqual(
-        $"completion-{shell}", await CliProcess.RunAsync("completion", shell), cluster);
+        $"completion-{shell}", await InProcessCli.RunAsync("completion", shell), cluster);
 
     [Theory]
     [InlineData("settings get max_w", "max_workers")]

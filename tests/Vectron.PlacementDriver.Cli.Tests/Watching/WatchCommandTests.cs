@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Watching;
 public sealed class WatchCommandTests(ClusterFixture sharedCluster)
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Watch_WhileACollectionIsCreatedAndDeleted_PrintsEachChange()
     {
         await using var cluster = await ProcessCluster.StartLightweightAsync(1, "-shards-per-collection", "2");
@@ -54,6 +55,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Watch_WhenItsReaderIsGone_EndsWithoutAnotherChange()
     {
         using var watch = StartWatch(sharedCluster.Nodes[0]);

@@ -35,8 +35,20 @@ public sealed class ReleasedStateTests
     public static IEnumerable<object[]> DataSourcesWithACreation =>
         DataSources.Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"]);
 
+    public static IEnumerable<object[]> NewestSources =>
+        DataSources.Where(row => row[0].Equals(Release.Newest.Commit));
+
+    public static IEnumerable<object[]> EarlierSources =>
+        DataSources.Where(row => !row[0].Equals(Release.Newest.Commit));
+
     [Theory]
-    [MemberData(nameof(DataSources))]
+    [MemberData(nameof(EarlierSources))]
+    [Trait("Category", "Long")]
+    public Task ReadCalls_OnStateOfAnEarlierRelease_ReturnTheSameResponsesAsThatRelease(string commit, string source) =>
+        ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(commit, source);
+
+    [Theory]
+    [MemberData(nameof(NewestSources))]
     public async Task ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(
         string commit, string source)
     {

@@ -64,6 +64,7 @@ public sealed class ClusterLifecycleTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Put_AfterTheLeaderStopped_SucceedsUnderTheNextLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3);

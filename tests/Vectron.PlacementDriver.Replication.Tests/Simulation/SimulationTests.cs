@@ -11,6 +11,7 @@ public sealed class SimulationTests
     private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead() =>
         AssertNoViolationsAsync(nodeCount: 3, Math.Min(ShortRunSeedCount, SeedCount));
 

@@ -12,8 +12,8 @@ public sealed class ScenarioTests(ITestOutputHelper output)
     // The other scenarios have more workers or more simulated time. They run only in the "Long" test category.
     private static readonly string[] SmallScenarios =
     [
-        "addresses-change", "drain-one", "driver-leader-killed-at-rest", "leader-hangs", "restart-in-turn",
-        "search-only", "three-workers-one-wiped", "worker-killed",
+        "addresses-change", "drain-one", "driver-leader-killed-at-rest", "restart-in-turn", "search-only",
+        "three-workers-one-wiped", "worker-killed",
     ];
 
     public static TheoryData<string> Files => [.. SmallScenarios];
