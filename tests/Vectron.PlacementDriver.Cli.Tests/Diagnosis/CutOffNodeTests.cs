@@ -21,7 +21,7 @@ public sealed class CutOffNodeTests
     public async Task Members_ShowsTheMajority(ulong believedLeader, ulong leader, ulong reachedNode)
     {
         await using var cutOff = await StartCutOffAsync(CreateStatus(1, believedLeader, reachedNode));
-        await using var healthy = await FakeDriverNode.StartAsync(_ => CreateStatus(2, leader, reachedNode: 3));
+        await using var healthy = await StartHealthyAsync(leader);
 
         var run = await InProcessCli.RunAsync("members", "-o", "json", "-a", $"{cutOff.Address},{healthy.Address}");
 
@@ -35,7 +35,7 @@ public sealed class CutOffNodeTests
     public async Task Doctor_BlamesOnlyTheNodeThatIsCutOff()
     {
         await using var cutOff = await StartCutOffAsync(CreateStatus(1, NoLeader, reachedNode: 1));
-        await using var healthy = await FakeDriverNode.StartAsync(_ => CreateStatus(2, leader: 3, reachedNode: 3));
+        await using var healthy = await StartHealthyAsync(leader: 3);
 
         var run = await InProcessCli.RunAsync("doctor", "-a", $"{cutOff.Address},{healthy.Address}");
 
@@ -51,11 +51,20 @@ public sealed class CutOffNodeTests
     {
         var status = CreateStatus(1, NoLeader, reachedNode: 1);
         await using var cutOff = await StartCutOffAsync(status, leaderWait: Timeout.InfiniteTimeSpan);
-        await using var healthy = await FakeDriverNode.StartAsync(_ => CreateStatus(2, leader: 3, reachedNode: 3));
+        await using var healthy = await StartHealthyAsync(leader: 3);
 
         var run = await InProcessCli.RunAsync(command, "--timeout", "2s", "-a", $"{cutOff.Address},{healthy.Address}");
 
         run.Output.Should().Contain("node 1 at").And.NotContainAny("no leader", "not responding");
+    }
+
+    private static async Task<FakeDriverNode> StartHealthyAsync(ulong leader)
+    {
+        var node = await FakeDriverNode.StartAsync(_ => CreateStatus(2, leader, reachedNode: 3));
+
+        // On a busy machine, a node's first call can take longer than the commands wait for it.
+        await InProcessCli.RunAsync("members", "--timeout", "1m", "-a", node.Address);
+        return node;
     }
 
     // Like a real node without a leader, it answers local reads only.

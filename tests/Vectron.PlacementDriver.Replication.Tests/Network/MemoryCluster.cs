@@ -16,9 +16,6 @@ internal sealed class MemoryCluster : IAsyncDisposable
     // Set when the test ends, to release the writes that are still delayed.
     private readonly ManualResetEventSlim testEnded = new();
 
-    // A delayed write blocks its thread, and all nodes share one thread pool, so the pool needs extra threads.
-    static MemoryCluster() => ThreadPool.SetMinThreads(32, 32);
-
     public MemoryCluster(int size, int seed = 0, long snapshotInterval = 20_000, RaftTimings? timings = null)
     {
         Network = new MemoryNetwork(seed);

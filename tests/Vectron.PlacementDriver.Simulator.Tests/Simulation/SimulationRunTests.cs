@@ -73,6 +73,7 @@ public sealed class SimulationRunTests
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         await using var server = await RunningServer.StartAsync(replication, TimeProvider.System);
+        await Eventually.TrueAsync(() => replication.Current.Identity is not null);
         var emptyState = replication.Current;
         var options = new SimulationOptions
         {
