@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 using Vectron.PlacementDriver.Server.Tests.Security;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
@@ -18,6 +19,7 @@ using Message = Vectron.PlacementDriver.Server.Tests.Rpc.ScriptedService.Message
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>The clients of these tests send a timeout but have no timer, so they see what the server sends.</summary>
+[Collection(NonParallelCollection.Name)]
 public sealed class CallDeadlineTests : IAsyncLifetime
 {
     private readonly InMemoryReplicationHost replication = new(TimeProvider.System);
