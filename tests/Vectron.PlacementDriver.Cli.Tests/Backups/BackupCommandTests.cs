@@ -75,13 +75,18 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     [Trait("Category", "Long")]
     public async Task Backup_IntoAPipe_KeepsItOpenUntilTheSummaryIsPrinted()
     {
-        const string script = """ "$@" 2>errors | { while read -r _; do :; done; test -s errors; } """;
+        // A native program prints its summary so quickly that a single try seldom notices an early end of the pipe.
+        const string script = """
+            for _ in $(seq 20); do
+                "$@" 2>errors | { cat >/dev/null; test -s errors; } || exit 1
+            done
+            """;
         string[] backup =
             [CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses];
 
         using var shell = Process.Start(
             new ProcessStartInfo("sh", ["-c", script, "sh", .. backup]) { WorkingDirectory = directory })!;
-        await shell.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1));
+        await shell.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(5));
 
         shell.ExitCode.Should().Be(0, "the summary must precede the end of the pipe");
         (await File.ReadAllTextAsync(Path.Combine(directory, "errors"))).Should().Contain("revision");

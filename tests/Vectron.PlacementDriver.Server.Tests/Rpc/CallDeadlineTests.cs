@@ -129,28 +129,25 @@ public sealed class CallDeadlineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task BlockedWrite_ThatIsCancelled_AlwaysResetsWithTheSameStatus()
+    public async Task BlockedWrite_WhoseCancellationReachesKestrelFirst_IsResetAsCancelled()
     {
-        using var channel = Connect(server.Raft, "1H");
-        for (var round = 0; round < 50; round++)
+        var write = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var cancellation = new CancellationTokenSource();
+        scripted.Handler = (_, responses, context) =>
         {
-            var write = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
-            using var cancellation = new CancellationTokenSource();
-            scripted.Handler = (_, responses, context) =>
-            {
-                var writer = new DeadlineStreamWriter<Message>(responses, context);
-                write.SetResult(writer.WriteAsync(new Message(new byte[500_000]), cancellation.Token));
-                return write.Task.Unwrap();
-            };
-            using var call = StartScriptedCall(channel);
-            var blockedWrite = await write.Task.WaitAsync(Eventually.Limit);
-            await call.ResponseHeadersAsync;
+            var writer = new DeadlineStreamWriter<Message>(new SlowlyCancelledWriter(responses), context);
+            write.SetResult(writer.WriteAsync(new Message(new byte[1_000_000]), cancellation.Token));
+            return write.Task.Unwrap();
+        };
+        using var channel = Connect(server.Raft, "1H");
+        using var call = StartScriptedCall(channel);
+        var blockedWrite = await write.Task.WaitAsync(Eventually.Limit);
+        await call.ResponseHeadersAsync;
 
-            await cancellation.CancelAsync();
+        await cancellation.CancelAsync();
 
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => blockedWrite.WaitAsync(Eventually.Limit));
-            (await ReadStatusAsync(call.ResponseStream)).Should().Be(StatusCode.Cancelled);
-        }
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => blockedWrite.WaitAsync(Eventually.Limit));
+        (await ReadStatusAsync(call.ResponseStream)).Should().Be(StatusCode.Cancelled);
     }
 
     [Fact]
@@ -244,6 +241,22 @@ public sealed class CallDeadlineTests : IAsyncLifetime
         {
             return failure.StatusCode;
         }
+    }
+
+    // A token's callbacks run in reverse order. One that is registered during serialization runs after Kestrel's, and
+    // can hold back the library's until the write has ended.
+    private sealed class SlowlyCancelledWriter(IServerStreamWriter<Message> inner) : IServerStreamWriter<Message>
+    {
+        private Task write = Task.CompletedTask;
+
+        public WriteOptions? WriteOptions { get; set; }
+
+        public Task WriteAsync(Message message) => inner.WriteAsync(message);
+
+        public Task WriteAsync(Message message, CancellationToken token) =>
+            write = inner.WriteAsync(message with { Pause = () => token.Register(WaitForWrite) }, token);
+
+        private void WaitForWrite() => Task.WaitAny([write], Eventually.Limit);
     }
 
     private sealed class DeadlineRecorder : Grpc.Core.Interceptors.Interceptor
