@@ -82,12 +82,13 @@ public sealed class ReleasedStateTests
     {
         var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
-        // At levels 4, 6 and 7, "kept" comes from a restore or an import, and so has no idempotency key.
+        // At level 4 and from level 6 on, "kept" comes from a restore or an import, and so has no idempotency key.
         var (name, distance) = Release.Of(commit).FeatureLevel switch
         {
             4 => ("load-0-0", ""),
             6 => ("emptied-2", "euclidean"),
             7 => ("checked-2", "euclidean"),
+            8 => ("caught-up", "euclidean"),
             _ => ("kept", "dot"),
         };
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
@@ -98,10 +99,10 @@ public sealed class ReleasedStateTests
         var createWithoutKey = () => CreateAsync([]);
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
 
-        // A key is valid only for the same call and request. At levels 5 and 7, the collection is a custom one.
+        // A key is valid only for the same call and request. At levels 5, 7 and 8, it was a custom collection.
         Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel switch
         {
-            5 => CreateCustomAsync(headers, shards: 0, new() { RequiredCapabilities = { "full_snapshots" } }),
+            5 or 8 => CreateCustomAsync(headers, shards: 0, new() { RequiredCapabilities = { "full_snapshots" } }),
             7 => CreateCustomAsync(headers, shards: 3, new()),
             _ => server.Placement.CreateCollectionAsync(request, headers).ResponseAsync,
         };
