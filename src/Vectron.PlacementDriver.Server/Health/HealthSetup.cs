@@ -7,6 +7,12 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// <summary>Sets up the gRPC health service, <c>/healthz</c> and <c>/readyz</c>.</summary>
 internal static class HealthSetup
 {
+    /// <summary>The answer of <c>/healthz</c>.</summary>
+    public const string AliveText = "ok";
+
+    /// <summary>The answer of <c>/readyz</c> if the node is ready.</summary>
+    public const string ReadyText = "ready";
+
     // How often the gRPC health service publishes the status to its watchers.
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(1);
 
@@ -39,7 +45,7 @@ internal static class HealthSetup
         var readiness = endpoints.ServiceProvider.GetRequiredService<ReadinessChecker>();
 
         // A node exits when its Raft log fails, so any node that responds is alive.
-        endpoints.MapMethods("/healthz", ProbeMethods, context => context.Response.WriteAsync("ok\n"));
+        endpoints.MapMethods("/healthz", ProbeMethods, context => context.Response.WriteAsync(AliveText + "\n"));
         endpoints.MapMethods("/readyz", ProbeMethods, context => ServeReadinessAsync(context, readiness));
         return endpoints;
     }
@@ -50,7 +56,7 @@ internal static class HealthSetup
         if (failure is null)
         {
             context.Response.StatusCode = StatusCodes.Status200OK;
-            await context.Response.WriteAsync("ready\n");
+            await context.Response.WriteAsync(ReadyText + "\n");
             return;
         }
 

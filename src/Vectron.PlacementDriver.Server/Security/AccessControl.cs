@@ -53,9 +53,7 @@ internal sealed class AccessControl(
 
     private Task RefuseOverRateLimitAsync(HttpContext context, Identity? caller)
     {
-        var callerName = caller?.ToString() ?? "an anonymous caller";
-        var status = new Status(
-            StatusCode.ResourceExhausted, $"{callerName} calls more often than this node allows: reduce the call rate");
+        var status = new Status(StatusCode.ResourceExhausted, CallerRateLimiter.DescribeRefusal(caller));
         metrics.RecordRefusal(status.StatusCode);
         return RefusalResponse.WriteAsync(context, status);
     }

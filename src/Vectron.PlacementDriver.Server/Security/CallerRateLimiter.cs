@@ -7,6 +7,12 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>Limits the call rate of each identity with a token bucket that holds one second's worth of calls.</summary>
 internal sealed class CallerRateLimiter : IDisposable
 {
+    /// <summary>
+    /// The limit of an address's anonymous health checks. A proxy takes a refused check for a node that is down, so the
+    /// limit exceeds the 15,000 that the proxies of 30,000 workers send from behind one NAT.
+    /// </summary>
+    public const int PublicCallsPerSecond = 20_000;
+
     // Has a bucket for each key. A key has one of three types:
     // - Identity, for an authenticated caller;
     // - PublicCallKey, for an anonymous caller's public calls, which need no credentials (health checks, for example);
@@ -29,6 +35,10 @@ internal sealed class CallerRateLimiter : IDisposable
         return lease.IsAcquired;
     }
 
+    /// <summary>The error for a caller that is over its limit.</summary>
+    public static string DescribeRefusal(Identity? identity) =>
+        $"{identity?.ToString() ?? "an anonymous caller"} calls more often than this node allows: reduce the call rate";
+
     /// <inheritdoc/>
     public void Dispose() => limiter.Dispose();
 
@@ -48,7 +58,8 @@ internal sealed class CallerRateLimiter : IDisposable
         // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
         Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(key),
         Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(key, options.GatewayRateLimit),
-        // The remaining identities, and both kinds of keys of anonymous callers, have the workers' limit.
+        PublicCallKey => CreateBucket(key, Math.Max(PublicCallsPerSecond, options.WorkerRateLimit)),
+        // The remaining identities, and the refused calls of anonymous callers, have the workers' limit.
         _ => CreateBucket(key, options.WorkerRateLimit),
     };
 

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Sends a readable error to a client that uses plain text on a TLS listener. Otherwise the connection would just
-/// close, and the node would seem to be down.
+/// close, and the node would seem to be down. The only exceptions are the <see cref="PlainTextChecks"/>.
 /// </summary>
 internal static class PlainTextRefusal
 {
@@ -19,9 +19,15 @@ internal static class PlainTextRefusal
     /// <summary>Passes a connection to the next handler, unless the client starts with plain text.</summary>
     /// <param name="connection">A connection whose TLS handshake has not begun.</param>
     /// <param name="timeLimit">How long the client may take to send its first bytes and read the response.</param>
-    /// <param name="onRefused">Called when the client sends plain text.</param>
+    /// <param name="checks">Answers health checks; null if the listener refuses them too.</param>
+    /// <param name="onRefused">Called when the client is refused.</param>
     /// <param name="next">The next handler, which starts the TLS handshake.</param>
-    public static async Task InvokeAsync(ConnectionContext connection, TimeSpan timeLimit, Action onRefused, ConnectionDelegate next)
+    public static async Task InvokeAsync(
+        ConnectionContext connection,
+        TimeSpan timeLimit,
+        PlainTextChecks? checks,
+        Action onRefused,
+        ConnectionDelegate next)
     {
         try
         {
@@ -29,8 +35,7 @@ internal static class PlainTextRefusal
             timeoutSource.CancelAfter(timeLimit);
             if (await BeginsWithPlainTextAsync(connection.Transport.Input, timeoutSource.Token))
             {
-                onRefused();
-                await WriteErrorResponseAsync(connection, timeoutSource.Token);
+                await RespondAsync(connection, checks, onRefused, timeoutSource.Token);
                 return;
             }
         }
@@ -54,19 +59,26 @@ internal static class PlainTextRefusal
         return isPlainText;
     }
 
-    private static async Task WriteErrorResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
+    private static async Task RespondAsync(
+        ConnectionContext connection, PlainTextChecks? checks, Action onRefused, CancellationToken cancellationToken)
     {
         var input = connection.Transport.Input;
         var output = connection.Transport.Output;
         var read = await input.ReadAtLeastAsync(PrefaceStart.Length, cancellationToken);
-        if (BeginsWithHttp2Preface(read.Buffer))
+        var isHttp2 = BeginsWithHttp2Preface(read.Buffer);
+        input.AdvanceTo(read.Buffer.Start);
+        if (isHttp2)
         {
-            input.AdvanceTo(read.Buffer.Start);
+            onRefused();
             await Http2Refusal.SendAsync(input, output, cancellationToken);
+        }
+        else if (checks is not null && await checks.FindResponseAsync(connection, cancellationToken) is { } response)
+        {
+            _ = await output.WriteAsync(response, cancellationToken);
         }
         else
         {
-            input.AdvanceTo(read.Buffer.End);
+            onRefused();
             _ = await output.WriteAsync(Http1Response, cancellationToken);
         }
 

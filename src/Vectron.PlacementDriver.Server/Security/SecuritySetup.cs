@@ -20,6 +20,7 @@ internal static class SecuritySetup
             .AddSingleton<CallerAuthenticator>()
             .AddSingleton<CallerRateLimiter>()
             .AddSingleton<AccessControl>()
+            .AddSingleton<PlainTextChecks>()
             .AddSingleton<SecurityMetrics>()
             .AddSingleton<WorkerIdentityInterceptor>()
             .AddSingleton<PeerTls>()

@@ -14,7 +14,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// fails unless the client is a node of this cluster. The other listeners also complete the handshake for a client
 /// without a valid certificate, so that the client can still send a token or get a readable error.
 /// </summary>
-internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusalLog, TimeProvider time)
+internal sealed class TlsListener(
+    Credentials credentials, ListenerKind kind, PlainTextChecks checks, RefusalLog refusalLog, TimeProvider time)
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
@@ -33,7 +34,11 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
 
     private Task RefusePlainTextAsync(ConnectionContext connection, ConnectionDelegate next) =>
         PlainTextRefusal.InvokeAsync(
-            connection, HandshakeTimeout, onRefused: () => refusalLog.PlainText(connection.RemoteEndPoint, kind), next);
+            connection,
+            HandshakeTimeout,
+            kind == ListenerKind.Http ? checks : null,
+            onRefused: () => refusalLog.PlainText(connection.RemoteEndPoint, kind),
+            next);
 
     private SslServerAuthenticationOptions CreateAuthenticationOptions(ConnectionContext connection)
     {

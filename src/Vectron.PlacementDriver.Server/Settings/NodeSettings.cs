@@ -93,7 +93,10 @@ internal static class NodeSettings
         "max-streams", "250", "Maximum number of concurrent calls on one connection; clients queue further calls.");
 
     public static readonly Setting WorkerRateLimit = new(
-        "worker-rate-limit", "100", "Maximum calls per second from each worker. Anonymous callers have the same limit per address. Applies only with TLS.");
+        "worker-rate-limit",
+        "100",
+        "Maximum calls per second from each worker. Anonymous callers have the same limit per address, "
+        + "except for health checks. Applies only with TLS.");
 
     public static readonly Setting GatewayRateLimit = new(
         "gateway-rate-limit", "50000", "Maximum calls per second from each gateway or operator. Applies only with TLS.");

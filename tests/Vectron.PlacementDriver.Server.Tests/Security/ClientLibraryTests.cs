@@ -124,7 +124,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     {
         using var browser = new HttpClient();
 
-        using var response = await browser.GetAsync(new Uri($"http://{server.Server.Http.Authority}/healthz"));
+        using var response = await browser.GetAsync(new Uri($"http://{server.Server.Http.Authority}/metrics"));
 
         response.StatusCode.Should().Be(System.Net.HttpStatusCode.BadRequest);
         (await response.Content.ReadAsStringAsync()).Should().Be("this address speaks TLS: use https\n");

@@ -68,6 +68,25 @@ public sealed class LimitTests : IDisposable
         limiter.TryAcquire(identity: null, IPAddress.Loopback, allowsAnonymous: true).Should().BeTrue();
     }
 
+    [Theory]
+    [InlineData(100, 20_000)]
+    [InlineData(30_000, 30_000)]
+    public async Task HealthChecks_FromOneAddress_HaveTheirOwnHigherLimit(int workerLimit, int checkLimit)
+    {
+        await using var authority = TestAuthority.Create();
+        await using var server = await SecureServer.StartAsync(
+            authority,
+            new InMemoryReplicationHost(TimeProvider.System),
+            options => options with { WorkerRateLimit = workerLimit });
+        var limiter = server.Services.GetRequiredService<CallerRateLimiter>();
+
+        var allowedCount = Enumerable.Range(0, 10_000_000)
+            .TakeWhile(_ => limiter.TryAcquire(identity: null, IPAddress.Loopback, allowsAnonymous: true))
+            .Count();
+
+        allowedCount.Should().BeInRange(checkLimit, 10_000_000 - 1);
+    }
+
     [Fact]
     public async Task Connections_BeyondTheLimit_AreClosedUntilAnotherEnds()
     {
