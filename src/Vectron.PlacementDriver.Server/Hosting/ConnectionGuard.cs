@@ -22,8 +22,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
     private const double StrikesPerFlood = 20;
 
-    // A connection that would need a longer pause is a flood. No well-behaved client exceeds its budget by that much.
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+    // The pauses of a flood add up to this time.
+    private static readonly TimeSpan PausePerFlood = TimeSpan.FromSeconds(1);
 
     private readonly AddressStrikes strikes = new(refusalLog, time);
 
@@ -78,8 +78,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     private async Task PauseOrAbortAsync(
         ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan pause)
     {
-        var isFlood = pause > MaxPause;
-        if (isFlood)
+        if (budget.IsFlooded)
         {
             strikes.Add(clientAddress, StrikesPerFlood);
             refusalLog.Flood(connection.RemoteEndPoint);
@@ -95,7 +94,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         // earns strikes if no call was answered on the connection.
         if (budget.AnsweredCallCount == 0)
         {
-            var fractionOfFlood = pause / MaxPause;
+            var fractionOfFlood = pause / PausePerFlood;
             strikes.Add(clientAddress, StrikesPerFlood * fractionOfFlood);
         }
 

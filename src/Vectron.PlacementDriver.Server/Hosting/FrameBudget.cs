@@ -31,11 +31,15 @@ internal sealed class FrameBudget(TimeProvider time)
     // 4 KiB allows twice that rate.
     private const int SentBytesPerEarnedFrame = 4_096;
 
-    // The total since the connection began. Any thread adds to it.
-    private long answeredCallCount;
+    // No well-behaved client exceeds its budget by this many frames.
+    private const int MaxExcessFrames = 500;
 
-    // The sent bytes that Refill has not yet turned into frames. Any thread adds to them.
-    private long uncreditedSentBytes;
+    // The totals since the connection began. Any thread adds to them.
+    private long answeredCallCount;
+    private long sentByteCount;
+
+    // The sent bytes that Refill has already turned into frames.
+    private long creditedByteCount;
 
     // The answered calls that Refill has already turned into frames and prepaid resets.
     private long creditedCallCount;
@@ -47,6 +51,16 @@ internal sealed class FrameBudget(TimeProvider time)
     private double balance = MaxBurstFrames;
     private long lastRefillTimestamp = time.GetTimestamp();
 
+    // The frames beyond the budget since it was last full. They add up over several reads, because a read through TLS
+    // returns only 4 KiB, and the pause after it pays off its debt.
+    private double excessFrames;
+
+    /// <summary>Whether the client has exceeded its budget by far.</summary>
+    public bool IsFlooded => excessFrames > MaxExcessFrames;
+
+    /// <summary>The number of bytes sent to the client.</summary>
+    public long SentByteCount => Interlocked.Read(ref sentByteCount);
+
     /// <summary>The number of answered calls.</summary>
     public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
 
@@ -54,7 +68,7 @@ internal sealed class FrameBudget(TimeProvider time)
     public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
 
     /// <summary>Counts bytes sent to the client.</summary>
-    public void RecordSentBytes(int bytes) => Interlocked.Add(ref uncreditedSentBytes, bytes);
+    public void RecordSentBytes(int bytes) => Interlocked.Add(ref sentByteCount, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
     /// <param name="controlFrames">The number of control frames, not counting resets.</param>
@@ -71,14 +85,15 @@ internal sealed class FrameBudget(TimeProvider time)
         var coveredResets = Math.Min(earlyResets, prepaidResets);
         prepaidResets -= coveredResets;
         var chargedResets = earlyResets - coveredResets;
-        balance -= controlFrames;
-        balance -= chargedResets * FramesChargedPerEarlyReset;
+        var chargedFrames = controlFrames + (chargedResets * FramesChargedPerEarlyReset);
+        balance -= chargedFrames;
         if (balance >= 0)
         {
             return TimeSpan.Zero;
         }
 
         var owedFrames = -balance;
+        excessFrames += Math.Min(chargedFrames, owedFrames);
         return TimeSpan.FromSeconds(owedFrames / FramesPerSecond);
     }
 
@@ -95,10 +110,13 @@ internal sealed class FrameBudget(TimeProvider time)
         lastRefillTimestamp = now;
 
         // Bytes that do not earn a whole frame stay for the next refill.
-        var framesForBytes = Interlocked.Read(ref uncreditedSentBytes) / SentBytesPerEarnedFrame;
-        var creditedBytes = framesForBytes * SentBytesPerEarnedFrame;
-        Interlocked.Add(ref uncreditedSentBytes, -creditedBytes);
+        var framesForBytes = (SentByteCount - creditedByteCount) / SentBytesPerEarnedFrame;
+        creditedByteCount += framesForBytes * SentBytesPerEarnedFrame;
 
         balance = Math.Min(MaxBurstFrames, balance + framesForTime + framesForBytes + framesForCalls);
+        if (balance >= MaxBurstFrames)
+        {
+            excessFrames = 0;
+        }
     }
 }

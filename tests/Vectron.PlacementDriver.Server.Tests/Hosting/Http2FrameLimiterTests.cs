@@ -141,6 +141,22 @@ public sealed class Http2FrameLimiterTests
         pauses.Should().BeEmpty();
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(2, false)]
+    public async Task Read_SmallExcesses_AddUpToAFloodUnlessTheBudgetRefills(int quietSeconds, bool isFlooded)
+    {
+        await SendAsync([.. CreatePreface(), .. CreateFrames(FrameType.Ping, 1_300, payloadLength: 8)]);
+        budget.IsFlooded.Should().BeFalse();
+        time.Advance(pauses.Single() + TimeSpan.FromSeconds(quietSeconds));
+
+        var pingCount = (quietSeconds * FrameBudget.FramesPerSecond) + 300;
+        await SendAsync(CreateFrames(FrameType.Ping, pingCount, payloadLength: 8));
+
+        pauses.Should().HaveCount(2);
+        budget.IsFlooded.Should().Be(isFlooded);
+    }
+
     [Fact]
     public async Task Read_ByteByByteWithoutConsuming_CountsEachFrameOnce()
     {

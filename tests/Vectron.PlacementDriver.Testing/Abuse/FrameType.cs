@@ -9,6 +9,7 @@ public enum FrameType
     ResetStream = 3,
     Settings = 4,
     Ping = 6,
+    GoAway = 7,
     WindowUpdate = 8,
     Continuation = 9,
 }

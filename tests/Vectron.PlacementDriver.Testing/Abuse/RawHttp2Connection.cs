@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 
 namespace Vectron.PlacementDriver.Testing.Abuse;
 
 /// <summary>
-/// A plain-text HTTP/2 connection that sends arbitrary frames. It reads only when the test asks it to, so the server
+/// An HTTP/2 connection that sends arbitrary frames. It reads only when the test asks it to, so the server
 /// also has to cope with unread responses. Frames are buffered until <see cref="FlushAsync"/> is called.
 /// </summary>
 public sealed class RawHttp2Connection : IAsyncDisposable
@@ -18,10 +19,13 @@ public sealed class RawHttp2Connection : IAsyncDisposable
 
     private readonly TcpClient socket = new(new IPEndPoint(SourceAddress, 0)) { NoDelay = true };
     private readonly MemoryStream sendBuffer = new();
+    private SslStream? tls;
 
     private RawHttp2Connection()
     {
     }
+
+    private Stream Stream => tls ?? (Stream)socket.GetStream();
 
     /// <summary>Connects and queues the connection preface with the given settings, which may be empty.</summary>
     public static async Task<RawHttp2Connection> ConnectAsync(Uri server, CancellationToken cancellationToken, params byte[] settings)
@@ -44,9 +48,13 @@ public sealed class RawHttp2Connection : IAsyncDisposable
 
     /// <summary>Encodes the headers of a call to the placement service as a header block.</summary>
     public static byte[] EncodeCallHeaders(string method) =>
+        EncodeHeaders("/vectron.placementdriver.v1.PlacementService/" + method);
+
+    /// <summary>Encodes the headers of any gRPC call as a header block.</summary>
+    public static byte[] EncodeHeaders(string path) =>
     [
         .. EncodeField(":method", "POST"), .. EncodeField(":scheme", "http"),
-        .. EncodeField(":path", "/vectron.placementdriver.v1.PlacementService/" + method), .. EncodeField(":authority", "localhost"),
+        .. EncodeField(":path", path), .. EncodeField(":authority", "localhost"),
         .. EncodeField("content-type", "application/grpc"), .. EncodeField("te", "trailers"),
     ];
 
@@ -55,6 +63,13 @@ public sealed class RawHttp2Connection : IAsyncDisposable
 
     /// <summary>Encodes a header field that is added to the dynamic table. See RFC 7541 section 6.2.1.</summary>
     public static byte[] EncodeIndexedField(string name, string value) => [0x40, .. EncodeString(name), .. EncodeString(value)];
+
+    /// <summary>Performs a TLS handshake. Call this method before the first flush.</summary>
+    public Task StartTlsAsync(SslClientAuthenticationOptions options, CancellationToken cancellationToken)
+    {
+        tls = new SslStream(socket.GetStream());
+        return tls.AuthenticateAsClientAsync(options, cancellationToken);
+    }
 
     /// <summary>Adds a frame to the send buffer. See RFC 9113 section 4.1.</summary>
     public void WriteFrame(FrameType type, byte flags, int streamId, ReadOnlySpan<byte> payload) =>
@@ -80,7 +95,7 @@ public sealed class RawHttp2Connection : IAsyncDisposable
     /// <exception cref="IOException">The server closed the connection, which it is allowed to do.</exception>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        await socket.GetStream().WriteAsync(sendBuffer.GetBuffer().AsMemory(0, (int)sendBuffer.Length), cancellationToken).ConfigureAwait(false);
+        await Stream.WriteAsync(sendBuffer.GetBuffer().AsMemory(0, (int)sendBuffer.Length), cancellationToken).ConfigureAwait(false);
         sendBuffer.SetLength(0);
     }
 
@@ -90,8 +105,8 @@ public sealed class RawHttp2Connection : IAsyncDisposable
         var header = new byte[9];
         while (true)
         {
-            await socket.GetStream().ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
-            await socket.GetStream().ReadExactlyAsync(new byte[BinaryPrimitives.ReadInt32BigEndian(header) >> 8], cancellationToken).ConfigureAwait(false);
+            await Stream.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
+            await Stream.ReadExactlyAsync(new byte[BinaryPrimitives.ReadInt32BigEndian(header) >> 8], cancellationToken).ConfigureAwait(false);
             if (BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)) == streamId)
             {
                 return (FrameType)header[3];
@@ -107,7 +122,7 @@ public sealed class RawHttp2Connection : IAsyncDisposable
         using var timeout = new CancellationTokenSource(timeLimit);
         try
         {
-            return await socket.GetStream().ReadAsync(new byte[1], timeout.Token).ConfigureAwait(false) > 0;
+            return await Stream.ReadAsync(new byte[1], timeout.Token).ConfigureAwait(false) > 0;
         }
         catch (OperationCanceledException)
         {
@@ -118,6 +133,11 @@ public sealed class RawHttp2Connection : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         socket.Dispose();
+        if (tls is not null)
+        {
+            await tls.DisposeAsync().ConfigureAwait(false);
+        }
+
         await sendBuffer.DisposeAsync().ConfigureAwait(false);
     }
 
