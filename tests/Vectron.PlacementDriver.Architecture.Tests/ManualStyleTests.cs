@@ -8,15 +8,11 @@ public sealed partial class ManualStyleTests
 {
     private const int MaxPageBytes = 15_000;
 
-    // No other page may name earlier releases, so this one cannot be split. It gains a section with each release.
-    private const string UpgradeGuide = "docs/upgrading.md";
-    private const int MaxUpgradeGuideBytes = 16_000;
-
     private static readonly string[] Pages = [Path.Combine(Repository.Root, "README.md"), .. Repository.GetFiles("docs", "*.md")];
 
     [Fact]
-    public void EveryPage_IsWithinItsSizeLimit() =>
-        Pages.Where(page => new FileInfo(page).Length > GetMaxBytes(page))
+    public void EveryPage_IsAtMost15Kilobytes() =>
+        Pages.Where(page => new FileInfo(page).Length > MaxPageBytes)
             .Select(Repository.GetRelativePath).Should().BeEmpty();
 
     [Fact]
@@ -37,11 +33,9 @@ public sealed partial class ManualStyleTests
         Pages.Select(page => page.ToUpperInvariant()).Should().OnlyHaveUniqueItems();
 
     [Fact]
-    public void FeatureLevelsAndEarlierReleases_AreNamedOnlyInTheUpgradeGuide() =>
-        Pages.Where(page => EarlierVersionRegex().IsMatch(File.ReadAllText(page))).Select(Repository.GetRelativePath).Should().Equal("docs/upgrading.md");
-
-    private static int GetMaxBytes(string page) =>
-        Repository.GetRelativePath(page) == UpgradeGuide ? MaxUpgradeGuideBytes : MaxPageBytes;
+    public void FeatureLevelsAndEarlierReleases_AreNamedOnlyInTheUpgradeGuideAndTheChangelog() =>
+        Pages.Where(page => EarlierVersionRegex().IsMatch(File.ReadAllText(page))).Select(Repository.GetRelativePath)
+            .Should().BeEquivalentTo("docs/upgrading.md", "docs/CHANGELOG.md");
 
     // A level's number may follow a link, as in "[feature level](upgrading.md) 2".
     [GeneratedRegex(@"\blevels?(?:\]\([^)]*\))?\s+\d|\b(?:first|earlier)\s+(?:release|version)", RegexOptions.IgnoreCase)]
