@@ -32,7 +32,14 @@ public sealed class CodeBlockTests
             ("container-recovery.md", "kubectl delete pvc"),
             ("container-recovery.md", "-- vectron-pd verify"),
         ],
-        ["needs Vectron's own programs"] = [("connect.md", "bin/worker"), ("connect.md", "bin/apigateway")],
+        ["needs Vectron's own programs"] =
+        [
+            ("connect.md", "bin/worker"),
+            ("connect.md", "bin/apigateway"),
+            ("first-vector.md", "bin/worker"),
+            ("first-vector.md", "bin/apigateway"),
+            ("first-vector.md", "/v1/collections"),
+        ],
         ["is run by .ci/packages"] =
             [("api.md", "dotnet add"), ("api.md", "nuget.config"), ("installation.md", "dotnet tool install")],
         ["needs root and systemd"] =

@@ -5,7 +5,7 @@ stop node
 
 as=node example getting-started.md 'dotnet run --project src/Vectron.PlacementDriver.Server' >>node.log &
 await_ready localhost:8001
-example getting-started.md 'curl localhost:8001/readyz'
+http_proxy=http://127.0.0.1:9 example getting-started.md 'Cli -c Release -- status'
 example command-line.md 'completion bash'
 
 as=simulator extra='--beat 500ms' example getting-started.md '--workers 5' &
