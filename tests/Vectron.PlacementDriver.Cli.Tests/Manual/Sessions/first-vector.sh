@@ -1,6 +1,6 @@
 # The driver's part of "Your first vector". The sample worker stands in for Vectron's, and vectron-pd for its gateway.
 as=node example first-vector.md '-replication-factor 1' >>node.log &
-await prints '<title>' curl --silent --fail localhost:8001/
+await prints '<title>' curl --silent --fail --location localhost:8001/
 
 as=worker vectron-pd-samples worker localhost:6001 >>worker.log &
 await prints '1 up' vectron-pd status
