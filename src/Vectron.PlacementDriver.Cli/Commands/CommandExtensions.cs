@@ -28,6 +28,28 @@ internal static class CommandExtensions
         return command;
     }
 
+    /// <summary>Like <see cref="WithReport"/>, but ignores the driver's address and the credentials for it.</summary>
+    public static Command WithOfflineReport(this Command command, Func<ParseResult, Report> buildReport)
+    {
+        command.SetAction((parsed, _) => Task.FromResult((int)RunOffline(parsed, buildReport)));
+        return command;
+    }
+
+    private static ExitCode RunOffline(ParseResult parsed, Func<ParseResult, Report> buildReport)
+    {
+        try
+        {
+            var report = buildReport(parsed);
+            CommandOutput.Show(report, GlobalOptions.IsJsonOutput(parsed));
+            return report.ExitCode;
+        }
+        catch (Exception failure) when (MapException(failure) is { } error)
+        {
+            CommandOutput.WriteError(error.Message);
+            return error.Code;
+        }
+    }
+
     private static async Task<ExitCode> RunAsync(
         ParseResult parsed, Func<Session, CancellationToken, Task<ExitCode>> run, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
+using Vectron.PlacementDriver.Cli.Commands.Certs;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
 using Vectron.PlacementDriver.Cli.Commands.Collections;
 using Vectron.PlacementDriver.Cli.Commands.Scheduling;
@@ -54,6 +55,7 @@ internal static class CommandTree
             MembersCommand.Build(),
             LeaderCommand.Build(),
             HaproxyConfigCommand.Build(),
+            CertsCommand.Build(),
             WorkersCommand.Build(),
             CollectionsCommand.Build(),
             ShardsCommand.Build(),

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(BackupListReport))]
 [JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(CertificatesReport))]
 [JsonSerializable(typeof(CollectionsReport))]
 [JsonSerializable(typeof(DoctorReport))]
 [JsonSerializable(typeof(DryRunReport))]

@@ -19,6 +19,8 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     [
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
         "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion", "haproxy-config",
+        "certs-create-ca", "certs-create-node", "certs-create-worker", "certs-create-gateway", "certs-create-operator",
+        "certs-list", "certs-renew",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.

@@ -1,0 +1,157 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Certificates;
+
+/// <summary>A certificate authority with its private key. Another tool may have made it.</summary>
+internal sealed class Authority : IDisposable
+{
+    private const int SerialNumberBytes = 16;
+
+    // A new certificate must also be valid on a machine whose clock is behind.
+    private static readonly TimeSpan Backdating = TimeSpan.FromHours(1);
+
+    private readonly X509Certificate2 certificate;
+    private readonly TimeProvider time;
+
+    private Authority(X509Certificate2 certificate, TimeProvider time)
+    {
+        this.certificate = certificate;
+        this.time = time;
+    }
+
+    /// <summary>When the authority expires.</summary>
+    public DateTimeOffset Expiry => certificate.NotAfter;
+
+    /// <summary>Creates an authority, and writes its two files.</summary>
+    /// <exception cref="RefusedException">One of the files exists.</exception>
+    public static void Create(string certificatePath, string keyPath, TimeSpan lifetime, TimeProvider time)
+    {
+        if (Array.Find([certificatePath, keyPath], Path.Exists) is { } existing)
+        {
+            throw new RefusedException(
+                $"{existing} exists, and an authority is never overwritten. For a new one, use another --dir");
+        }
+
+        var now = time.GetUtcNow();
+        using var key = CertificateRequests.CreateKey();
+        using var created = CertificateRequests.ForAuthority(key).CreateSelfSigned(now - Backdating, now + lifetime);
+        PemWriter.Create(keyPath, key.ExportPkcs8PrivateKeyPem(), isSecret: true);
+        try
+        {
+            PemWriter.Create(certificatePath, created.ExportCertificatePem(), isSecret: false);
+        }
+        catch
+        {
+            // The key has signed nothing yet, and would block the next attempt.
+            File.Delete(keyPath);
+            throw;
+        }
+    }
+
+    /// <summary>Reads an authority. If the certificate file holds several, the key selects one.</summary>
+    /// <exception cref="UsageException">A file is missing, or the key belongs to no authority in the file.</exception>
+    /// <exception cref="RefusedException">The authority has expired.</exception>
+    public static Authority Load(string certificatePath, string keyPath, TimeProvider time)
+    {
+        if (!File.Exists(certificatePath))
+        {
+            throw new UsageException($"{certificatePath} does not exist: give --dir, or run 'certs create-ca' first");
+        }
+
+        if (!File.Exists(keyPath))
+        {
+            throw new UsageException($"{keyPath} does not exist: give the authority's key with --ca-key");
+        }
+
+        var keyPem = PemFile.Read(keyPath);
+        var match = CertificateFile.Read(certificatePath).Certificates
+            .Where(CertificateFile.IsAuthority)
+            .OrderByDescending(candidate => candidate.NotAfter)
+            .Select(candidate => TryAttachKey(candidate, keyPem))
+            .FirstOrDefault(withKey => withKey is not null)
+            ?? throw new UsageException(
+                $"{keyPath} does not hold the unencrypted private key of an authority in {certificatePath}");
+
+        var authority = new Authority(match, time);
+        if (authority.Expiry <= time.GetUtcNow())
+        {
+            var expiry = Display.FormatTime(authority.Expiry.ToUnixTimeMilliseconds());
+            throw new RefusedException($"the authority in {certificatePath} expired at {expiry}: create a new one");
+        }
+
+        return authority;
+    }
+
+    /// <summary>Creates a key and its certificate, and returns both as one PEM text.</summary>
+    public string IssueWithNewKey(CertificateHolder holder, TimeSpan lifetime)
+    {
+        using var key = CertificateRequests.CreateKey();
+        return $"{Issue(holder, new PublicKey(key), lifetime)}\n{key.ExportPkcs8PrivateKeyPem()}";
+    }
+
+    /// <summary>Returns a certificate for a key, as PEM. It expires with the authority at the latest.</summary>
+    public string Issue(CertificateHolder holder, PublicKey key, TimeSpan lifetime)
+    {
+        var request = CertificateRequests.ForHolder(holder, key);
+        if (certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } keyId)
+        {
+            request.CertificateExtensions.Add(
+                X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(keyId));
+        }
+
+        using var ecdsaKey = certificate.GetECDsaPrivateKey();
+        using var rsaKey = certificate.GetRSAPrivateKey();
+        var signer = ecdsaKey is not null
+            ? X509SignatureGenerator.CreateForECDsa(ecdsaKey)
+            : X509SignatureGenerator.CreateForRSA(rsaKey!, RSASignaturePadding.Pkcs1);
+        var now = time.GetUtcNow();
+        var expiry = now + lifetime < Expiry ? now + lifetime : Expiry;
+        var serialNumber = RandomNumberGenerator.GetBytes(SerialNumberBytes);
+        using var issued = request.Create(certificate.SubjectName, signer, now - Backdating, expiry, serialNumber);
+
+        // An intermediate authority follows the certificate, so that others need to know only the root.
+        var isRoot = certificate.SubjectName.RawData.SequenceEqual(certificate.IssuerName.RawData);
+        var issuedPem = issued.ExportCertificatePem();
+        return isRoot ? issuedPem : $"{issuedPem}\n{certificate.ExportCertificatePem()}";
+    }
+
+    /// <summary>Whether this authority signed a certificate, which may have expired.</summary>
+    public bool HasSigned(X509Certificate2 other)
+    {
+        using var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.Add(certificate);
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+
+        // The chain as a whole is invalid if the authority is an intermediate one, so only its first link counts.
+        _ = chain.Build(other);
+        if (chain.ChainElements is not [var leaf, var issuer, ..])
+        {
+            return false;
+        }
+
+        var isForged = leaf.ChainElementStatus.Any(status => status.Status == X509ChainStatusFlags.NotSignatureValid);
+        return !isForged && issuer.Certificate.RawData.SequenceEqual(certificate.RawData);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => certificate.Dispose();
+
+    // Returns null if the text has no private key for the certificate.
+    private static X509Certificate2? TryAttachKey(X509Certificate2 candidate, string keyPem)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(candidate.ExportCertificatePem(), keyPem);
+        }
+        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Certificates;
+
+/// <summary>The content of a PEM file.</summary>
+/// <param name="Path">The file's path.</param>
+/// <param name="Certificates">Its certificates, in order; empty if it holds only a key.</param>
+/// <param name="HasKey">Whether it holds a private key.</param>
+internal sealed record CertificateFile(string Path, ImmutableArray<X509Certificate2> Certificates, bool HasKey)
+{
+    /// <summary>The holder that the first certificate names; null if it names none.</summary>
+    public CertificateHolder? Holder =>
+        Certificates is [var first, ..] && !IsAuthority(first) ? CertificateHolder.Read(first) : null;
+
+    /// <summary>Returns the paths of a directory's files that are named like a certificate, in order.</summary>
+    /// <exception cref="UsageException">The directory does not exist.</exception>
+    public static string[] FindAll(string directory)
+    {
+        if (!Directory.Exists(directory))
+        {
+            var problem = File.Exists(directory) ? "is not a directory" : "does not exist";
+            throw new UsageException($"{directory} {problem}: give the certificates' directory with --dir");
+        }
+
+        return [.. Directory.GetFiles(directory).Where(HasCertificateExtension).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Reads a file.</summary>
+    /// <exception cref="InvalidDataException">It is damaged, or holds neither a certificate nor a key.</exception>
+    public static CertificateFile Read(string path)
+    {
+        // Opening a named pipe would wait for a writer. Pipes, sockets and devices all have a length of 0.
+        var file = new FileInfo(path);
+        if ((file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Length: 0 })
+        {
+            throw new InvalidDataException($"{path} is empty or not a regular file");
+        }
+
+        var text = PemFile.Read(path);
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPem(text);
+        }
+        catch (CryptographicException failure)
+        {
+            throw new InvalidDataException($"{path} has a damaged certificate: {failure.Message}", failure);
+        }
+
+        var hasKey = text.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+        var isKeyOnly = hasKey && !text.Contains("CERTIFICATE-----", StringComparison.Ordinal);
+        if (certificates.Count == 0 && !isKeyOnly)
+        {
+            throw new InvalidDataException($"{path} holds no intact certificate in PEM format");
+        }
+
+        return new CertificateFile(path, [.. certificates], hasKey);
+    }
+
+    /// <summary>Whether a certificate may sign others.</summary>
+    public static bool IsAuthority(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(limits => limits.CertificateAuthority);
+
+    private static bool HasCertificateExtension(string path) =>
+        System.IO.Path.GetExtension(path).ToUpperInvariant() is ".PEM" or ".CRT";
+}

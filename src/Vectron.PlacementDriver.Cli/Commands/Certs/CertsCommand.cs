@@ -1,0 +1,56 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Certificates;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Reports;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Certs;
+
+/// <summary><c>certs</c>: groups the commands for certificates, and runs <c>create-ca</c> and <c>list</c>.</summary>
+internal static class CertsCommand
+{
+    private static readonly Option<int> AuthorityDays = CertsOptions.CreateDaysOption(defaultDays: 3650);
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build() => new("certs", "Creates, lists and renews certificates for TLS; needs no cluster")
+    {
+        new Command("create-ca", "Creates the authority that signs all other certificates; never overwrites one")
+        {
+            CertsOptions.Dir, CertsOptions.CaKey, AuthorityDays,
+        }.WithOfflineReport(CreateAuthority),
+        CreateCertificateCommand.BuildForNode(),
+        CreateCertificateCommand.BuildForClients(
+            CertificateHolder.WorkerRole,
+            argumentName: "address",
+            "Each worker's -raft-addr, or a reranker's gRPC address"),
+        CreateCertificateCommand.BuildForClients(
+            CertificateHolder.GatewayRole, argumentName: "name", "Each gateway's name, for the audit log"),
+        CreateCertificateCommand.BuildForClients(
+            CertificateHolder.OperatorRole, argumentName: "name", "Each operator's name, for the audit log"),
+        new Command("list", "Lists identities and expiry dates; exits with 7 if a file is expired or unreadable")
+        {
+            CertsOptions.Dir,
+        }.WithOfflineReport(List),
+        RenewCertificatesCommand.Build(),
+    };
+
+    private static CertificatesReport CreateAuthority(ParseResult parsed)
+    {
+        var (certificatePath, keyPath) = CertsOptions.GetAuthorityPaths(parsed);
+        var lifetime = CertsOptions.GetLifetime(parsed, AuthorityDays);
+        Authority.Create(certificatePath, keyPath, lifetime, TimeProvider.System);
+        CommandOutput.WriteNote($"Keep {keyPath} secret, and back it up: it can sign any identity.");
+        return CertificatesReport.Of([certificatePath], TimeProvider.System);
+    }
+
+    private static CertificatesReport List(ParseResult parsed)
+    {
+        var directory = CertsOptions.GetDirectory(parsed);
+        var report = CertificatesReport.Of(CertificateFile.FindAll(directory), TimeProvider.System);
+        if (report is { Certificates.IsEmpty: true, Problems.IsEmpty: true })
+        {
+            throw new NotFoundException($"{directory} has no certificate in a .pem or .crt file");
+        }
+
+        return report;
+    }
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Serialization;
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Certificates;
+using Vectron.PlacementDriver.Cli.Output;
+
+namespace Vectron.PlacementDriver.Cli.Reports;
+
+/// <summary>The output of <c>certs</c>: the files that it wrote or found.</summary>
+/// <param name="Certificates">A row for each holder and each authority.</param>
+/// <param name="Problems">Why other files cannot be read. Each problem names its file.</param>
+internal sealed record CertificatesReport(
+    ImmutableArray<CertificatesReport.CertificateRow> Certificates, ImmutableArray<string> Problems) : Report
+{
+    /// <inheritdoc/>
+    [JsonIgnore]
+    public override ExitCode ExitCode =>
+        Problems.IsEmpty && !Certificates.Any(row => row.Expired) ? ExitCode.Done : ExitCode.No;
+
+    /// <summary>Reads files, and describes them.</summary>
+    public static CertificatesReport Of(IEnumerable<string> paths, TimeProvider time)
+    {
+        List<CertificateRow> rows = [];
+        List<string> problems = [];
+        foreach (var path in paths)
+        {
+            try
+            {
+                rows.AddRange(CreateRows(CertificateFile.Read(path), time.GetUtcNow()));
+            }
+            catch (Exception failure)
+                when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
+            {
+                problems.Add(failure.Message);
+            }
+        }
+
+        return new CertificatesReport([.. rows], [.. problems]);
+    }
+
+    /// <inheritdoc/>
+    public override void Render(IAnsiConsole console)
+    {
+        var table = new TextTable("file", "identity", "hosts", "expires", "note");
+        foreach (var row in Certificates)
+        {
+            table.AddTextRow(
+                row.File,
+                row.Identity ?? row.Subject,
+                string.Join(", ", row.Hosts),
+                Display.FormatTime(row.ExpiryUnixMs),
+                string.Join(", ", GetNotes(row)));
+        }
+
+        Display.WriteTable(console, table);
+        foreach (var problem in Problems)
+        {
+            console.WriteLine($"warning: {problem}");
+        }
+    }
+
+    private static IEnumerable<CertificateRow> CreateRows(CertificateFile file, DateTimeOffset now)
+    {
+        // A file of authorities may hold several. In a holder's file, the others are its issuers.
+        var shown = file.Certificates.All(CertificateFile.IsAuthority) ? file.Certificates : file.Certificates[..1];
+        return shown.Select(certificate => CreateRow(file, certificate, now));
+    }
+
+    private static CertificateRow CreateRow(CertificateFile file, X509Certificate2 certificate, DateTimeOffset now)
+    {
+        var holder = file.Holder;
+        var expiry = new DateTimeOffset(certificate.NotAfter);
+        return new CertificateRow(
+            file.Path,
+            holder?.Identity,
+            certificate.Subject,
+            holder?.Hosts ?? [],
+            expiry.ToUnixTimeMilliseconds(),
+            Expired: expiry <= now,
+            CertificateFile.IsAuthority(certificate),
+            file.HasKey);
+    }
+
+    private static IEnumerable<string> GetNotes(CertificateRow row)
+    {
+        if (row.Expired)
+        {
+            yield return "expired";
+        }
+
+        if (row.Identity is null)
+        {
+            yield return row.IsAuthority ? "authority" : "no identity";
+        }
+
+        if (row.HasKey)
+        {
+            yield return "holds the key";
+        }
+    }
+
+    /// <summary>One certificate. <c>Identity</c> is null for an authority, and if the certificate names none.</summary>
+    internal sealed record CertificateRow(
+        string File,
+        string? Identity,
+        string Subject,
+        ImmutableArray<string> Hosts,
+        long ExpiryUnixMs,
+        bool Expired,
+        bool IsAuthority,
+        bool HasKey);
+}

@@ -1,0 +1,108 @@
+using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Cli.Certificates;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Certificates;
+
+/// <summary>Tests <c>certs renew</c>, and how <c>certs list</c> shows what needs attention.</summary>
+public sealed class RenewCertificatesTests : IDisposable
+{
+    private static readonly CertificateHolder Anna = CertificateHolder.ForClient(1, "operator", "anna");
+
+    private readonly CertsDirectory certs = new();
+
+    public void Dispose() => certs.Dispose();
+
+    [Fact]
+    public async Task Renew_KeepsTheNamesAndTheAuthority_ButChangesTheKeyAndTheExpiry()
+    {
+        await certs.PrepareAsync("create-ca", "create-node 1 pd1 10.0.0.1 --days 1 --cluster-id 7");
+        var authorityPem = await File.ReadAllTextAsync(certs["ca.pem"]);
+        using var old = certs.ReadWithKey("node-1.pem");
+
+        await certs.PrepareAsync("renew --days 30");
+
+        using var renewed = certs.ReadWithKey("node-1.pem");
+        renewed.Extensions["2.5.29.17"]!.RawData.Should().Equal(old.Extensions["2.5.29.17"]!.RawData);
+        renewed.GetPublicKey().Should().NotEqual(old.GetPublicKey());
+        (renewed.NotAfter - renewed.NotBefore).Should().Be(TimeSpan.FromDays(30) + TimeSpan.FromHours(1));
+        certs.IsTrusted("node-1.pem").Should().BeTrue();
+        (await File.ReadAllTextAsync(certs["ca.pem"])).Should().Be(authorityPem);
+    }
+
+    [Fact]
+    public async Task Renew_OneFileForAnotherCluster_ChangesOnlyThatIdentity()
+    {
+        await certs.PrepareAsync("create-ca", "create-gateway a b", $"renew {certs["gateway-b.pem"]} --cluster-id 2");
+
+        (await certs.RunAsync("list")).Output.Should().ContainAll("vectron://1/gateway/a", "vectron://2/gateway/b");
+    }
+
+    [Fact]
+    public async Task Renew_AnExpiredCertificateWithItsKeyInAnotherFile_KeepsThatKey()
+    {
+        await certs.PrepareAsync("create-ca");
+        using var authority = Authority.Load(certs["ca.pem"], certs["ca.key"], TimeProvider.System);
+        using var key = CertificateRequests.CreateKey();
+        var expiredPem = authority.Issue(Anna, new PublicKey(key), TimeSpan.FromMinutes(-1));
+        await File.WriteAllTextAsync(certs["anna.CRT"], expiredPem);
+        await File.WriteAllTextAsync(certs["anna-key.pem"], key.ExportPkcs8PrivateKeyPem());
+        var list = await certs.RunAsync("list");
+        list.ExitCode.Should().Be((int)ExitCode.No);
+        list.Output.Should().Match("*operator/anna*expired*");
+
+        await certs.PrepareAsync("renew", "list");
+
+        using var renewed = X509Certificate2.CreateFromPemFile(certs["anna.CRT"], certs["anna-key.pem"]);
+        certs.IsTrusted("anna.CRT").Should().BeTrue();
+    }
+
+    [Fact]
+    public async Task Renew_ACertificateOfAnotherAuthority_IsRefused()
+    {
+        await using var other = TestAuthority.Create();
+        await certs.PrepareAsync("create-ca", "create-gateway edge");
+        File.Copy(other.IssueCertificateFiles("anna", Anna.Identity).Certificate, certs["stranger.pem"]);
+
+        await certs.ShouldRefuseAsync("renew", ExitCode.Refused, "stranger.pem was not signed by this authority");
+    }
+
+    [Fact]
+    public async Task Renew_ACertificateThatOnlyNamesTheAuthority_IsRefused()
+    {
+        await certs.PrepareAsync("create-ca");
+        using var root = X509Certificate2.CreateFromPemFile(certs["ca.pem"], certs["ca.key"]);
+        using var key = CertificateRequests.CreateKey();
+        using var forged = CertificateRequests.ForHolder(Anna, new PublicKey(key))
+            .Create(root.SubjectName, X509SignatureGenerator.CreateForECDsa(key), root.NotBefore, root.NotAfter, [1]);
+        await File.WriteAllTextAsync(certs["forged.pem"], forged.ExportCertificatePem());
+
+        await certs.ShouldRefuseAsync("renew", ExitCode.Refused, "forged.pem was not signed by this authority");
+    }
+
+    [Fact]
+    public async Task Renew_TheAuthority_IsRefused()
+    {
+        await certs.PrepareAsync("create-ca");
+
+        await certs.ShouldRefuseAsync($"renew {certs["ca.pem"]}", ExitCode.Refused, "is not for a node");
+    }
+
+    [Fact]
+    public async Task DamagedFile_IsNamedByList_AndStopsARenewal()
+    {
+        await certs.PrepareAsync("create-ca", "create-gateway a b");
+        var text = await File.ReadAllTextAsync(certs["gateway-b.pem"]);
+        await File.WriteAllTextAsync(certs["gateway-b.pem"], text[..99]);
+
+        var list = await certs.RunAsync("list");
+
+        list.ExitCode.Should().Be((int)ExitCode.No);
+        list.Output.Should().ContainAll("vectron://1/gateway/a", "gateway-b.pem holds no intact certificate");
+        await certs.ShouldRefuseAsync("renew", ExitCode.No, "gateway-b.pem holds no intact certificate");
+    }
+
+    [Fact]
+    public Task List_AnEmptyDirectory_FindsNothing() =>
+        certs.ShouldRefuseAsync("list", ExitCode.NotFound, "has no certificate");
+}
