@@ -11,6 +11,11 @@ namespace Vectron.PlacementDriver.Shared;
 /// </remarks>
 internal static class Dialer
 {
+    /// <summary>
+    /// The shortest delay between attempts that RFC 8305 recommends. Several must fit into a node's connect timeout.
+    /// </summary>
+    public static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Connects to the server that a handler asks for.</summary>
     public static ValueTask<Stream> DialAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken) =>
@@ -23,40 +28,101 @@ internal static class Dialer
         var endpoints = addresses
             .Where(address => Socket.OSSupportsIPv6 || address.AddressFamily == AddressFamily.InterNetwork)
             .Select(address => new IPEndPoint(address, server.Port));
-        return await ConnectToAnyAsync(endpoints, ConnectAsync, cancellationToken).ConfigureAwait(false);
+        return await ConnectToAnyAsync(endpoints, ConnectAsync, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(false);
     }
 
-    /// <summary>Tries a server's addresses in turn, and returns the first connection.</summary>
+    /// <summary>
+    /// Returns the first connection to any of a server's addresses, as in RFC 8305. The next attempt starts when one
+    /// fails, or after <see cref="AttemptDelay"/>. Earlier attempts continue meanwhile.
+    /// </summary>
     /// <remarks>
-    /// A socket can do that too, but reports only the last error. An unusable address, such as ::1 without IPv6, would
-    /// then hide that the server's port refuses connections.
+    /// A socket tries addresses too, but waits for each, and reports only the last error. An unusable address, such as
+    /// ::1 without IPv6, would then hide that the server's port refuses connections.
     /// </remarks>
     /// <exception cref="SocketException">The host's last answer, or the first error if it never answered.</exception>
     public static async ValueTask<Stream> ConnectToAnyAsync(
-        IEnumerable<IPEndPoint> endpoints, Func<IPEndPoint, CancellationToken, ValueTask<Stream>> connect,
-        CancellationToken cancellationToken)
+        IEnumerable<IPEndPoint> endpoints, Func<IPEndPoint, CancellationToken, Task<Stream>> connect,
+        TimeProvider time, CancellationToken cancellationToken)
     {
+        using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var untried = new Queue<IPEndPoint>(AlternateFamilies(endpoints));
+        var attempts = new List<Task<Stream>>();
         SocketException? failure = null;
-        foreach (var endpoint in endpoints)
+        try
         {
-            try
+            while (untried.Count > 0 || attempts.Count > 0)
             {
-                return await connect(endpoint, cancellationToken).ConfigureAwait(false);
-            }
-            catch (SocketException e)
-            {
-                var hasHostAnswered = e.SocketErrorCode is SocketError.ConnectionRefused or SocketError.ConnectionReset;
-                if (failure is null || hasHostAnswered)
+                if (untried.TryDequeue(out var endpoint))
                 {
-                    failure = e;
+                    attempts.Add(connect(endpoint, race.Token));
+                }
+
+                var delay = untried.Count > 0 ? AttemptDelay : Timeout.InfiniteTimeSpan;
+                if (await WaitForAnyAsync(attempts, delay, time).ConfigureAwait(false) is not { } ended)
+                {
+                    continue;
+                }
+
+                attempts.Remove(ended);
+                try
+                {
+                    return await ended.ConfigureAwait(false);
+                }
+                catch (SocketException e)
+                {
+                    failure = HasHostAnswered(e) ? e : failure ?? e;
                 }
             }
+        }
+        finally
+        {
+            await race.CancelAsync().ConfigureAwait(false);
+            await CloseAsync(attempts).ConfigureAwait(false);
         }
 
         throw failure ?? new SocketException((int)SocketError.NoData);
     }
 
-    private static async ValueTask<Stream> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken)
+    // A firewall often drops a whole family, so the second attempt uses the other one.
+    private static IEnumerable<IPEndPoint> AlternateFamilies(IEnumerable<IPEndPoint> endpoints) =>
+        endpoints.GroupBy(endpoint => endpoint.AddressFamily)
+            .SelectMany(family => family.Index())
+            .OrderBy(each => each.Index)
+            .Select(each => each.Item);
+
+    // Returns null if no attempt ends within the delay.
+    private static async Task<Task<Stream>?> WaitForAnyAsync(
+        List<Task<Stream>> attempts, TimeSpan delay, TimeProvider time)
+    {
+        try
+        {
+            return await Task.WhenAny(attempts).WaitAsync(delay, time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private static bool HasHostAnswered(SocketException failure) =>
+        failure.SocketErrorCode is SocketError.ConnectionRefused or SocketError.ConnectionReset;
+
+    // An attempt may have connected just before it was cancelled.
+    private static async Task CloseAsync(List<Task<Stream>> cancelledAttempts)
+    {
+        foreach (var attempt in cancelledAttempts)
+        {
+            await ((Task)attempt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (attempt.IsCompletedSuccessfully)
+            {
+                var connection = await attempt.ConfigureAwait(false);
+                await connection.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static async Task<Stream> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

@@ -2,7 +2,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>A gRPC channel can hang for good if its handler has no connect callback.</summary>
+/// <summary>
+/// Without the dialer, a gRPC channel can hang for good, and a name whose first address is silent is never reached.
+/// </summary>
 public sealed class DialerTests
 {
     [Fact]
@@ -12,5 +14,5 @@ public sealed class DialerTests
             .Where(creation => creation.Type.ToString() == nameof(SocketsHttpHandler))
             .Where(creation => !creation.ToString().Contains("Dialer.DialAsync", StringComparison.Ordinal))
             .Select(creation => Path.GetFileName(creation.SyntaxTree.FilePath))
-            .Should().Equal(["ReplayCommand.cs"], "only that handler makes no gRPC calls");
+            .Should().BeEmpty();
 }

@@ -157,7 +157,8 @@ internal sealed class ReplayCommand
             return report;
         }
 
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        var handler = new SocketsHttpHandler { ConnectCallback = Dialer.DialAsync, UseProxy = false };
+        using var http = new HttpClient(handler);
         http.Timeout = TimeSpan.FromSeconds(5);
         var states = await new NodeStateReader(http, TimeProvider.System).ReadAsync(httpAddresses, cancellationToken);
         return report with
