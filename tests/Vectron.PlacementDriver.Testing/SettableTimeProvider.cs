@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Testing;
 public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvider(start)
 {
     private TimeSpan wallClockOffset;
+    private long bootTicks;
+
+    /// <summary>Restarts the monotonic time at zero, as the boot of a machine does.</summary>
+    public void Reboot() => bootTicks = base.GetUtcNow().UtcTicks;
 
     /// <summary>Moves the wall clock forward, or backward if the offset is negative.</summary>
     public void ShiftWallClock(TimeSpan offset) => wallClockOffset += offset;
@@ -17,5 +21,5 @@ public sealed class SettableTimeProvider(DateTimeOffset start) : FakeTimeProvide
     public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + wallClockOffset;
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => base.GetUtcNow().UtcTicks;
+    public override long GetTimestamp() => base.GetUtcNow().UtcTicks - bootTicks;
 }

@@ -12,7 +12,7 @@ internal sealed class NeededWorkerList(PlacementDriverClient client, TimeProvide
     // The list expires quickly, because a worker may stop at any time during a round of scrubs, which can take minutes.
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
-    private long readTimestamp;
+    private long? readTimestamp;
 
     /// <summary>The workers' ids, as they were last read.</summary>
     public ImmutableSortedSet<ulong> Ids { get; private set; } = [];
@@ -32,7 +32,7 @@ internal sealed class NeededWorkerList(PlacementDriverClient client, TimeProvide
     {
         try
         {
-            if (time.GetElapsedTime(readTimestamp) >= MaxAge)
+            if (readTimestamp is not { } lastRead || time.GetElapsedTime(lastRead) >= MaxAge)
             {
                 await RefreshAsync(cancellationToken);
             }

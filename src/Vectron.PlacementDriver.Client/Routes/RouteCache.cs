@@ -141,7 +141,7 @@ public sealed class RouteCache : IAsyncDisposable
             {
                 refusalOrEnd = null;
                 lastNodeFailure = null;
-                currentTable = builder.Apply(update);
+                var table = builder.Apply(update);
 
                 // Only a full snapshot or a progress message confirms that the table is up to date. After a message
                 // with changes, more changes may be waiting.
@@ -150,6 +150,8 @@ public sealed class RouteCache : IAsyncDisposable
                     Volatile.Write(ref confirmedTimestamp, client.Time.GetTimestamp());
                 }
 
+                // A reader must not see the first table before the time of its confirmation.
+                currentTable = table;
                 ready.TrySetResult();
             }
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using DotNext.Diagnostics;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -20,6 +21,11 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     private const int ImmediateTimeoutMs = 1;
     private const int NoWaitMs = 0;
     private const int MaxStandbyAttempts = 10;
+
+    // The default timestamp means the machine's boot, which may be less than an election timeout ago. This one precedes
+    // the boot by more than the longest timeout. DotNext has no constructor for a negative timestamp.
+    private static readonly Timestamp LongAgo =
+        Unsafe.BitCast<long, Timestamp>(-(long)TimeSpan.FromDays(365).TotalSeconds * Stopwatch.Frequency);
 
     // Guards the two fields below, and every change into or out of standby mode that this class makes.
     private readonly SemaphoreSlim stateLock = new(1);
@@ -190,7 +196,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
     /// <summary>Lets this node vote at once, until it hears from a leader again.</summary>
     public void ForgetLeaderContact() =>
-        Timestamp.VolatileWrite(ref DotNextFields<PeerMember>.GetLastLeaderContact(engine), default);
+        Timestamp.VolatileWrite(ref DotNextFields<PeerMember>.GetLastLeaderContact(engine), LongAgo);
 
     /// <inheritdoc/>
     public void Dispose() => stateLock.Dispose();

@@ -13,6 +13,8 @@ internal sealed class FollowerLink
     /// <summary>The approximate size limit of a request on a slow link, in bytes.</summary>
     public const int SmallRequestBytes = 32 << 10;
 
+    private const long Never = long.MinValue;
+
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
     // Set at first, and by a failure that is neither a timeout nor a cancellation. Every answer clears it.
@@ -20,7 +22,7 @@ internal sealed class FollowerLink
 
     // Set when a large request times out, and cleared when the member has caught up.
     private volatile bool isSlow;
-    private long lastAnswerTimestamp;
+    private long lastAnswerTimestamp = Never;
 
     /// <summary>
     /// Whether the member seems to be running: it has answered recently, and nothing shows that it has stopped since.
@@ -37,8 +39,8 @@ internal sealed class FollowerLink
                 return false;
             }
 
-            var silence = Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp));
-            return silence < MaxSilence;
+            var lastAnswer = Volatile.Read(ref lastAnswerTimestamp);
+            return lastAnswer != Never && Stopwatch.GetElapsedTime(lastAnswer) < MaxSilence;
         }
     }
 

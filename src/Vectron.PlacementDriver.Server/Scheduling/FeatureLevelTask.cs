@@ -16,7 +16,7 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
 
     // Asks the members for their levels in the background. It is null between queries.
     private Task<ImmutableArray<MemberReport>>? memberQuery;
-    private long lastQueryTimestamp;
+    private long? lastQueryTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -52,11 +52,7 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
         return level > state.FeatureLevel ? new RaiseFeatureLevel(level) : null;
     }
 
-    private bool IsQueryDue()
-    {
-        var isFirstQuery = lastQueryTimestamp == 0;
-        return isFirstQuery || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval;
-    }
+    private bool IsQueryDue() => lastQueryTimestamp is not { } last || time.GetElapsedTime(last) >= QueryInterval;
 
     // A member that did not answer has level 0, which prevents a raise.
     private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>

@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    private const long LongAgo = 0;
     private const int ChecksPerInterval = 10;
 
-    private long lastCheckTimestamp;
+    // Null if the next check is due at once.
+    private long? lastCheckTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -25,7 +25,7 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
         }
 
         var checkIntervalMs = (double)HeartbeatBuffer.GetWriteIntervalMs(state) / ChecksPerInterval;
-        if (time.GetElapsedTime(lastCheckTimestamp).TotalMilliseconds < checkIntervalMs)
+        if (lastCheckTimestamp is { } last && time.GetElapsedTime(last).TotalMilliseconds < checkIntervalMs)
         {
             return null;
         }
@@ -34,7 +34,7 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
         // run the next check without delay.
         var dueHeartbeats = replication.BufferedHeartbeats.BuildDueCommand(state, replication.NowUnixMs);
         var mayHaveMore = dueHeartbeats is not null && HeartbeatBuffer.IsFull(dueHeartbeats);
-        lastCheckTimestamp = mayHaveMore ? LongAgo : time.GetTimestamp();
+        lastCheckTimestamp = mayHaveMore ? null : time.GetTimestamp();
         return dueHeartbeats;
     }
 }

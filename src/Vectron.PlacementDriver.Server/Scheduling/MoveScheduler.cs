@@ -28,7 +28,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     private long leaderSinceTimestamp;
     private long lastCheckTimestamp;
     private long? lastPlannedRevision;
-    private long lastLoadPlanTimestamp;
+    private long? lastLoadPlanTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -99,7 +99,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         }
 
         lastPlannedRevision = snapshot.Revision;
-        var isLoadPlanDue = time.GetElapsedTime(lastLoadPlanTimestamp) >= LoadPlanInterval;
+        var isLoadPlanDue = lastLoadPlanTimestamp is not { } last || time.GetElapsedTime(last) >= LoadPlanInterval;
         if (isLoadPlanDue)
         {
             lastLoadPlanTimestamp = time.GetTimestamp();

@@ -55,6 +55,16 @@ public sealed class ScrubFollowerTests
         (await needed.AllowsAsync(search, CancellationToken.None)).Should().Be(isAllowed);
     }
 
+    [Fact]
+    public async Task Search_RightAfterTheBoot_StillNeedsTheListOfNeededWorkers()
+    {
+        await using var app = await StartAsync(new ScriptedDriver("r", StatusCode.PermissionDenied));
+        await using var client = Connect(app);
+        var needed = new NeededWorkerList(client, new ManualClock { Seconds = 0 });
+
+        (await needed.AllowsAsync(new CopySearch(new(), new(), [1], 1), CancellationToken.None)).Should().BeFalse();
+    }
+
     private static PlacementDriverClient Connect(WebApplication app) => new(new PlacementDriverClientOptions
     {
         Addresses = [new Uri(app.Urls.Single()).Authority],

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
@@ -63,6 +64,23 @@ public sealed class RefusedWatchTests
         var wait = WaitForRevisionAsync(cache, 2);
         SendChange(2);
         await wait;
+    }
+
+    [Fact]
+    public async Task RouteCache_WhileItsFirstTableArrives_NeverCountsTheUptimeAsStaleness()
+    {
+        var clock = new ObservingClock();
+        await using var node = await StartNodeAsync();
+        var options = new PlacementDriverClientOptions { Addresses = [node.Address] };
+        await using var client = new PlacementDriverClient(options, clock);
+        await using var cache = new RouteCache(client);
+        var observed = new ConcurrentQueue<TimeSpan?>();
+        clock.OnReading = () => observed.Enqueue(cache.Staleness);
+
+        SendPicture();
+        await cache.WaitUntilReadyAsync().WaitAsync(Eventually.Limit);
+
+        observed.ToArray().Should().NotBeEmpty().And.NotContain(staleness => staleness >= ObservingClock.Uptime);
     }
 
     [Fact]
@@ -153,5 +171,27 @@ public sealed class RefusedWatchTests
 
         Interlocked.Increment(ref heartbeatCount);
         return Task.FromResult<IMessage>(new HeartbeatResponse { Ok = true, Message = "[]" });
+    }
+
+    /// <summary>A clock that runs an action at each reading, as another thread could at that moment.</summary>
+    private sealed class ObservingClock : TimeProvider
+    {
+        public static readonly TimeSpan Uptime = TimeSpan.FromDays(1);
+
+        private readonly AsyncLocal<bool> isObserving = new();
+
+        public Action? OnReading { get; set; }
+
+        public override long GetTimestamp()
+        {
+            if (!isObserving.Value)
+            {
+                isObserving.Value = true;
+                OnReading?.Invoke();
+                isObserving.Value = false;
+            }
+
+            return base.GetTimestamp() + ((long)Uptime.TotalSeconds * TimestampFrequency);
+        }
     }
 }

@@ -18,6 +18,19 @@ public sealed class FirstElectionTests
         cluster.Followers.Should().OnlyContain(node => CountEvents(node, StoodFirst) == 0);
     }
 
+    // The timeout exceeds the uptime of most machines, as an ordinary one does right after a boot.
+    [Fact]
+    public async Task NewCluster_WithAnElectionTimeoutAboveTheUptime_ElectsALeader()
+    {
+        var timeout = TimeSpan.FromDays(3);
+        var timings = Timings with { ElectionTimeoutMin = timeout, ElectionTimeoutMax = timeout * 1.1 };
+        await using var cluster = new MemoryCluster(3, timings: timings);
+
+        await cluster.StartAsync();
+
+        (await cluster.CommitAsync(cluster.Nodes, "first")).Should().BeSameAs(cluster.Nodes[0]);
+    }
+
     [Fact]
     public async Task LowestId_WaitsUntilTheOthersHaveTheMemberList()
     {

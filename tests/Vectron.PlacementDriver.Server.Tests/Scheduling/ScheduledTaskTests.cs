@@ -79,6 +79,7 @@ public sealed class ScheduledTaskTests
         heartbeats.ForEach(heartbeat => replication.Apply(heartbeat));
         time.Advance(TimeSpan.FromSeconds(10));
         heartbeats.ForEach(heartbeat => replication.Apply(heartbeat));
+        time.Reboot();
         var writer = new HeartbeatWriter(replication, time);
 
         var writtenCount = 0;
