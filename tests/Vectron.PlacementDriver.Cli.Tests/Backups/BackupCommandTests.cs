@@ -70,6 +70,31 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         shell.ExitCode.Should().Be((int)ExitCode.WrongUsage);
     }
 
+    // dd copies byte by byte, so the first command finds its small pipe full, and the second finds its own empty.
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task BackupAndCheck_ThroughNonBlockingPipes_WaitForTheOtherEnd()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux() && File.Exists("/usr/bin/perl"), "this test needs Linux and Perl");
+        const string script = """
+            set -o pipefail
+            non_blocking() {
+                perl -MFcntl -e 'my $set_pipe_size = 1031;
+                    for (*STDIN, *STDOUT) { fcntl($_, $set_pipe_size, 4096) && fcntl($_, F_SETFL, O_NONBLOCK) }
+                    exec @ARGV' "$@" 2>>errors
+            }
+            non_blocking "$1" "$2" backup - --address "$3" </dev/null | dd bs=1 status=none | tee backup.jsonl |
+                non_blocking "$1" "$2" backup check - >/dev/null
+            """;
+        string[] arguments = ["-c", script, "bash", CliProcess.LauncherPath, CliProcess.ProgramPath, cluster.Addresses];
+
+        using var shell = Process.Start(new ProcessStartInfo("bash", arguments) { WorkingDirectory = directory })!;
+        await shell.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(2));
+
+        shell.ExitCode.Should().Be(0, await File.ReadAllTextAsync(Path.Combine(directory, "errors")));
+        new FileInfo(BackupPath).Length.Should().BeGreaterThan(4096, "the backup must not fit into the pipe");
+    }
+
     // The console can fail to write to standard error once standard output is closed.
     [Fact]
     [Trait("Category", "Long")]

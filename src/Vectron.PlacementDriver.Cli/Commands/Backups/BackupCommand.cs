@@ -143,7 +143,7 @@ internal static class BackupCommand
     private static BackupSummary CheckAndCopyToStandardOutput(PipeReader backup)
     {
         using var input = backup.AsStream();
-        using var output = OutputPipe.Open();
+        using var output = StandardStream.OpenOutput();
         try
         {
             return BackupFile.Check(input, name: "standard output", copy: output);

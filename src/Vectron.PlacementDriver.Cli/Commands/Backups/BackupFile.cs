@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
@@ -38,7 +39,7 @@ internal static class BackupFile
             throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
         }
 
-        using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
+        using var input = isStandardInput ? StandardStream.OpenInput() : File.OpenRead(path);
         var name = isStandardInput ? "standard input" : path;
         return Check(input, name, copy);
     }

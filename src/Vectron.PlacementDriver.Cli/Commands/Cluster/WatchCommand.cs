@@ -66,7 +66,7 @@ internal static class WatchCommand
 
         // A broken pipe is a normal end: the program that read the output, such as head, has exited.
         var problem = connection.Problem;
-        if (problem is null || OutputPipe.IsBroken())
+        if (problem is null || StandardStream.IsOutputBroken())
         {
             return ExitCode.Done;
         }
@@ -78,7 +78,7 @@ internal static class WatchCommand
 
     private static void CheckOutputAndConnection(WatchConnection connection, CancellationTokenSource stopSource)
     {
-        if (OutputPipe.IsBroken())
+        if (StandardStream.IsOutputBroken())
         {
             stopSource.Cancel();
             return;
