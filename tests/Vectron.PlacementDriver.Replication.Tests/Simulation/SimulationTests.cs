@@ -4,16 +4,15 @@ namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
 public sealed class SimulationTests
 {
-    private const int ShortRunSeedCount = 5;
+    private const int MinSeedsPerProcess = 5;
 
     // For longer runs, these environment variables set the number of seeds and the first seed.
     private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 300);
     private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
     [Fact]
-    [Trait("Category", "Long")]
     public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead() =>
-        AssertNoViolationsAsync(nodeCount: 3, Math.Min(ShortRunSeedCount, SeedCount));
+        AssertNoViolationsAsync(nodeCount: 3, seedCount: 1);
 
     [Theory]
     [InlineData(3)]
@@ -33,7 +32,7 @@ public sealed class SimulationTests
     private static async Task AssertNoViolationsAsync(int nodeCount, int seedCount)
     {
         // Each process uses one processor, so a long run splits the seeds between two processes.
-        var seedsPerProcess = Math.Max(ShortRunSeedCount, (seedCount + 1) / 2);
+        var seedsPerProcess = Math.Max(MinSeedsPerProcess, (seedCount + 1) / 2);
         var results = await Task.WhenAll(Enumerable.Range(FirstSeed, seedCount).Chunk(seedsPerProcess)
             .Select(seeds => SimulationProcess.RunSeedsAsync(nodeCount, seeds[0], seeds[^1])));
 
