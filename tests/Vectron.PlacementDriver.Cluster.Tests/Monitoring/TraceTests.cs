@@ -21,6 +21,9 @@ public sealed class TraceTests
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_TIMEOUT", "60000");
         Environment.SetEnvironmentVariable("OTEL_BSP_SCHEDULE_DELAY", "200");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "500");
+
+        // OpenTelemetry's exporter uses the machine's HTTP proxy, because a collector may be outside the network.
+        Environment.SetEnvironmentVariable("no_proxy", new Uri(collector.Endpoint).Host);
         await using var cluster = await ProcessCluster.StartAsync(3, "-otlp-endpoint", collector.Endpoint, "-trace-percent", "0");
         var leader = await cluster.GetLeaderAsync();
         var follower = cluster.Nodes.First(node => node != leader);
