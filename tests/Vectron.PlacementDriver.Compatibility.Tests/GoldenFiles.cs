@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Compatibility.Tests;
 
 /// <summary>
 /// Locates the golden files, which record how each release behaves. Only a build of the released commit writes them:
-/// <c>tests/released.sh record</c> runs these tests in that build, with VECTRON_GOLDEN_DIR set to the output folder.
+/// <c>tests/scripts/released.sh record</c> runs these tests in that build, with VECTRON_GOLDEN_DIR set to the output
+/// folder.
 /// </summary>
 internal static class GoldenFiles
 {

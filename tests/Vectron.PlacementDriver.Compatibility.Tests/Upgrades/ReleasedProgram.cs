@@ -17,7 +17,7 @@ internal static class ReleasedProgram
 
     private static async Task<string> BuildAsync()
     {
-        var path = Path.Combine(Repository.Root, "tests", "released.sh");
+        var path = Path.Combine(Repository.Root, "tests", "scripts", "released.sh");
         using var script = Process.Start(new ProcessStartInfo(path, ["program", Release.Commit])
         {
             RedirectStandardOutput = true,

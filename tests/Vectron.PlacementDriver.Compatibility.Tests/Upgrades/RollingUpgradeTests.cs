@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
 /// Upgrades three nodes from the newest release to this build and rolls them back, while workers, clients and watchers
-/// are busy. <c>tests/rolling-upgrade.sh</c> runs only these tests, and can start from any release.
+/// are busy. <c>tests/scripts/rolling-upgrade.sh</c> runs only these tests, and can start from any release.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RollingUpgradeTests : IAsyncLifetime

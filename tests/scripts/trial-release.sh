@@ -5,7 +5,7 @@
 #   trial-release.sh                          must pass, including the rolling upgrade
 #   trial-release.sh command|decision|member  enables that change without the new feature level, and must fail
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
 root=$PWD ungated_change=${1:-} tree=$(mktemp -d)
 trap 'git -C "$root" worktree remove --force "$tree"' EXIT
@@ -15,7 +15,7 @@ mkdir -p artifacts/released "$tree/artifacts" && ln -s "$root/artifacts/released
 cd "$tree"
 domain=src/Vectron.PlacementDriver.Domain
 
-next=$(($(tests/released.sh level) + 1))
+next=$(($(tests/scripts/released.sh level) + 1))
 level() { [ "$ungated_change" = "$1" ] && echo 1 || echo $next; }
 replace() { # FILE PATTERN TEXT
   grep -q "$2" "$1" || { echo "$1 has no line that matches $2" >&2; exit 2; }

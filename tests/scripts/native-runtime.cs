@@ -1,6 +1,7 @@
 // Checks that a native program survives garbage collections during lookups in a sorted dictionary with string keys. Without the
 // compiler option in Directory.Build.props, .NET 10.0.12 crashes within a second. To learn whether a newer runtime needs it, remove it and run:
-//   dotnet publish tests/native-runtime.cs -o artifacts/native-runtime && artifacts/native-runtime/native-runtime
+//   dotnet publish tests/scripts/native-runtime.cs -o artifacts/native-runtime
+//   artifacts/native-runtime/native-runtime
 #:property RestorePackagesWithLockFile=false
 #:property RestoreLockedMode=false
 #:property OptimizationPreference=Speed

@@ -7,13 +7,13 @@
 #   released.sh record [TEST]      records the newest release's behaviour, output and interfaces in the golden files of
 #                                  Compatibility.Tests. With TEST, it runs only the tests whose names contain TEST
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDDISABLENODEREUSE=1
 root=$PWD
 case ${1:-} in
   commit | level | program) wanted=${2:-} ;;
   record) wanted= ;;
-  *) sed -n '2,8s/^# \{0,1\}//p' tests/released.sh; exit 2 ;;
+  *) sed -n '2,8s/^# \{0,1\}//p' tests/scripts/released.sh; exit 2 ;;
 esac
 line=$(awk -v wanted="$wanted" 'wanted == "" || $1 "" == wanted "" { found = $0 } END { print found }' tests/released-commits)
 [ -n "$line" ] || { echo "'$wanted' is not a release: use one of $(cut -d ' ' -f 1 tests/released-commits | xargs)" >&2; exit 2; }
@@ -60,7 +60,7 @@ case $1 in
     # The release keeps the parts of its test kit that use its internals, and gets those that start processes.
     kit=tests/Vectron.PlacementDriver.Testing
     cp -r "$kit"/{*.csproj,Eventually.cs,FreePorts.cs,Repository.cs,Processes} "$folder/source/$kit"
-    cp tests/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
+    cp tests/scripts/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
     cp tests/released-commits "$folder/source/tests/"
     cat >"$folder/source/src/Directory.Build.targets" <<'END'
 <Project>

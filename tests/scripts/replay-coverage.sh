@@ -3,7 +3,7 @@
 # including the long replays. A change to any other line passes the replay. The lines that never ran are listed in
 # artifacts/replay-coverage/uncovered.txt.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0
 suite=Vectron.PlacementDriver.Compatibility.Tests
 results=artifacts/replay-coverage

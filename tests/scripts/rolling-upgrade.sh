@@ -2,7 +2,7 @@
 # rolling-upgrade.sh [RELEASE]: upgrades a cluster from a release to this work tree's build, rolls it back and upgrades it
 # again, while workers, clients and watchers are active. RELEASE is a commit from tests/released-commits (default: the newest).
 set -euo pipefail
-cd "$(dirname "$0")/.."
-VECTRON_RELEASE=$(tests/released.sh commit "${1:-}")
+cd "$(dirname "$0")/../.."
+VECTRON_RELEASE=$(tests/scripts/released.sh commit "${1:-}")
 export VECTRON_RELEASE
 dotnet test tests/Vectron.PlacementDriver.Compatibility.Tests --filter RollingUpgradeTests --logger 'console;verbosity=normal'
