@@ -72,6 +72,10 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
     public Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken) =>
         new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
 
+    /// <summary>Like <see cref="FetchLocalStatusAsync"/>, but warns if the members may be out of date.</summary>
+    public Task<GetClusterStatusResponse> FetchMembersAsync(CancellationToken cancellationToken) =>
+        new StatusReader(this, Timeout).ReadMembersAsync(cancellationToken);
+
     /// <summary>Fetches the state of scheduling, such as the pauses and the freeze.</summary>
     public async Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>
         (await Admin.GetSchedulingAsync(new GetSchedulingRequest(), call: null, cancellationToken)).Value;

@@ -20,7 +20,7 @@ internal static class MembersCommand
     {
         BuildAdd(), BuildRemove(), BuildReplace(), BuildReadmit(),
     }.WithReport(async (session, cancellationToken) =>
-        MembersReport.Of(await session.FetchLocalStatusAsync(cancellationToken)));
+        MembersReport.Of(await session.FetchMembersAsync(cancellationToken)));
 
     private static Command BuildAdd()
     {
@@ -174,7 +174,7 @@ internal static class MembersCommand
     private static async Task<PlacementCallOptions> GetLongCallOptionsAsync(
         Session session, CancellationToken cancellationToken)
     {
-        var status = await session.FetchLocalStatusAsync(cancellationToken);
+        var status = await new StatusReader(session, session.Timeout).ReadGivenNodesAsync(cancellationToken);
         var hasLeader = status.LeaderNodeId != 0;
         var timeout = hasLeader ? session.GetTimeoutOrDefault(CatchUpTimeout) : session.Timeout;
         return new PlacementCallOptions { Timeout = timeout, AttemptTimeout = timeout };

@@ -40,6 +40,7 @@ internal static class StatusCommand
                 throw;
             }
 
+            localStatus = await reader.CorrectMembersAsync(localStatus, cancellationToken);
             ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
             return StatusReport.Of(localStatus);
         }
