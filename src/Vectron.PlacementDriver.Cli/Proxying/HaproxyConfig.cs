@@ -2,14 +2,16 @@ namespace Vectron.PlacementDriver.Cli.Proxying;
 
 /// <summary>Writes a configuration for HAProxy 2.6 and later. Its comments give the reason for each setting.</summary>
 /// <remarks>
-/// Each node is listed in three roles. For node 1, these are:
+/// Each node is listed in several roles. For node 1, these are:
 /// <list type="bullet">
-/// <item>Ready: <c>pd1</c> may get clients while its <c>/readyz</c> succeeds.</item>
+/// <item>Ready: <c>pd1</c> may get clients while its <c>/readyz</c> succeeds. Where that check needs other settings
+/// than the clients' connections, <c>ready/pd1</c> makes it.</item>
 /// <item>Running: <c>running/pd1</c> gets no clients, and only checks <c>/healthz</c>.</item>
 /// <item>Stale: <c>pd1-stale</c> may get clients while no node is ready and <c>running/pd1</c> is up.</item>
 /// </list>
+/// A worker's proxy has only the first role, because workers get no stale answers.
 /// </remarks>
-internal static class HaproxyConfig
+internal sealed class HaproxyConfig
 {
     private const string Resolvers = """
 
@@ -25,29 +27,130 @@ internal static class HaproxyConfig
 
         """;
 
-    // allow-dup-ip is needed because a node's ready and stale roles have the same address in one backend.
-    private const string ResolverOptions = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
+    private readonly IReadOnlyList<ProxyTarget> targets;
+    private readonly ProxyOptions options;
+    private readonly List<HaproxyServer> servers;
+
+    private HaproxyConfig(IReadOnlyList<ProxyTarget> targets, ProxyOptions options)
+    {
+        this.targets = targets;
+        this.options = options;
+        servers = HaproxyServer.List(targets, options);
+    }
 
     /// <summary>Returns the text of the configuration file.</summary>
     /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
-    /// <param name="listenAddress">The host:port that clients dial.</param>
-    /// <param name="usesTls">Whether the nodes serve TLS.</param>
-    /// <param name="user">The user and group that HAProxy switches to; null to stay with those that start it.</param>
-    public static string Write(
-        IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls, string? user = null)
+    /// <param name="options">The proxy's settings.</param>
+    public static string Write(IReadOnlyList<ProxyTarget> targets, ProxyOptions options)
     {
-        var servers = ListServers(targets, usesTls);
-        var resolvers = targets.Any(target => target.HasDnsName) ? Resolvers : "";
-        var account = user is null ? "" : $"\n    user {user}\n    group {user}";
+        var config = new HaproxyConfig(targets, options);
+        return options switch
+        {
+            { Client: ProxyClient.Worker } => config.WriteForWorker(),
+            { Client: ProxyClient.Gateway, TlsFiles: not null } => config.WriteForGatewayWithTls(),
+            _ => config.WriteForAnyClient(),
+        };
+    }
+
+    private string WriteForAnyClient() => $"""
+        {WriteTcpModeStart(checkTiming: "inter 500ms rise 2")}
+
+        listen vectron-pd
+            bind {options.ListenAddress}
+            balance first
+            option httpchk GET /readyz
+            # Five failed checks outlast an election. Then the node's connections are closed, because clients would wait on them.
+        {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 5 "
+            + "on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions")}
+            # While no node is ready, a running one can serve -stale-routes. Its connections are closed when a node becomes ready.
+        {WriteServers(DescribeStaleServer)}
+
+        {WriteRunningBackend()}
+
+        """;
+
+    private string WriteForWorker() => $"""
+        {WriteTcpModeStart(checkTiming: "inter 2s fastinter 1s downinter 1s rise 1")}
+
+        listen vectron-pd
+            bind {options.ListenAddress}
+            balance first{WriteTlsDefaults(protocol: "alpn h2")}
+            # When a node is no longer ready, its connections are closed, because a heartbeat would wait on them for ever.
+        {WriteServers(DescribeTrackingServer)}
+
+        # A worker becomes suspect 11 s after its last heartbeat, so 6 s after the next one gets stuck. A frozen node is left
+        # within 5.5 s: 2 s until the next check, three checks of 0.5 s, and two pauses of 1 s, which outlast an election.
+        backend ready
+            option httpchk GET /readyz
+            timeout connect 500ms
+            timeout check 500ms
+        {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 3")}
+
+        """;
+
+    private string WriteForGatewayWithTls() => $"""
+        {WriteGlobalStart()}
+            # Each thread would have its own connections to the nodes.
+            nbthread 1
+            # The same as the nodes' -max-streams.
+            tune.h2.max-concurrent-streams 250
+            # After a reload, new calls go to the new process. The old one finishes its calls, which may wait for up to 12 s.
+            hard-stop-after 15s
+        {WriteResolvers()}
+        defaults
+            # All calls share a few connections. After a fault, a gateway opens hundreds, and each would cost a handshake.
+            mode http
+            http-reuse always
+            timeout connect 1s
+            retries 3
+            option redispatch 1
+            timeout client 5m
+            timeout server 5m
+            # Start even if a name does not resolve.
+            default-server init-addr libc,none inter 500ms rise 2
+
+        listen vectron-pd
+            bind {options.ListenAddress} proto h2
+            balance first
+            # Lets a node limit the waiting calls of each client connection, and not those of the shared one.
+            http-request set-header vectron-client-connection %[src]:%[src_port]{WriteTlsDefaults(protocol: "alpn h2 proto h2")}
+            # When a node is no longer ready, its calls are ended, because the gateway would wait for them.
+        {WriteServers(DescribeTrackingServer)}
+            # While no node is ready, a running one can serve -stale-routes.
+        {WriteServers(DescribeStaleServer)}
+
+        backend ready
+            option httpchk GET /readyz
+            # Five failed checks outlast an election.
+        {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 5")}
+
+        {WriteRunningBackend()}
+
+        """;
+
+    private string WriteGlobalStart()
+    {
+        var account = options.User is { } user ? $"\n    user {user}\n    group {user}" : "";
+        var keyFile = options.TlsFiles is { MayHaveKeyFile: true }
+            ? "\n    # The key of NAME.crt may be in NAME.key.\n    ssl-load-extra-del-ext"
+            : "";
         return $"""
             # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
             global{account}
-                maxconn 4000
+                maxconn 4000{keyFile}
+            """;
+    }
+
+    private string WriteTcpModeStart(string checkTiming)
+    {
+        var tlsComment = options.TlsFiles is null ? " TLS passes through." : "";
+        return $"""
+            {WriteGlobalStart()}
                 # After a reload, the old process checks no health, so it must not keep its connections.
                 hard-stop-after 5s
-            {resolvers}
+            {WriteResolvers()}
             defaults
-                # Each client connection is one connection to a node, so the node notices a worker's crash. TLS passes through.
+                # Each client connection is one connection to a node, so the node notices a worker's crash.{tlsComment}
                 mode tcp
                 timeout connect 1s
                 retries 3
@@ -58,66 +161,41 @@ internal static class HaproxyConfig
                 timeout client-fin 5s
                 timeout server-fin 5s
                 # Start even if a name does not resolve.
-                default-server init-addr libc,none inter 500ms rise 2
-
-            listen vectron-pd
-                bind {listenAddress}
-                balance first
-                option httpchk GET /readyz
-                # Five failed checks outlast an election. Then the node's connections are closed, because clients would wait on them.
-            {WriteLines(servers, WriteReadyServer)}
-                # While no node is ready, a running one can serve -stale-routes. Its connections are closed when a node becomes ready.
-            {WriteLines(servers, WriteStaleServer)}
-
-            backend running
-                option httpchk GET /healthz
-            {WriteLines(servers, WriteRunningServer)}
-
+                default-server init-addr libc,none {checkTiming}
             """;
     }
 
-    private static List<Server> ListServers(IReadOnlyList<ProxyTarget> targets, bool usesTls)
+    private string WriteResolvers() => targets.Any(target => target.HasDnsName) ? Resolvers : "";
+
+    private string WriteTlsDefaults(string protocol)
     {
-        var servers = new List<Server>();
-        foreach (var target in targets)
+        if (options.TlsFiles is not { } files)
         {
-            servers.Add(CreateServer($"pd{target.NodeId}", target, followsDns: target.HasDnsName, usesTls));
+            return "";
         }
 
-        // HAProxy uses hosts files and search domains only at its start. A node whose name needs them also appears as
-        // "pd1-fixed", again in all three roles, which keeps the IP address from the start.
-        foreach (var target in targets.Where(target => target.IsUnknownToDns))
-        {
-            servers.Add(CreateServer($"pd{target.NodeId}-fixed", target, followsDns: false, usesTls));
-        }
+        var (certificate, ca) = (HaproxyPath.Quote(files.Certificate), HaproxyPath.Quote(files.Ca));
+        return $"""
 
-        return servers;
+                # Whoever reaches this address has the certificate's identity. HAProxy verifies a node's name, but not its role.
+                default-server ssl crt {certificate} ca-file {ca} verify required {protocol}
+            """;
     }
 
-    private static Server CreateServer(string name, ProxyTarget target, bool followsDns, bool usesTls)
-    {
-        var dns = followsDns ? ResolverOptions : "";
+    private string WriteRunningBackend() => $"""
+        backend running
+            option httpchk GET /healthz
+        {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 3")}
+        """;
 
-        // Health checks do not verify the nodes' certificates; clients do that themselves. Otherwise a new certificate
-        // authority would make the checks fail, and HAProxy would close every connection.
-        var tls = usesTls ? " check-ssl verify none" : "";
-        return new Server(
-            name, Address: $"{target.Host}:{target.GrpcPort}{dns}", HealthCheck: $"check port {target.HttpPort}{tls}");
-    }
+    private string WriteServers(Func<HaproxyServer, string> describe) =>
+        string.Join('\n', servers.Select(server => $"    server {describe(server)}"));
 
-    private static string WriteLines(List<Server> servers, Func<Server, string> writeServer) =>
-        string.Join('\n', servers.Select(server => "    " + writeServer(server)));
-
-    private static string WriteReadyServer(Server server) =>
-        $"server {server.Name} {server.Address} {server.HealthCheck} fall 5 "
-        + "on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions";
-
-    private static string WriteStaleServer(Server server) =>
-        $"server {server.Name}-stale {server.Address} backup track running/{server.Name} "
+    private static string DescribeTrackingServer(HaproxyServer server) =>
+        $"{server.Name} {server.Address}{server.Verification} track ready/{server.Name} "
         + "on-marked-down shutdown-sessions";
 
-    private static string WriteRunningServer(Server server) =>
-        $"server {server.Name} {server.Address} {server.HealthCheck} fall 3";
-
-    private sealed record Server(string Name, string Address, string HealthCheck);
+    private static string DescribeStaleServer(HaproxyServer server) =>
+        $"{server.Name}-stale {server.Address}{server.Verification} backup track running/{server.Name} "
+        + "on-marked-down shutdown-sessions";
 }

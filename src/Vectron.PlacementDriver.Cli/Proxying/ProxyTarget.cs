@@ -1,4 +1,5 @@
 using System.Net;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Proxying;
 
@@ -10,8 +11,30 @@ namespace Vectron.PlacementDriver.Cli.Proxying;
 internal sealed record ProxyTarget(ulong NodeId, string Host, int GrpcPort, int HttpPort)
 {
     /// <summary>Whether the host is a name whose IP address may change.</summary>
-    public bool HasDnsName => !IPAddress.TryParse(Host, out _) && !Host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+    public bool HasDnsName => !IPAddress.TryParse(Host, out _) && !IsLoopback(Host);
 
     /// <summary>Whether the name resolves only through a hosts file or a search domain, which HAProxy uses only at its start.</summary>
     public bool IsUnknownToDns { get; init; }
+
+    /// <summary>The name that a proxy with TLS requires in the node's certificate. By default, it is the host.</summary>
+    public string CertificateName { get; init; } =
+        IPAddress.TryParse(Host, out var address) ? address.ToString() : Host.TrimEnd('.');
+
+    /// <summary>Splits host:port; null if the address has no port, or its host is not safe.</summary>
+    public static (string Host, int Port)? TrySplit(string address)
+    {
+        var (writtenHost, port) = AddressParser.Split(address);
+        var host = writtenHost.Trim('[', ']');
+        var hasPort = port > 0;
+        return hasPort && IsSafeHost(host) ? (host, port) : null;
+    }
+
+    /// <summary>Whether a host has no character that means something in a configuration file.</summary>
+    public static bool IsSafeHost(string host) => host.Length > 0
+        && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_' or ':');
+
+    /// <summary>Whether a host is localhost or a loopback address.</summary>
+    public static bool IsLoopback(string host) => IPAddress.TryParse(host, out var address)
+        ? IPAddress.IsLoopback(address)
+        : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Proxying;
 
@@ -35,8 +36,8 @@ internal static class ProxyTargetCheck
 
     private static async Task ConnectAsync(ProxyTarget target, CancellationToken cancellationToken)
     {
-        using var client = new TcpClient();
-        await client.ConnectAsync(target.Host, target.HttpPort, cancellationToken);
+        var address = new DnsEndPoint(target.Host, target.HttpPort);
+        await using var connection = await Dialer.DialAsync(address, cancellationToken);
     }
 
     private static async Task<bool> ResolvesOnlyLocallyAsync(string host, CancellationToken cancellationToken)

@@ -4,28 +4,23 @@ using System.Net.Sockets;
 
 namespace Vectron.PlacementDriver.Testing.Processes;
 
-/// <summary>The real HAProxy, as Debian installs it.</summary>
+/// <summary>The real HAProxy, as Debian installs it. The variable VECTRON_HAPROXY can name another program.</summary>
 public sealed class HaproxyProcess : IAsyncDisposable
 {
-    private const string Program = "/usr/sbin/haproxy";
+    private static readonly string Program =
+        Environment.GetEnvironmentVariable("VECTRON_HAPROXY") ?? "/usr/sbin/haproxy";
 
     private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("vectron-haproxy-");
     private readonly ConcurrentQueue<string?> output = [];
-    private readonly Process process;
+    private readonly List<Process> replacedProcesses = [];
+    private Process process;
 
     /// <summary>Starts HAProxy with a configuration, and adds a socket for its statistics.</summary>
-    public HaproxyProcess(string config, string address)
+    public HaproxyProcess(string config, string address, params string[] arguments)
     {
         Address = address;
-        var file = Path.Combine(directory.FullName, "haproxy.cfg");
-        File.WriteAllText(file, $"global\n    stats socket {SocketPath}\n{config}");
-        var startInfo = new ProcessStartInfo(Program, ["-db", "-f", file]) { RedirectStandardError = true };
-
-        // Keeps the system's resolver from asking this machine's DNS servers about the tests' names.
-        startInfo.Environment["RES_OPTIONS"] = "attempts:0";
-        process = Process.Start(startInfo)!;
-        process.ErrorDataReceived += (_, line) => output.Enqueue(line.Data);
-        process.BeginErrorReadLine();
+        WriteConfig(config);
+        process = Start(arguments);
     }
 
     /// <summary>Why HAProxy cannot run here; null if it can.</summary>
@@ -38,6 +33,16 @@ public sealed class HaproxyProcess : IAsyncDisposable
     public string Output => string.Join('\n', output);
 
     private string SocketPath => Path.Combine(directory.FullName, "stats");
+
+    private string ConfigPath => Path.Combine(directory.FullName, "haproxy.cfg");
+
+    /// <summary>Runs <c>haproxy -c</c>, and fails the test if that reports an error or a warning.</summary>
+    public static async Task AssertValidAsync(string config)
+    {
+        await using var check = new HaproxyProcess(config, address: "", "-c", "-dW");
+        await check.process.WaitForExitAsync().WaitAsync(Eventually.Limit);
+        check.process.ExitCode.Should().Be(0, "HAProxy should accept\n{0}\nbut it printed:\n{1}", config, check.Output);
+    }
 
     /// <summary>Starts HAProxy with what <c>vectron-pd haproxy-config</c> prints, and waits until it finds all nodes ready.</summary>
     /// <param name="nodes">All members, ordered by id.</param>
@@ -55,7 +60,10 @@ public sealed class HaproxyProcess : IAsyncDisposable
         var proxy = new HaproxyProcess(edit?.Invoke(config) ?? config, address);
         try
         {
-            await proxy.WaitUntilUpAsync([.. nodes.SelectMany(node => new[] { $"pd{node.NodeId}", $"pd{node.NodeId}-stale" })]);
+            // A worker's proxy has no stale role.
+            var servers = nodes.SelectMany(node => new[] { $"pd{node.NodeId}", $"pd{node.NodeId}-stale" })
+                .Where(server => config.Contains($"server {server} ", StringComparison.Ordinal));
+            await proxy.WaitUntilUpAsync([.. servers]);
             return proxy;
         }
         catch
@@ -63,6 +71,26 @@ public sealed class HaproxyProcess : IAsyncDisposable
             await proxy.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>
+    /// Reloads as the haproxy service does: a new process reads all files again, and takes over the listening sockets.
+    /// The old process may still have connections when this method returns.
+    /// </summary>
+    /// <param name="config">The new configuration; null to keep the present one.</param>
+    public async Task ReloadAsync(string? config = null)
+    {
+        if (config is not null)
+        {
+            WriteConfig(config);
+        }
+
+        var oldProcess = process;
+        replacedProcesses.Add(oldProcess);
+        process = Start(["-x", SocketPath, "-sf", $"{oldProcess.Id}"]);
+        var stopNotice = $"({oldProcess.Id}) : Proxy vectron-pd stopped";
+        await Eventually.TrueAsync(
+            () => Task.FromResult(Output.Contains(stopNotice, StringComparison.Ordinal)), () => Output);
     }
 
     /// <summary>Sends the signal that a reload sends to the old process, and waits until that has ended.</summary>
@@ -95,10 +123,32 @@ public sealed class HaproxyProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        process.Kill();
-        await process.WaitForExitAsync();
-        process.Dispose();
+        foreach (var started in replacedProcesses.Append(process))
+        {
+            started.Kill();
+            await started.WaitForExitAsync();
+            started.Dispose();
+        }
+
         directory.Delete(recursive: true);
+    }
+
+    private void WriteConfig(string config) =>
+        File.WriteAllText(ConfigPath, $"global\n    stats socket {SocketPath} expose-fd listeners\n{config}");
+
+    private Process Start(string[] arguments)
+    {
+        var startInfo = new ProcessStartInfo(Program, ["-db", "-f", ConfigPath, .. arguments])
+        {
+            RedirectStandardError = true,
+        };
+
+        // Keeps the system's resolver from asking this machine's DNS servers about the tests' names.
+        startInfo.Environment["RES_OPTIONS"] = "attempts:0";
+        var started = Process.Start(startInfo)!;
+        started.ErrorDataReceived += (_, line) => output.Enqueue(line.Data);
+        started.BeginErrorReadLine();
+        return started;
     }
 
     // A copy beside these tests would lack the libraries that ASP.NET Core provides to the tests but not to the CLI.

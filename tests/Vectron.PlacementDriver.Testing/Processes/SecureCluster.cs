@@ -8,7 +8,7 @@ public sealed class SecureCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
 
-    private SecureCluster(IReadOnlyDictionary<ulong, string> certificateNamesByNodeId, string logLevel)
+    private SecureCluster(IReadOnlyDictionary<ulong, string> certificateNamesByNodeId, string logLevel, string[] flags)
     {
         var operatorCertificate = Authority.IssueCertificate("vectron://7/operator/anna");
         Authority.IssueCertificateFiles("anna", "vectron://7/operator/anna");
@@ -31,6 +31,7 @@ public sealed class SecureCluster : IAsyncDisposable
                     "-data-dir", Path.Combine(dataDirectory, cluster), "-grpc-addr", node.Value.Grpc, "-raft-addr", node.Value.Raft,
                     "-http-addr", node.Value.Http, "-tls-cert", certificate, "-tls-key", key, "-tls-ca", Authority.CertificatePath,
                     "-auth-tokens", Path.Combine(Authority.Directory, "tokens"), "-log-level", logLevel, "-log-format", "text",
+                    .. flags,
                 ],
                 createTlsHandler: () => Authority.CreateHttpHandler(operatorCertificate));
         })];
@@ -45,10 +46,14 @@ public sealed class SecureCluster : IAsyncDisposable
     /// <summary>Starts nodes 1 to 3 of cluster 7.</summary>
     /// <param name="logLevel">The nodes' log level.</param>
     /// <param name="thirdCertificateName">The name in the third node's certificate.</param>
-    public static SecureCluster Start(string logLevel = "info", string thirdCertificateName = "vectron://7/peer/3")
+    /// <param name="flags">Further flags of each node.</param>
+    public static SecureCluster Start(
+        string logLevel = "info", string thirdCertificateName = "vectron://7/peer/3", string[]? flags = null)
     {
         var cluster = new SecureCluster(
-            new SortedDictionary<ulong, string> { [1] = "vectron://7/peer/1", [2] = "vectron://7/peer/2", [3] = thirdCertificateName }, logLevel);
+            new SortedDictionary<ulong, string> { [1] = "vectron://7/peer/1", [2] = "vectron://7/peer/2", [3] = thirdCertificateName },
+            logLevel,
+            flags ?? []);
         foreach (var node in cluster.Nodes)
         {
             node.Start();

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -15,63 +14,97 @@ internal static class HaproxyConfigCommand
     /// <summary>Builds the command. It works without a leader, so that a proxy can be set up during an outage.</summary>
     public static Command Build()
     {
-        var httpPorts = new Option<string>("--http-port")
-        {
-            Description = "The port of the nodes' -http-addr, or one port for each member in the order of their ids",
-            DefaultValueFactory = _ => "8001",
-            HelpName = "port,...",
-        };
-        var listen = new Option<string>("--listen")
-        {
-            Description = "The address at which HAProxy accepts clients",
-            DefaultValueFactory = _ => "127.0.0.1:6000",
-            HelpName = "host:port",
-        };
-        var user = new Option<string>("--user")
-        {
-            Description = "The name of the user and group that HAProxy switches to after root has started it",
-            HelpName = "name",
-        };
-        return new Command(
+        var options = new HaproxyConfigOptions();
+        var command = new Command(
             "haproxy-config",
-            "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes")
-        {
-            httpPorts, listen, user,
-        }.WithReport((session, cancellationToken) =>
-        {
-            var ports = ParsePorts(session.Get(httpPorts)!);
-            return RunAsync(session, ports, session.Get(listen)!, session.Get(user), cancellationToken);
-        });
+            "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes");
+        return options.AddTo(command).WithReport((session, cancellationToken) =>
+            RunAsync(session, options.GetHttpPorts(session), options.GetProxyOptions(session), cancellationToken));
     }
 
     private static async Task<Report> RunAsync(
-        Session session, int[] httpPorts, string listenAddress, string? user, CancellationToken cancellationToken)
+        Session session, int[] httpPorts, ProxyOptions proxy, CancellationToken cancellationToken)
     {
-        if (user is not null && !IsUserName(user))
-        {
-            throw new UsageException($"--user is '{user}', must be the name of a user, for example haproxy");
-        }
-
-        var bindAddress = ParseListenAddress(listenAddress);
-        var status = await session.FetchLocalStatusAsync(cancellationToken);
+        var status = await session.FetchMembersAsync(cancellationToken);
         var targets = GetTargets(status, httpPorts);
-        var checks = await Task.WhenAll(targets.Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
-        var knowsLeader = status.LeaderNodeId != 0;
-        if (!knowsLeader)
+        var caFile = GlobalOptions.GetSecurity(session.ParseResult)?.CaFile;
+        targets = await CheckTargetsAsync(targets, cancellationToken);
+        if (proxy.TlsFiles is not null)
         {
-            CommandOutput.WriteNote(
-                $"warning: node {status.AnsweringNodeId} knows no leader, so its list of members may be out of date");
+            WarnAboutTlsOptions(proxy.TlsFiles, proxy.ListenAddress);
+            targets = await CheckCertificatesAsync(targets, caFile, cancellationToken);
         }
 
+        var nodesUseTls = caFile is not null || proxy.TlsFiles is not null;
+        proxy = proxy with { ChecksUseTls = nodesUseTls && NeedsTlsChecks(proxy, status) };
+        return new HaproxyConfigReport(HaproxyConfig.Write(targets, proxy));
+    }
+
+    private static async Task<ProxyTarget[]> CheckTargetsAsync(
+        ProxyTarget[] targets, CancellationToken cancellationToken)
+    {
+        var checks = await Task.WhenAll(targets.Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
         foreach (var warning in checks.SelectMany(check => check.Warnings))
         {
-            CommandOutput.WriteNote($"warning: {warning}");
+            Warn(warning);
         }
 
-        var usesTls = GlobalOptions.UsesTls(session.ParseResult);
-        var checkedTargets = checks.Select(check => check.Target).ToArray();
-        return new HaproxyConfigReport(HaproxyConfig.Write(checkedTargets, bindAddress, usesTls, user));
+        return [.. checks.Select(check => check.Target)];
     }
+
+    private static async Task<ProxyTarget[]> CheckCertificatesAsync(
+        ProxyTarget[] targets, string? caFile, CancellationToken cancellationToken)
+    {
+        // This is no error: before a running cluster changes to TLS, its proxies' new files must be ready.
+        if (caFile is null)
+        {
+            var names = string.Join(", ", targets.Select(target => target.CertificateName).Distinct());
+            Warn("without --ca, the nodes' certificates are not checked. The proxy works only once the nodes use TLS, "
+                + $"each with its host as a DNS name in its certificate: {names}");
+            return targets;
+        }
+
+        var checks = await Task.WhenAll(
+            targets.Select(target => NodeCertificateCheck.RunAsync(target, caFile, cancellationToken)));
+        foreach (var warning in checks.Select(check => check.Warning).OfType<string>())
+        {
+            Warn(warning);
+        }
+
+        return [.. checks.Select(check => check.Target)];
+    }
+
+    private static void WarnAboutTlsOptions(ProxyTlsFiles files, string listenAddress)
+    {
+        foreach (var path in new[] { files.Certificate, files.Ca }.Where(path => !path.StartsWith('/')))
+        {
+            Warn($"{path} is a relative path, so HAProxy looks for it in the folder in which it starts");
+        }
+
+        var listenHost = listenAddress[..listenAddress.LastIndexOf(':')];
+        if (!ProxyTarget.IsLoopback(listenHost))
+        {
+            Warn($"whoever reaches {listenAddress} has the identity in {files.Certificate}");
+        }
+    }
+
+    private static bool NeedsTlsChecks(ProxyOptions proxy, GetClusterStatusResponse status)
+    {
+        if (proxy.ChecksUseTls || proxy.Client == ProxyClient.Any)
+        {
+            return true;
+        }
+
+        if (PlainTextChecks.FindObstacle(status) is not { } obstacle)
+        {
+            return false;
+        }
+
+        Warn(obstacle);
+        return true;
+    }
+
+    private static void Warn(string text) => CommandOutput.WriteNote($"warning: {text}");
 
     /// <summary>Pairs each member with its health port.</summary>
     /// <exception cref="UsageException">The ports do not fit the members.</exception>
@@ -98,7 +131,7 @@ internal static class HaproxyConfigCommand
 
     private static ProxyTarget CreateTarget(NodeStatus member, int httpPort)
     {
-        var (host, port) = TrySplit(member.GrpcAddress)
+        var (host, port) = ProxyTarget.TrySplit(member.GrpcAddress)
             ?? throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: "
                 + "retry a few seconds after it has started, or remove it");
         return new ProxyTarget(member.NodeId, host, port, httpPort);
@@ -117,46 +150,4 @@ internal static class HaproxyConfigCommand
             }
         }
     }
-
-    private static string ParseListenAddress(string text)
-    {
-        // An address such as ":6000" means all interfaces.
-        var isPortOnly = text.LastIndexOf(':') == 0;
-        var address = isPortOnly ? $"0.0.0.0{text}" : text;
-        var (host, port) = TrySplit(address)
-            ?? throw new UsageException($"--listen is '{text}', must be host:port, for example 127.0.0.1:6000");
-        return $"{host}:{port}";
-    }
-
-    private static bool IsUserName(string text) => text.Any(char.IsAsciiLetter)
-        && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_');
-
-    private static int[] ParsePorts(string text)
-    {
-        var ports = new List<int>();
-        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
-        {
-            if (!ushort.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var port) || port == 0)
-            {
-                throw new UsageException(
-                    $"--http-port is '{text}', must be one or more ports from 1 to 65535, separated by commas");
-            }
-
-            ports.Add(port);
-        }
-
-        return [.. ports];
-    }
-
-    private static (string Host, int Port)? TrySplit(string address)
-    {
-        var (writtenHost, port) = AddressParser.Split(address);
-        var host = writtenHost.Trim('[', ']');
-        var hasPort = port > 0;
-        return hasPort && IsSafeHost(host) ? (host, port) : null;
-    }
-
-    // The host becomes part of a configuration file, so it may have no character that means something there.
-    private static bool IsSafeHost(string host) => host.Length > 0
-        && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_' or ':');
 }

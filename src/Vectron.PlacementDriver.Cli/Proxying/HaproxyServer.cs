@@ -1,0 +1,47 @@
+namespace Vectron.PlacementDriver.Cli.Proxying;
+
+/// <summary>A node as a server line of HAProxy's configuration names it.</summary>
+/// <param name="Name">The server's name.</param>
+/// <param name="Address">The address, and the options that keep it up to date.</param>
+/// <param name="HealthCheck">The options of the health check.</param>
+/// <param name="Verification">The options that verify the node's name, after a space; empty without TLS.</param>
+internal sealed record HaproxyServer(string Name, string Address, string HealthCheck, string Verification)
+{
+    // allow-dup-ip is needed because a node's ready and stale roles have the same address in one backend.
+    private const string ResolverOptions = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
+
+    /// <summary>Lists the servers in the order in which HAProxy tries them.</summary>
+    public static List<HaproxyServer> List(IReadOnlyList<ProxyTarget> targets, ProxyOptions options)
+    {
+        var servers = new List<HaproxyServer>();
+        foreach (var target in targets)
+        {
+            servers.Add(Create($"pd{target.NodeId}", target, followsDns: target.HasDnsName, options));
+        }
+
+        // HAProxy uses hosts files and search domains only at its start. A node whose name needs them also appears as
+        // "pd1-fixed", again in all its roles, which keeps the IP address from the start.
+        foreach (var target in targets.Where(target => target.IsUnknownToDns))
+        {
+            servers.Add(Create($"pd{target.NodeId}-fixed", target, followsDns: false, options));
+        }
+
+        return servers;
+    }
+
+    private static HaproxyServer Create(string name, ProxyTarget target, bool followsDns, ProxyOptions options)
+    {
+        var dns = followsDns ? ResolverOptions : "";
+
+        // Health checks do not verify the nodes' certificates; the clients' connections do. Otherwise a new certificate
+        // authority would make the checks fail, and HAProxy would close every connection.
+        var checkTls = options.ChecksUseTls ? " check-ssl verify none" : "";
+
+        // A server name (SNI) overrides verifyhost. Without "sni", newer versions take it from the client's request.
+        var verification = options.TlsFiles is null
+            ? ""
+            : $" sni str({target.CertificateName}) verifyhost {target.CertificateName}";
+        return new HaproxyServer(
+            name, $"{target.Host}:{target.GrpcPort}{dns}", $"check port {target.HttpPort}{checkTls}", verification);
+    }
+}

@@ -1,0 +1,129 @@
+using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Proxying;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Fakes;
+using Vectron.PlacementDriver.Testing.Processes;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Proxying;
+
+/// <summary>Tests <c>--for</c>, and the options with which a proxy adds TLS.</summary>
+public sealed class ProxyOptionsTests
+{
+    private const string AddTls = "--proxy-cert /tls/w1.pem --proxy-ca /tls/ca.pem";
+
+    private static readonly int ClosedPort = FreePorts.Take();
+
+    private static readonly ProxyTarget[] Targets =
+    [
+        new(1, "10.0.0.1", 6001, 8001),
+        new(2, "::1", 6001, 8001),
+        new(3, "localhost", 6001, 8001) { IsUnknownToDns = true },
+    ];
+
+    [Theory]
+    [InlineData("--for reranker", "must be worker or gateway")]
+    [InlineData("--for worker --proxy-cert /a.pem", "go together")]
+    [InlineData("--for worker --proxy-ca /ca.pem", "go together")]
+    [InlineData(AddTls, "needs --for")]
+    [InlineData("--for worker --proxy-ca /ca.pem --proxy-cert ", "after --proxy-cert is empty")]
+    public async Task Options_ThatDoNotFit_AreRefusedBeforeAnyCall(string arguments, string message)
+    {
+        var run = await InProcessCli.RunAsync(
+            ["haproxy-config", "--address", $"127.0.0.1:{FreePorts.Take()}", .. arguments.Split(' ')]);
+
+        (run.ExitCode, run.Output).Should().Be(((int)ExitCode.WrongUsage, ""));
+        run.Errors.Should().Contain(message);
+    }
+
+    [Fact]
+    public async Task Gateway_WithoutACertificate_GetsTheSameFileAsBothKinds()
+    {
+        var (forGateway, forBoth) = (await RunAsync("--for GATEWAY"), await RunAsync("--listen 127.0.0.1:6000"));
+
+        forGateway.Output.Should().Contain("mode tcp").And.Be(forBoth.Output);
+    }
+
+    [Theory]
+    [InlineData("1.5.0+b4a2793847c7.1f2e3d4c", "", false)]
+    [InlineData("1.10.0-rc.1+1f2e3d4c", "", false)]
+    [InlineData("1.4.0+1f2e3d4c", "node 2 runs 1.4.0", true)]
+    [InlineData("", "node 2 did not report its version", true)]
+    public async Task Checks_UseTls_UnlessAllNodesAreKnownToAnswerInPlainText(
+        string version, string warning, bool expectsTls)
+    {
+        var run = await RunAsync($"--for worker {AddTls}", version);
+
+        run.Output.Contains("check-ssl", StringComparison.Ordinal).Should().Be(expectsTls, run.ToString());
+        run.Errors.Contains($"warning: {warning}", StringComparison.Ordinal).Should().BeTrue(run.Errors);
+        run.Errors.Contains("checks use TLS", StringComparison.Ordinal).Should().Be(expectsTls, run.Errors);
+    }
+
+    [Theory]
+    [InlineData($"--for gateway --tls-checks {AddTls}", true)]
+    [InlineData("--for gateway --tls-checks", false)] // These nodes have no TLS.
+    public async Task TlsChecks_AreKeptForADowngrade(string arguments, bool expectsTls) =>
+        (await RunAsync(arguments)).Output.Contains("check-ssl", StringComparison.Ordinal).Should().Be(expectsTls);
+
+    [Theory]
+    [InlineData(AddTls, "works only once the nodes use TLS")]
+    [InlineData($"{AddTls} --listen :6000", "whoever reaches 0.0.0.0:6000 has the identity in /tls/w1.pem")]
+    [InlineData("--proxy-cert w1.pem --proxy-ca /ca.pem", "w1.pem is a relative path")]
+    public async Task RiskyOptions_GetAWarning(string arguments, string warning)
+    {
+        var run = await RunAsync($"--for worker {arguments}");
+
+        run.ExitCode.Should().Be(0);
+        run.Errors.Should().Contain(warning);
+    }
+
+    [SkippableTheory]
+    [InlineData("tls.crt", "tls.key")]
+    [InlineData("both.pem", "both.pem")]
+    [InlineData("a b\t#'\"\\x41$HOME${X[*]}%[src]\r\nü,:.crt", "a b\t#'\"\\x41$HOME${X[*]}%[src]\r\nü,:.key")]
+    public async Task Haproxy_LoadsTheFiles_WhateverTheirNames(string certificateName, string keyName)
+    {
+        Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
+        await using var authority = TestAuthority.Create();
+        var (certificate, key) = authority.IssueCertificateFiles("issued", "vectron://1/gateway/edge");
+        var files = new ProxyTlsFiles(
+            authority.WriteFile(certificateName, await File.ReadAllTextAsync(certificate) + "\n"),
+            authority.WriteFile($"ca of {certificateName}", authority.CertificatePem));
+        await File.AppendAllTextAsync(Path.Combine(authority.Directory, keyName), await File.ReadAllTextAsync(key));
+
+        foreach (var client in new[] { ProxyClient.Worker, ProxyClient.Gateway })
+        {
+            var options = new ProxyOptions("127.0.0.1:6000") { Client = client, TlsFiles = files };
+            await HaproxyProcess.AssertValidAsync(HaproxyConfig.Write(Targets, options));
+            await HaproxyProcess.AssertValidAsync(HaproxyConfig.Write(Targets, options with { ChecksUseTls = true }));
+        }
+    }
+
+    [SkippableFact]
+    public async Task Haproxy_AcceptsTheFilesWithoutTls()
+    {
+        Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
+        foreach (var client in Enum.GetValues<ProxyClient>())
+        {
+            await HaproxyProcess.AssertValidAsync(HaproxyConfig.Write(Targets, new(":::6000") { Client = client }));
+        }
+    }
+
+    [Fact]
+    public void Path_ThatHaproxyWouldTakeForAKeyword_StaysAFile() =>
+        HaproxyPath.Quote("@system-ca").Should().Be("\"./@system-ca\"");
+
+    // Runs the command against a cluster without TLS. Node 1 has the version 1.5.0.
+    private static async Task<CliRun> RunAsync(string arguments, string secondVersion = "1.5.0")
+    {
+        var status = new GetClusterStatusResponse { AnsweringNodeId = 1, LeaderNodeId = 1 };
+        status.Nodes.Add(
+            new NodeStatus { NodeId = 1, Member = true, GrpcAddress = "127.0.0.1:1", Version = "1.5.0", Role = "leader" });
+        status.Nodes.Add(
+            new NodeStatus { NodeId = 2, Member = true, GrpcAddress = "127.0.0.2:1", Version = secondVersion });
+        await using var node = await FakeDriverNode.StartAsync(_ => status);
+        return await InProcessCli.RunAsync(
+            ["haproxy-config", "--address", node.Address, "--http-port", $"{ClosedPort}", .. arguments.Split(' ')]);
+    }
+}
