@@ -91,7 +91,7 @@ public sealed class LagTrackingTests
     }
 
     [Fact]
-    public void OthersHeartbeats_AreLoggedOnlyWhileALiveReplicaIsBehind()
+    public void OthersHeartbeats_AreLoggedOnlyWhileAReplicaCatchesUp()
     {
         var fixture = LagFixture.WithThirdBehind();
         var heartbeat = fixture.CreateHeartbeat(1, index: 810);
@@ -102,6 +102,23 @@ public sealed class LagTrackingTests
 
         fixture.Report(index: 800, 3);
         fixture.IsSteady(heartbeat).Should().BeTrue();
+    }
+
+    [Fact]
+    public void OthersHeartbeats_AreSteadyWhileTheReplicaIsCutOff()
+    {
+        var fixture = LagFixture.WithThirdBehind();
+        fixture.Cluster.Apply(fixture.CreateHeartbeat(3, index: 500) with { Leaders = [] });
+        fixture.Third.Should().Match<Replica>(third => third.IsLive && third.IsBehind && !third.TakesPart);
+
+        fixture.IsSteady(fixture.CreateHeartbeat(1, index: 810)).Should().BeTrue();
+        fixture.IsSteady(fixture.CreateHeartbeat(2, index: 810)).Should().BeTrue();
+
+        // Its return is logged, and so is everything until it has caught up.
+        fixture.IsSteady(fixture.CreateHeartbeat(3, index: 500)).Should().BeFalse();
+        fixture.Report(index: 500, 3);
+        fixture.IsSteady(fixture.CreateHeartbeat(1, index: 810)).Should().BeFalse();
+        fixture.RouteTargets.Should().Equal(1, 2);
     }
 
     [Fact]

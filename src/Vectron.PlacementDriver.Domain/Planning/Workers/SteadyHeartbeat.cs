@@ -113,7 +113,8 @@ public static class SteadyHeartbeat
             }
 
             // Buffered indexes reach the state late. Against them, a replica would seem to have caught up too soon.
-            if (replica is { IsBehind: true, IsLive: true })
+            // One that takes no part is not catching up, and may stay cut off for days.
+            if (replica is { IsBehind: true, TakesPart: true })
             {
                 return false;
             }
