@@ -85,6 +85,41 @@ public sealed class ExtraReplicaTests
     }
 
     [Theory]
+    [InlineData(new ulong[] { 1 })]
+    [InlineData(new ulong[] { 1, 2 })]
+    [InlineData(new ulong[] { 5 })]
+    [InlineData(new ulong[] { 1, 2, 3, 4, 5 })]
+    public void AcceptLoss_AfterLateCopiesMissedWrites_StillRemovesTheNewestReplicas(ulong[] idsWithGap)
+    {
+        var group = new ImportedGroup(epoch: 9, [5, 4, 3, 2, 1]);
+        group.Cluster.SetShard(group.Shard with
+        {
+            CopyRecords =
+            [
+                .. group.Shard.CopyRecords!.Value.Select(record =>
+                    idsWithGap.Contains(record.WorkerId) ? record with { Reason = CopyReason.Gap } : record),
+            ],
+        });
+
+        group.AcceptLoss();
+        group.Run(seconds: 400);
+
+        group.Members.Should().Equal(5UL, 4UL, 3UL);
+    }
+
+    [Fact]
+    public void RemovalRank_OfInitialMembersWithGaps_DoesNotDependOnTheirPosition()
+    {
+        var cluster = new SingleShardFixture().Cluster;
+        cluster.SetReasons(1, CopyReason.Gap, 1, 2, 3);
+
+        var replicas = cluster.Current.GetReplicas(cluster.Shard(1)).ToArray();
+
+        replicas.Should().HaveCount(3).And.OnlyContain(replica => replica.HasEvidence);
+        replicas.Select(CopyRemovalRank.Of).Distinct().Should().ContainSingle("drains and zones must decide");
+    }
+
+    [Theory]
     [InlineData(FeatureLevels.LackingCopiesFirst, 2)]
     [InlineData(FeatureLevels.LackingCopiesFirst - 1, 3)]
     public void AcceptedLoss_CoversOnlyTheWorstCopy(int featureLevel, ulong worstId)

@@ -49,7 +49,7 @@ internal static class CopyRemovalRank
     private static int GetLatePosition(Replica replica)
     {
         var ranksByPosition = replica.State.FeatureLevel >= FeatureLevels.LackingCopiesFirst;
-        var isLate = replica is { Reason: CopyReason.Late, HasEvidence: true };
-        return ranksByPosition && isLate ? replica.Shard.IndexOfMember(replica.WorkerId) : 0;
+        var mayBeLate = replica.HasEvidence && ShardContents.MayHaveJoinedLate(replica);
+        return ranksByPosition && mayBeLate ? replica.Shard.IndexOfMember(replica.WorkerId) : 0;
     }
 }

@@ -13,6 +13,19 @@ public static class ShardContents
     /// <remarks>Even an initial member can be late, because an import counts every replica as initial.</remarks>
     public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 
+    /// <summary>Like <see cref="HasJoinedUnproven"/>, but also true if the state can no longer tell.</summary>
+    internal static bool MayHaveJoinedLate(in Replica replica)
+    {
+        if (HasJoinedUnproven(replica))
+        {
+            return true;
+        }
+
+        // An imported copy that joined late is known only by its reason, Late. A stronger reason replaces that one.
+        var mayHideLateReason = replica.Reason > CopyReason.Late;
+        return mayHideLateReason && replica.Shard.WasRestoredOrImported;
+    }
+
     /// <summary>
     /// Whether all replicas are known to hold every vector, apart from replicas whose disk is lost. If the shard was
     /// ever written, that requires workers whose Raft snapshots carry the vectors. On other workers, even a proven
