@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -36,6 +37,35 @@ public sealed class ReplicaRemovedAfterImportTests
         NeededWorkers.Find(group.State).Should().BeEmpty();
         group.Scrub([]);
         group.Shard.NeedsScrub.Should().BeFalse();
+    }
+
+    // At epoch 4, only the copy on worker 1 counts as complete.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Route_AfterTheOnlyCompleteCopyWasRemoved_NamesTheMembers(bool seemsToRun)
+    {
+        var group = new ImportedGroup(epoch: 4, [1, 2, 3, 4]) { RemovedMembersSeemToRun = seemsToRun };
+        group.Run(seconds: 10);
+        GetRouteTargets(group).Should().Equal(1);
+
+        group.Members.Remove(1);
+        group.Run(seconds: 30);
+
+        GetRouteTargets(group).Should().Equal(2, 3, 4);
+        ShardRouter.Find(group.State, group.State.Collections["docs"], "v").Worker!.Id.Should().Be(2);
+    }
+
+    [Fact]
+    public void Route_WhileAllMembersAreSilent_LeavesOutTheRemovedReplica()
+    {
+        var group = new ImportedGroup(epoch: 9, [1, 2, 3, 4]);
+        group.Members.Remove(1);
+        group.Run(seconds: 30);
+
+        group.Cluster.MarkUnhealthy(2, 3, 4);
+
+        GetRouteTargets(group).Should().Equal(2, 3, 4);
     }
 
     [Fact]
@@ -87,4 +117,7 @@ public sealed class ReplicaRemovedAfterImportTests
         group.Apply(heartbeat with { Memberships = [new(1, 401, [1, 2, 3])] });
         group.State.GetFinding(Check).Should().BeNull();
     }
+
+    private static IEnumerable<ulong> GetRouteTargets(ImportedGroup group) =>
+        ShardRouter.GetRoute(group.State, group.Shard).Targets.Select(worker => worker.Id);
 }

@@ -22,7 +22,7 @@ internal static class RouteRanking
         (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false);
 
     private static readonly Rank WorstPossibleRank =
-        (RouteTier.Unusable, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true);
+        (RouteTier.Removed, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true);
 
     /// <summary>Returns the shard's leader if it has the best possible rank; otherwise null.</summary>
     public static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard)
@@ -74,6 +74,11 @@ internal static class RouteRanking
 
     private static RouteTier GetTier(in Replica replica)
     {
+        if (RemovedReplicas.Include(replica.Shard, replica.WorkerId))
+        {
+            return RouteTier.Removed;
+        }
+
         // Being behind never improves a replica's tier.
         var tier = GetTierByHealthAndCopy(replica);
         return tier < RouteTier.Behind && replica.IsBehind ? RouteTier.Behind : tier;
