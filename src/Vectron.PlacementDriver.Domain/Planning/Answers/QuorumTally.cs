@@ -29,6 +29,9 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     /// <summary>The shards that would lose their majority.</summary>
     public List<ulong> LosingQuorum { get; } = [];
 
+    /// <summary>The shards in <see cref="LosingQuorum"/> that are new, and whose replicas are still starting.</summary>
+    public List<ulong> Starting { get; } = [];
+
     /// <summary>The shards that would keep their majority, but lose a live replica.</summary>
     public List<ulong> LosingRedundancy { get; } = [];
 
@@ -43,7 +46,8 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no
         // majority to lose, and the stop would be allowed.
         var hasMajorityNow = GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive);
-        if (!hasMajorityNow)
+        var isStarting = IsStarting(shard);
+        if (!hasMajorityNow && !isStarting)
         {
             AlreadyWithoutQuorum.Add(shard.Id);
             return;
@@ -52,6 +56,10 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         if (!GroupMajority.IsCertain(snapshot, shard, keepsUpAfterStop))
         {
             LosingQuorum.Add(shard.Id);
+            if (isStarting)
+            {
+                Starting.Add(shard.Id);
+            }
         }
         else if (snapshot.GetReplicas(shard).Any(isLiveAndStopping))
         {
@@ -62,6 +70,18 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         {
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
+    }
+
+    // A new shard's replicas are reported as stopped until their workers' next heartbeats, even after an election.
+    private bool IsStarting(Shard shard)
+    {
+        if (!snapshot.IsNew(shard))
+        {
+            return false;
+        }
+
+        var awaitsReports = !shard.Bootstrapped || snapshot.GetReplicas(shard).Any(replica => replica.IsStarting);
+        return awaitsReports && ShardTally.Of(snapshot, shard).Health is ShardHealth.Full or ShardHealth.Reduced;
     }
 
     /// <summary>

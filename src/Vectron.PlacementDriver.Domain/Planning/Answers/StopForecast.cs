@@ -17,6 +17,15 @@ public sealed record StopForecast
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
+    /// <summary>
+    /// The shards in <see cref="ShardsLosingQuorum"/> that are new and still starting, sorted by id. They forbid the
+    /// stop only because their replicas do not take part yet.
+    /// </summary>
+    internal ImmutableArray<ulong> StartingShards { get; init; } = [];
+
+    /// <summary>The other shards in <see cref="ShardsLosingQuorum"/>.</summary>
+    internal ImmutableArray<ulong> RunningShardsLosingQuorum => [.. ShardsLosingQuorum.Except(StartingShards)];
+
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 

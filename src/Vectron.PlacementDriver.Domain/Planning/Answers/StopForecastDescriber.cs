@@ -18,7 +18,7 @@ internal static class StopForecastDescriber
         PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers) =>
     [
         DescribeExtent(snapshot, forecast),
-        DescribeQuorum(forecast),
+        .. DescribeQuorum(forecast),
         .. DescribeDangers(snapshot, forecast),
         .. DescribeLesserEffects(forecast),
         .. StopRepairDescriber.Describe(snapshot, forecast, eligibleOthers),
@@ -33,15 +33,24 @@ internal static class StopForecastDescriber
             $"If {workers} stopped now, {forecast.ShardCount} of {totalCount} shards would lose at least one replica.");
     }
 
-    private static string DescribeQuorum(StopForecast forecast)
+    private static IEnumerable<string> DescribeQuorum(StopForecast forecast)
     {
         if (forecast.ShardsLosingQuorum.IsEmpty)
         {
-            return "No shard would lose its quorum.";
+            yield return "No shard would lose its quorum.";
         }
 
-        var shardsWouldLose = Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their");
-        return Wording.ToSentence($"{shardsWouldLose} majority and stop serving until one of the workers is back");
+        if (forecast.RunningShardsLosingQuorum is { IsEmpty: false } running)
+        {
+            var wouldLose = Wording.FormatShards(running, "would lose its", "would lose their");
+            yield return Wording.ToSentence($"{wouldLose} majority and stop serving until one of the workers is back");
+        }
+
+        if (!forecast.StartingShards.IsEmpty)
+        {
+            var shardsAre = Wording.FormatShards(forecast.StartingShards, "is", "are");
+            yield return Wording.ToSentence($"{shardsAre} new and still starting, so too few replicas count yet");
+        }
     }
 
     private static IEnumerable<string> DescribeDangers(PlacementSnapshot snapshot, StopForecast forecast)
@@ -79,7 +88,7 @@ internal static class StopForecastDescriber
     private static ulong[] FindUncountedWorkers(
         PlacementSnapshot snapshot, StopForecast forecast, Func<Replica, bool> isUncounted) =>
     [
-        .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
+        .. forecast.RunningShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
             .SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
             .Where(isUncounted)
             .Select(replica => replica.WorkerId)
@@ -119,7 +128,7 @@ internal static class StopForecastDescriber
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
         var isOneWorker = forecast.WorkerIds.Length == 1;
-        if (!forecast.ShardsLosingQuorum.IsEmpty)
+        if (!forecast.RunningShardsLosingQuorum.IsEmpty)
         {
             var advice = isOneWorker
                 ? "Do not stop this worker: wait until the missing replicas are back"
@@ -134,6 +143,11 @@ internal static class StopForecastDescriber
             var disks = isOneWorker ? "its disk" : "their disks";
             return $"Do not stop {workers}, except to refill the incomplete replicas, and do not empty {disks}. "
                 + $"{EnglishMessages.EmptyReplicaAdvice}.";
+        }
+
+        if (!forecast.StartingShards.IsEmpty)
+        {
+            return $"Do not stop {(isOneWorker ? "this worker" : "them")} yet: wait a few seconds, and ask again.";
         }
 
         return GetAdviceForSafeStop(snapshot, forecast);

@@ -21,9 +21,11 @@ internal static class StopRepairDescriber
         }
 
         // The driver does not even try to repair these shards. They keep their replicas on the stopped workers.
-        if (!forecast.ShardsKeepingReplicas.IsEmpty)
+        // A starting shard only seems to be one of them, because its replicas have not reported yet.
+        var neverRepairedIds = forecast.ShardsKeepingReplicas.Except(forecast.StartingShards).ToImmutableArray();
+        if (!neverRepairedIds.IsEmpty)
         {
-            var shards = Wording.FormatShards(forecast.ShardsKeepingReplicas);
+            var shards = Wording.FormatShards(neverRepairedIds);
             yield return Wording.ToSentence(
                 $"{shards} would never be repaired, because new replicas might be empty; "
                 + "run 'vectron-pd doctor' for details");
