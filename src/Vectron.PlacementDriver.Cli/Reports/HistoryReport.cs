@@ -10,11 +10,25 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="More">Whether older entries were left out because of the limit.</param>
 internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> Entries, bool More) : Report
 {
-    /// <summary>Creates the report from a response.</summary>
-    public static HistoryReport Of(GetHistoryResponse response) => new(
+    /// <summary>The revision at which the kept history begins; 0 if it is empty, or the node does not tell.</summary>
+    public long OldestRevision { get; init; }
+
+    /// <summary>The time of that revision.</summary>
+    public long OldestUnixMs { get; init; }
+
+    // Only entries after this revision were requested.
+    private long AfterRevision { get; init; }
+
+    /// <summary>Creates the report from a request and its response.</summary>
+    public static HistoryReport Of(GetHistoryRequest request, GetHistoryResponse response) => new(
         [.. response.Entries.Select(entry => new HistoryRow(
             entry.Revision, entry.UnixMs, entry.Subject, entry.WorkerId, entry.ShardId, entry.Collection, entry.Text))],
-        response.More);
+        response.More)
+    {
+        OldestRevision = response.OldestRevision,
+        OldestUnixMs = response.OldestUnixMs,
+        AfterRevision = request.AfterRevision,
+    };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -27,10 +41,32 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
         }
 
         Display.WriteTable(console, table);
+        if (DescribeOmissions() is { } note)
+        {
+            console.WriteLine(note);
+        }
+    }
+
+    // The state does not record whether entries were dropped, so this says where the history begins even if none were.
+    private string? DescribeOmissions()
+    {
         if (More)
         {
-            console.WriteLine("There are older entries: increase --limit to see them.");
+            return "There are older entries: increase --limit to see them.";
         }
+
+        if (OldestRevision == 0)
+        {
+            return "Only the newest entries are kept (setting history_kept), so older ones may be missing.";
+        }
+
+        if (AfterRevision >= OldestRevision)
+        {
+            return null;
+        }
+
+        return $"The kept history begins at revision {Display.Format(OldestRevision)} "
+            + $"({Display.FormatTime(OldestUnixMs)}). The setting history_kept limits its length.";
     }
 
     /// <summary>One entry. Fields that do not apply to the entry are 0 or empty.</summary>

@@ -8,9 +8,12 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>The history of changes to the settings.</summary>
 internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryReport.RevisionRow> Revisions) : Report
 {
+    /// <summary>Whether the history has reached its limit, so that older changes may have been dropped.</summary>
+    public bool Full { get; init; }
+
     /// <summary>Creates the report from a response.</summary>
     public static SettingsHistoryReport Of(GetSettingsHistoryResponse response) =>
-        new([.. response.Revisions.Select(CreateRow)]);
+        new([.. response.Revisions.Select(CreateRow)]) { Full = response.Full };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -31,6 +34,10 @@ internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryRepor
         }
 
         Display.WriteTable(console, table);
+        if (Full)
+        {
+            console.WriteLine($"Only the last {Revisions.Length} changes are kept, so older ones may be missing.");
+        }
     }
 
     private static RevisionRow CreateRow(SettingsRevision revision)

@@ -39,7 +39,7 @@ internal static class HistoryCommand
                 Limit = session.GetCountOrZero(limit),
             };
             var response = await session.Admin.GetHistoryAsync(request, null, cancellationToken);
-            return HistoryReport.Of(response.Value);
+            return HistoryReport.Of(request, response.Value);
         });
     }
 }

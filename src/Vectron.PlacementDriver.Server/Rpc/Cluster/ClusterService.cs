@@ -104,7 +104,10 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
         GetSettingsHistoryRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        var response = new GetSettingsHistoryResponse();
+        var response = new GetSettingsHistoryResponse
+        {
+            Full = snapshot.SettingsHistory.Count >= Domain.Settings.UpdateSettings.MaxHistoryEntries,
+        };
         response.Revisions.AddRange(snapshot.SettingsHistory.Select(SettingDescription.Of));
         return response;
     }

@@ -34,7 +34,13 @@ internal sealed record HistoryFilter(
     public GetHistoryResponse Apply(HistoryLedger history)
     {
         var matching = history.Entries.Where(Matches).ToList();
-        var response = new GetHistoryResponse { More = matching.Count > Limit };
+        var oldest = history.Entries.FirstOrDefault();
+        var response = new GetHistoryResponse
+        {
+            More = matching.Count > Limit,
+            OldestRevision = oldest?.Revision ?? 0,
+            OldestUnixMs = oldest?.UnixMs ?? 0,
+        };
         response.Entries.AddRange(matching.TakeLast(Limit).Select(Describe));
         return response;
     }
