@@ -162,14 +162,17 @@ internal sealed class SimulationRun : IAsyncDisposable
     {
         using var probingClient = options.Probes ? ProbingClient.ForWorker(options.Addresses, time) : null;
         var driver = CreateCheckedClient(worker.Profile.RaftAddress, workerIndex, probingClient);
-        var loop = new WorkerLoop(worker, driver, options, Counters, inspector, CreateCollectionVerifier(driver), time);
+        var collections = CreateCollectionVerifier(driver);
+        var lostDisks = new LostDiskVerifier(driver, groups);
+        var loop = new WorkerLoop(worker, driver, options, Counters, inspector, collections, lostDisks, time);
+
         // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
         var delay = options.HeartbeatInterval * workerIndex / options.Workers;
         using var stopOrKill = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
         ScheduleKillIfVictim(workerIndex, stopOrKill);
 
-        // Each round runs one process of the worker. A restart ends the round, and a kill ends the loop.
-        while (!stopOrKill.IsCancellationRequested)
+        // Each round runs one process of the worker. A restart ends the round, and a kill or dismissal the loop.
+        while (!stopOrKill.IsCancellationRequested && !loop.IsDismissed)
         {
             using var processEnd = CancellationTokenSource.CreateLinkedTokenSource(stopOrKill.Token, nextRestart.Token);
             await loop.RunAsync(delay, processEnd.Token);

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>
 /// A simulated worker's process. It registers once and then sends heartbeats. Like the real worker, it keeps its shards
-/// and does not register again when its heartbeats are refused.
+/// and does not register again when its heartbeats are refused. But it ends for good once an operator has removed or
+/// retired it, because that operator would stop a real worker, and cannot stop a simulated one.
 /// </summary>
 internal sealed class WorkerLoop(
     SimulatedWorker worker,
@@ -14,6 +15,7 @@ internal sealed class WorkerLoop(
     RunCounters counters,
     ContractInspector inspector,
     CollectionVerifier collectionVerifier,
+    LostDiskVerifier lostDiskVerifier,
     TimeProvider time)
 {
     private static readonly TimeSpan RegisterRetryDelay = TimeSpan.FromSeconds(1);
@@ -21,7 +23,10 @@ internal sealed class WorkerLoop(
     // The worker registers again after each restart, but counts as only one registered worker.
     private bool isRegistrationCounted;
 
-    /// <summary>Runs the worker until cancelled. The data on its simulated disk is kept when it stops.</summary>
+    /// <summary>Whether an operator has removed or retired the worker, so that it must not be started again.</summary>
+    public bool IsDismissed { get; private set; }
+
+    /// <summary>Runs the worker until it is cancelled or dismissed. A cancellation keeps its disk.</summary>
     /// <param name="startDelay">
     /// How long to wait before starting. Each worker gets a different delay, so that their heartbeats are not in sync.
     /// </param>
@@ -32,7 +37,7 @@ internal sealed class WorkerLoop(
         {
             await Task.Delay(startDelay, time, cancellationToken);
             await RegisterAsync(cancellationToken);
-            while (true)
+            while (!IsDismissed)
             {
                 var startTimestamp = time.GetTimestamp();
                 await SendHeartbeatAsync(cancellationToken);
@@ -94,6 +99,13 @@ internal sealed class WorkerLoop(
 
         counters.CountHeartbeat(latency);
         worker.ApplyHeartbeatResponse(response);
+        if (HeartbeatRefusal.IsOnPurpose(response))
+        {
+            Dismiss(losesDisk: HeartbeatRefusal.IsForLostDisk(response));
+            return;
+        }
+
+        await lostDiskVerifier.RecordLostDisksAsync(worker.FindLeavingMembers(), cancellationToken);
 
         // Changes to the worker's groups take time, and delay the next heartbeat until none is left.
         while (worker.ApplyPendingChanges(time.GetUtcNow()) is { } busyTime)
@@ -102,6 +114,16 @@ internal sealed class WorkerLoop(
         }
 
         ReportInvalidInstructions();
+    }
+
+    private void Dismiss(bool losesDisk)
+    {
+        IsDismissed = true;
+        worker.Stop();
+        if (losesDisk)
+        {
+            worker.LoseDisk();
+        }
     }
 
     private void ReportInvalidInstructions()

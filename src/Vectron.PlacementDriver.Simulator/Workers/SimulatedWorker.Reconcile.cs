@@ -28,6 +28,22 @@ internal sealed partial class SimulatedWorker
     // The change of the current shard that is retried until it commits or times out; null between changes.
     private PendingChange? currentChange;
 
+    /// <summary>The members that the pending changes will remove from the groups that this worker leads.</summary>
+    public List<(ulong ShardId, ulong WorkerId)> FindLeavingMembers()
+    {
+        var leavingMembers = new List<(ulong, ulong)>();
+        foreach (var assignment in assignmentsToReconcile)
+        {
+            if (!assignment.Replicas.IsEmpty && FindGroupIfLeader(assignment.ShardId) is { } group)
+            {
+                var leavingIds = group.Members.Keys.Where(id => !assignment.Replicas.Contains(id));
+                leavingMembers.AddRange(leavingIds.Select(id => (assignment.ShardId, id)));
+            }
+        }
+
+        return leavingMembers;
+    }
+
     /// <summary>Carries out as many of the pending changes as are possible now.</summary>
     /// <returns>How long to wait before calling again; null when the next heartbeat may be sent.</returns>
     public TimeSpan? ApplyPendingChanges(DateTimeOffset now)

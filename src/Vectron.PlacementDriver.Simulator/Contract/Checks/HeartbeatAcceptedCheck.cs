@@ -8,7 +8,8 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
     public string Name => "heartbeat-accepted";
 
     public string Rule =>
-        "A registered worker's heartbeat gets ok = true. An unknown worker's heartbeat gets ok = false and a reason.";
+        "A registered worker's heartbeat gets ok = true, unless an operator has removed or retired the worker. "
+        + "An unknown worker's heartbeat gets ok = false and a reason.";
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
@@ -33,7 +34,7 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
             yield return "ok is false, but the message field gives no reason";
         }
 
-        if (sender is not null && !MayBeRefused(request, sender))
+        if (sender is not null && !HeartbeatRefusal.IsOnPurpose(response) && !MayBeRefused(request, sender))
         {
             yield return $"worker {sender.Id} is registered but got ok = false: {response.Message}";
         }
