@@ -67,6 +67,23 @@ public sealed class LayoutTests(Browser browser)
     }
 
     [SkippableTheory]
+    [InlineData(1280, "worker-12.seed-1.simulated:6201")]
+    [InlineData(1400, "worker-12.seed-1.simulated:6201")]
+    [InlineData(1920, "vectron-worker-12.vectron-worker.production.svc.cluster.local:9090")]
+    public async Task Workers_LongAddress_IsNotCutOff(int width, string address)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width);
+        await fixture.Server.Placement.RegisterWorkerAsync(new() { GrpcAddress = address, RaftAddress = "long:9191" });
+
+        await fixture.NavigateAsync("workers");
+
+        var cell = fixture.Page.GetByRole(AriaRole.Gridcell, new() { Name = address });
+        (await IsCutOffAsync(cell)).Should().BeFalse();
+        (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
+    }
+
+    [SkippableTheory]
     [MemberData(nameof(PageTests.Views), MemberType = typeof(PageTests))]
     public async Task View_InputPlaceholders_AreNotCutOff(string view)
     {

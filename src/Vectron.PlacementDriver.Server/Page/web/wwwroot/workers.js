@@ -7,6 +7,11 @@ import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
   + "See docs/connect.md for real ones, or docs/getting-started.md for simulated ones.";
 
+/** A text that takes a second line if its column is too narrow. The tooltip has all of it. */
+function LongText({ text }) {
+  return html`<span class="twice anywhere" title=${text}>${text}</span>`;
+}
+
 /** The Workers view: a searchable table of all workers. */
 export function Workers() {
   const [search, setSearch] = useState("");
@@ -14,11 +19,14 @@ export function Workers() {
   const searchText = search.trim().toLowerCase();
   const rows = [...store.workers.values()].filter(worker => !searchText
     || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
+  // The addresses get the room that they need before the other columns share the rest.
+  const addressLength = rows.reduce((longest, worker) => Math.max(longest, worker.grpc.length), 0);
   const columns = [
     { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true, sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
     { key: "state", title: "Health", width: "minmax(8.5rem, 2fr)", showOnNarrowScreen: true, sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
-    { key: "grpc", title: "Address", width: "minmax(7rem, 1.5fr)", sortValue: worker => worker.grpc, cell: worker => worker.grpc },
-    { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation, cell: worker => formatLocation(worker) || html`<span class="muted">unknown</span>` },
+    { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, sortValue: worker => worker.grpc, cell: worker => html`<${LongText} text=${worker.grpc} />` },
+    { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation,
+      cell: worker => formatLocation(worker) ? html`<${LongText} text=${formatLocation(worker)} />` : html`<span class="muted">unknown</span>` },
     { key: "cpu", title: "CPU", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
     { key: "memory", title: "Memory", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
     { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)",
