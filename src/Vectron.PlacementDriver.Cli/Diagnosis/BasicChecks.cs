@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
@@ -181,7 +182,9 @@ internal static class BasicChecks
         if (worker is { Serving: true, Draining: true, Replicas: 0 })
         {
             yield return ("worker-drained", Findings.Warning(
-                $"{subject} is drained", $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'"));
+                $"{subject} is drained",
+                $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'. "
+                + DeletedDiskAdvice.For(worker.WorkerId)));
         }
     }
 

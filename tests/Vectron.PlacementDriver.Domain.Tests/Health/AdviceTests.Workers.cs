@@ -42,6 +42,10 @@ public sealed partial class AdviceTests
         new("worker-draining", "worker undrain 1", Draining, fleet => Apply(fleet, new UndrainWorker(1)), Extended),
         new("worker-drained", "worker remove 1", Drained,
             fleet => Apply(Stop(fleet, 1), new RemoveWorker(1)), Extended),
+        new("worker-drained", "disk will be deleted, run 'vectron-pd worker disk-lost 1'", Drained,
+            fleet => Apply(Stop(fleet, 1), new DeclareDiskLost(1)), Extended),
+        new("worker-down", "disk will be deleted, run 'vectron-pd worker disk-lost 1'", () => Stop(Drained(), 1),
+            fleet => Apply(fleet, new DeclareDiskLost(1)), Extended),
         new("worker-disk-full", "add workers", WithFullDisk, fleet => Rebalance(fleet.AddWorkers("a a a")), Extended),
         new("replicas-outside-group", "wait until the worker has opened its shards", WithWorkerThatNamesNoLeader, _ => { }),
 

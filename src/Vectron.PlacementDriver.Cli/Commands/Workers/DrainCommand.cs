@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -53,7 +54,8 @@ internal static class DrainCommand
             Message: $"worker {idText} is draining (replicas to move: {replicasToMove})",
             ProgressLabel: $"replicas on worker {idText}",
             CountRemaining: picture => CountHeldReplicas(picture, workerId),
-            FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed")
+            FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed. "
+                + DeletedDiskAdvice.For(workerId))
         {
             FindAbortReason = CreateUndrainDetector(workerId),
             ExplainStall = new DrainStallExplainer(session, workerId).PollAsync,

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using System.CommandLine;
+using System.Globalization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -63,8 +66,15 @@ internal static class WorkerCommand
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Client.RemoveWorkerAsync(change.RemoveWorker, call: null, cancellationToken);
-                return new ChangeCommand.Result($"worker {change.RemoveWorker.WorkerId} is removed");
+                var workerId = change.RemoveWorker.WorkerId;
+                return new ChangeCommand.Result($"worker {workerId} is removed. {AdviseOnDisk(workerId)}");
             },
+            GetDryRunNotes = (session, _) =>
+                Task.FromResult<ImmutableArray<string>>([$"{AdviseOnDisk(session.GetRequired(id))}."]),
         }.AttachTo(command);
     }
+
+    // The driver has accepted the id by now, so it is a number.
+    private static string AdviseOnDisk(string workerId) =>
+        DeletedDiskAdvice.For(ulong.Parse(workerId, CultureInfo.InvariantCulture));
 }

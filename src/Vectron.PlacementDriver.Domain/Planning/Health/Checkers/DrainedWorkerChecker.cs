@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -22,6 +23,7 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
     private static string AdviseToRemoveOrReuse(Worker worker) =>
         InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. ")
+        + $"{DeletedDiskAdvice.For(worker.Id)}. "
         + "If you want to reuse the worker instead, stop it, empty its data directory, "
         + InvariantText.Of($"run 'vectron-pd worker disk-lost {worker.Id}', and start it");
 }

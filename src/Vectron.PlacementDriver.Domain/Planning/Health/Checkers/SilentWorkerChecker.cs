@@ -25,8 +25,9 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             + $"it has sent no heartbeat for {silenceDuration} and holds ";
         if (worker.Shards.IsEmpty)
         {
-            return new Violation(
-                Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed");
+            var diskAdvice = AdviseToKeepDisk(context, worker) is null ? $". {DeletedDiskAdvice.For(worker.Id)}" : "";
+            var advice = $"start it, or remove it if it is no longer needed{diskAdvice}";
+            return new Violation(Severity.Warning, problemPrefix + "no replicas", advice);
         }
 
         var problem = problemPrefix + Plural.Of(worker.Shards.Count, "replica");

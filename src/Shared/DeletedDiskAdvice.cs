@@ -1,0 +1,16 @@
+using System.Globalization;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>
+/// The advice for a worker that leaves for good. The driver recognizes a disk by its worker's address, so it would take
+/// a new disk at that address for the old one.
+/// </summary>
+internal static class DeletedDiskAdvice
+{
+    /// <summary>Returns the advice as a sentence without a final period.</summary>
+    public static string For(ulong workerId) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"If its disk will be deleted, run 'vectron-pd worker disk-lost {workerId}' once it has stopped, "
+        + $"or a new worker at its address inherits its id and may stay idle");
+}
