@@ -31,7 +31,8 @@ internal sealed partial class StartupAnnouncement(
         [LoggerMessage(
             3000,
             LogLevel.Information,
-            "Placement driver {Version}, node {NodeId} of {Members} in cluster {ClusterId}: grpc {Grpc}, raft {Raft}, http {Http}, clients connect to {AdvertisedGrpc}, data in {Directory}")]
+            "Placement driver {Version}, node {NodeId} in cluster {ClusterId} (initial members: {Members}): "
+            + "grpc {Grpc}, raft {Raft}, http {Http}, clients connect to {AdvertisedGrpc}, data in {Directory}")]
         public static partial void Started(
             ILogger logger,
             string version,
