@@ -18,6 +18,9 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 [Collection(NonParallelCollection.Name)]
 public sealed class FirstRoutesTests : IAsyncLifetime
 {
+    // The calls that may wait on one connection.
+    private const int PerConnection = 200;
+
     private static readonly GetCollectionStatusRequest Status = new() { Name = "docs" };
     private static readonly CreateCollectionRequest Creation = new() { Name = "docs", Dimension = 4 };
 
@@ -108,8 +111,7 @@ public sealed class FirstRoutesTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task WaitingCalls_AreBounded_AndCountInNoOverloadLimit()
     {
-        const int PerConnection = 200;
-        var channels = Enumerable.Range(0, FirstRoutes.MaxWaitingCalls / PerConnection).Select(_ => GrpcChannel.ForAddress(server.Grpc)).ToList();
+        var channels = Enumerable.Range(0, FirstRoutes.MaxWaitingCalls / PerConnection).Select(_ => OpenSingleConnection()).ToList();
         var calls = new List<Task>();
         foreach (var client in channels.Select(channel => new PlacementService.PlacementServiceClient(channel)))
         {
@@ -129,6 +131,26 @@ public sealed class FirstRoutesTests : IAsyncLifetime
         server.Services.GetRequiredService<AdmissionLimiters>().IsShedding.Should().BeFalse();
         await AdvanceUntilAsync(Task.WhenAll(calls));
         channels.ForEach(channel => channel.Dispose());
+    }
+
+    [Fact]
+    public async Task WaitingCalls_OnAConnectionOfAProxy_AreBoundedForEachOfItsClients()
+    {
+        using var channel = OpenSingleConnection();
+        var proxy = new PlacementService.PlacementServiceClient(channel);
+        var firstClient = new Metadata { { "vectron-client-connection", "127.0.0.1:40001" } };
+        var secondClient = new Metadata { { "vectron-client-connection", "127.0.0.1:40002" } };
+        await proxy.ListCollectionsAsync(new ListCollectionsRequest());
+        var calls = Enumerable.Range(0, PerConnection)
+            .Select(_ => proxy.GetCollectionStatusAsync(Status, firstClient).ResponseAsync)
+            .ToList();
+        await Eventually.TrueAsync(() => WaitingCount == PerConnection);
+
+        await AssertRefusedAsync(proxy, firstClient);
+        calls.Add(proxy.GetCollectionStatusAsync(Status, secondClient).ResponseAsync);
+
+        await Eventually.TrueAsync(() => WaitingCount == PerConnection + 1);
+        await AdvanceUntilAsync(Task.WhenAll(calls));
     }
 
     [Fact]
@@ -197,9 +219,22 @@ public sealed class FirstRoutesTests : IAsyncLifetime
         await pause.WaitAsync(Eventually.Limit);
     }
 
-    private static async Task AssertRefusedAsync(PlacementService.PlacementServiceClient client) =>
-        (await FluentActions.Awaiting(() => client.GetCollectionStatusAsync(Status).ResponseAsync).Should().ThrowAsync<RpcException>())
+    // A call that is admitted instead would wait for ever, because the node's clock stands still.
+    private static async Task AssertRefusedAsync(
+        PlacementService.PlacementServiceClient client, Metadata? headers = null)
+    {
+        var call = () => client.GetCollectionStatusAsync(Status, headers).ResponseAsync.WaitAsync(Eventually.Limit);
+
+        (await call.Should().ThrowAsync<RpcException>().WithMessage("*too many calls are waiting*"))
             .Which.StatusCode.Should().Be(StatusCode.Unavailable);
+    }
+
+    // By default, a channel may open a second connection, on which further calls could wait.
+    private GrpcChannel OpenSingleConnection() => GrpcChannel.ForAddress(server.Grpc, new GrpcChannelOptions
+    {
+        HttpHandler = new SocketsHttpHandler { EnableMultipleHttp2Connections = false, UseProxy = false },
+        DisposeHttpClient = true,
+    });
 
     // Puts the node's clock ahead, so that the deadline is near for the node, but far away for the client.
     private async Task<AsyncUnaryCall<GetCollectionStatusResponse>> CallNearTheDeadlineAsync(bool reusesName = false)

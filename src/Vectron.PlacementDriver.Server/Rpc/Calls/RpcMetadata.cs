@@ -21,6 +21,11 @@ internal static class RpcMetadata
     /// </summary>
     public const string IdempotencyKey = "idempotency-key";
 
+    /// <summary>
+    /// Request header: names the client's connection to a proxy that sends the calls of many connections over one.
+    /// </summary>
+    public const string ClientConnection = "vectron-client-connection";
+
     /// <summary>Trailer: the log index of the state that the response is based on.</summary>
     public const string AppliedIndex = "vectron-applied-index";
 
