@@ -39,7 +39,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return;
         }
 
-        var budget = new FrameBudget(time);
+        var identity = connection.Features.Get<TlsHandshakeResult>()?.AuthenticationResult.Identity;
+        var budget = new FrameBudget(time, isGateway: identity?.Role == Role.Gateway);
         connection.Features.Set(budget);
         var input = new Http2FrameLimiter(
             connection.Transport.Input,

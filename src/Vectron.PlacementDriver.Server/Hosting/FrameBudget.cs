@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// to the client, because the client acknowledges those bytes with window updates. Any thread may add to the budget,
 /// but only the code that reads from the connection may spend it.
 /// </summary>
-internal sealed class FrameBudget(TimeProvider time)
+/// <param name="time">The clock.</param>
+/// <param name="isGateway">Whether the client has presented a gateway's certificate.</param>
+internal sealed class FrameBudget(TimeProvider time, bool isGateway = false)
 {
     /// <summary>The base rate: frames allowed per second on a connection that makes no calls.</summary>
     public const int FramesPerSecond = 500;
@@ -66,6 +68,19 @@ internal sealed class FrameBudget(TimeProvider time)
 
     /// <summary>Counts an answered call.</summary>
     public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
+
+    /// <summary>Counts a call that has begun. On a gateway's connection, it earns as much as an answered call.</summary>
+    /// <remarks>
+    /// A gateway passes on the cancellations of all its clients, and its proxy sends them over one connection. Closing
+    /// that connection would fail everybody's calls. The gateway's rate limit bounds the work instead.
+    /// </remarks>
+    public void RecordStartedCall()
+    {
+        if (isGateway)
+        {
+            RecordAnsweredCall();
+        }
+    }
 
     /// <summary>Counts bytes sent to the client.</summary>
     public void RecordSentBytes(int bytes) => Interlocked.Add(ref sentByteCount, bytes);

@@ -151,8 +151,12 @@ internal sealed class Http2FrameLimiter(
     {
         switch (frame.Type)
         {
+            case HeadersFrameType when frame.StreamId > newestStreamId:
+                newestStreamId = frame.StreamId;
+                budget.RecordStartedCall();
+                break;
             case HeadersFrameType:
-                newestStreamId = Math.Max(newestStreamId, frame.StreamId);
+                // These are the trailers of a call.
                 break;
             case DataFrameType when frame.PayloadLength > 0:
                 // The body of a call is free. An empty data frame counts as a control frame, in the default case.

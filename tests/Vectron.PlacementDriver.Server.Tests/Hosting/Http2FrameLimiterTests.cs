@@ -97,6 +97,22 @@ public sealed class Http2FrameLimiterTests
     }
 
     [Fact]
+    public async Task Read_OnAGatewaysConnection_AllowsAResetOfEachCall_ButNoFloodOfPings()
+    {
+        var gatewayBudget = new FrameBudget(time, isGateway: true);
+        var gatewayLimiter = new Http2FrameLimiter(pipe.Reader, gatewayBudget, time, _ => Task.CompletedTask);
+        byte[] resetCalls = [.. CreatePreface(), .. CreateImmediatelyResetCalls(firstStreamId: 1, count: 2_000)];
+
+        await pipe.Writer.WriteAsync(resetCalls);
+        gatewayLimiter.AdvanceTo((await gatewayLimiter.ReadAsync()).Buffer.End);
+        gatewayBudget.IsFlooded.Should().BeFalse();
+
+        await pipe.Writer.WriteAsync(CreateFrames(FrameType.Ping, 2_000, payloadLength: 8));
+        gatewayLimiter.AdvanceTo((await gatewayLimiter.ReadAsync()).Buffer.End);
+        gatewayBudget.IsFlooded.Should().BeTrue();
+    }
+
+    [Fact]
     public async Task Read_ResetsOfCallsThatWereOpenForAWhile_NeverPauses()
     {
         await SendAsync(CreatePreface());
