@@ -83,6 +83,7 @@ spec:
             # HAProxy needs the full name. Change cluster.local if your cluster has another domain.
             - name: VECTRON_PD_ADVERTISE_GRPC_ADDR
               value: "vectron-pd-$(NODE).vectron-pd.$(NAMESPACE).svc.cluster.local:6001"
+            # Plain text, for a trusted network. kustomization.yml turns TLS on.
             - {name: VECTRON_PD_INSECURE, value: "true"}
             - {name: VECTRON_PD_STALE_ROUTES, value: "10m"}
             - {name: VECTRON_PD_BACKUP_DIR, value: "/backups"}

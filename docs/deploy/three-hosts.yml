@@ -12,6 +12,7 @@ services:
       VECTRON_PD_RAFT_ADDR: "0.0.0.0:7001"
       VECTRON_PD_HTTP_ADDR: "0.0.0.0:8001"
       VECTRON_PD_ADVERTISE_GRPC_ADDR: "pd${NODE}.example.com:6001"
+      # Plain text, for a trusted network. three-hosts-tls.yml turns TLS on.
       VECTRON_PD_INSECURE: "true"
       VECTRON_PD_STALE_ROUTES: "10m"
       VECTRON_PD_BACKUP_DIR: "/backups"

@@ -25,7 +25,7 @@ public sealed class CreateCertificateTests : IDisposable
     {
         string[] lines =
         [
-            "create-ca", "create-node 1 pd1.example.com 10.0.0.1", "create-worker w1:9191 w2:9191",
+            "create-ca", "create-node 1 pd1.example.com fd00::1", "create-worker w1:9191 w2:9191",
             "create-gateway edge", "create-operator anna", "list", "renew",
         ];
         foreach (var line in lines)

@@ -21,6 +21,8 @@ public sealed class CodeBlockTests
         ],
         ["needs a registry, three hosts or Kubernetes"] =
         [
+            ("README.md", "kubectl create secret"),
+            ("README.md", "kubectl apply --kustomize"),
             ("hosts.md", "docker push"),
             ("hosts.md", "echo NODE=1"),
             ("hosts.md", "kubectl apply"),

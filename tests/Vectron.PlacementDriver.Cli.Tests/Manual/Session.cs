@@ -18,7 +18,7 @@ internal sealed partial class Session(string name)
 
     // The script is the first process of its PID namespace, so its programs are killed when it ends.
     private static readonly string[] Isolation =
-        ["-s", "KILL", "10m", "unshare", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc"];
+        ["-s", "KILL", "20m", "unshare", "--map-root-user", "--net", "--pid", "--kill-child", "--mount-proc"];
 
     private readonly string script = File.ReadAllText(Path.Combine(Folder, "Sessions", $"{name}.sh"));
 

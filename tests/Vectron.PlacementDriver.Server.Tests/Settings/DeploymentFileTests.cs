@@ -93,7 +93,7 @@ public sealed partial class DeploymentFileTests
         errors.Warnings.Concat(IgnoredSettings.FindInEnvironment(variables)).Should().BeEmpty();
         options.InitialMembers.Should().HaveCount(3);
         variables.Should().Contain("VECTRON_PD_STALE_ROUTES", "10m")
-            .And.Contain("VECTRON_PD_INSECURE", "true", "Vectron's programs cannot dial TLS");
+            .And.Contain("VECTRON_PD_INSECURE", "true", "these files use plain text");
         return options;
     }
 

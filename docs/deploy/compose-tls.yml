@@ -1,0 +1,25 @@
+# Turns TLS on for docker-compose.yml. Copy it there as docker-compose.override.yml, and follow docs/secure-cluster.md.
+x-tls: &tls
+  VECTRON_PD_INSECURE: "false"
+  VECTRON_PD_TLS_CERT: /tls/node.pem
+  VECTRON_PD_TLS_KEY: /tls/node.pem
+  VECTRON_PD_TLS_CA: /tls/ca.pem
+  VECTRON_PD_AUTH_TOKENS: /tls/tokens
+  # A node's certificate has no operator's rights, so vectron-pd in its container needs the token.
+  VECTRON_PD_TOKEN_FILE: /tls/tom.token
+
+services:
+  pd1:
+    environment: *tls
+    volumes: ["./tls/pd1:/tls:ro"]
+  pd2:
+    environment: *tls
+    volumes: ["./tls/pd2:/tls:ro"]
+  pd3:
+    environment: *tls
+    volumes: ["./tls/pd3:/tls:ro"]
+  pd:
+    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+  scrub:
+    environment: {VECTRON_PD_TLS_CA: /tls/ca.pem, VECTRON_PD_TOKEN_FILE: /tls/tom.token}
+    volumes: ["./tls/pd1/ca.pem:/tls/ca.pem:ro", "./tls/pd1/tom.token:/tls/tom.token:ro"]
