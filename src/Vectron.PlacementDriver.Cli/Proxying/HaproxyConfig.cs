@@ -75,11 +75,12 @@ internal sealed class HaproxyConfig
         listen vectron-pd
             bind {options.ListenAddress}
             balance first{WriteTlsDefaults(protocol: "alpn h2")}
-            # When a node is no longer ready, its connections are closed, because a heartbeat would wait on them for ever.
+            # When a node is no longer ready, its connections are closed, because a heartbeat has no deadline.
         {WriteServers(DescribeTrackingServer)}
 
-        # A worker becomes suspect 11 s after its last heartbeat, so 6 s after the next one gets stuck. A frozen node is left
-        # within 5.5 s: 2 s until the next check, three checks of 0.5 s, and two pauses of 1 s, which outlast an election.
+        # A worker becomes suspect 11 s after its last heartbeat, so 6 s after the next one gets stuck.
+        # A frozen node is left within 5.5 s: 2 s until the next check, three checks of 0.5 s, and two pauses of 1 s.
+        # The pauses outlast an election.
         backend ready
             option httpchk GET /readyz
             timeout connect 500ms
@@ -94,11 +95,11 @@ internal sealed class HaproxyConfig
             nbthread 1
             # The same as the nodes' -max-streams.
             tune.h2.max-concurrent-streams 250
-            # After a reload, new calls go to the new process. The old one finishes its calls, which may wait for up to 12 s.
+            # After a reload, the old process gets no new calls. It finishes its own, which may wait for up to 12 s.
             hard-stop-after 15s
         {WriteResolvers()}
         defaults
-            # All calls share a few connections. After a fault, a gateway opens hundreds, and each would cost a handshake.
+            # All calls share a few connections. After a fault a gateway opens hundreds, and handshakes are costly.
             mode http
             http-reuse always
             timeout connect 1s
@@ -111,9 +112,9 @@ internal sealed class HaproxyConfig
 
         listen vectron-pd
             bind {options.ListenAddress} proto h2
-            balance first
+            balance first{WriteTlsDefaults(protocol: "alpn h2 proto h2")}
             # Lets a node limit the waiting calls of each client connection, and not those of the shared one.
-            http-request set-header vectron-client-connection %[src]:%[src_port]{WriteTlsDefaults(protocol: "alpn h2 proto h2")}
+            http-request set-header vectron-client-connection %[src]:%[src_port]
             # When a node is no longer ready, its calls are ended, because the gateway would wait for them.
         {WriteServers(DescribeTrackingServer)}
             # While no node is ready, a running one can serve -stale-routes.
@@ -144,6 +145,10 @@ internal sealed class HaproxyConfig
     private string WriteTcpModeStart(string checkTiming)
     {
         var tlsComment = options.TlsFiles is null ? " TLS passes through." : "";
+
+        // This time includes the handshake, and all workers connect at once when their node fails. It must leave time
+        // for a second node within the 5 s that a starting worker waits.
+        var connectTimeout = options.TlsFiles is null ? "1s" : "3s";
         return $"""
             {WriteGlobalStart()}
                 # After a reload, the old process checks no health, so it must not keep its connections.
@@ -152,7 +157,7 @@ internal sealed class HaproxyConfig
             defaults
                 # Each client connection is one connection to a node, so the node notices a worker's crash.{tlsComment}
                 mode tcp
-                timeout connect 1s
+                timeout connect {connectTimeout}
                 retries 3
                 option redispatch 1
                 # Nodes ping idle clients every 30 s.
@@ -177,7 +182,7 @@ internal sealed class HaproxyConfig
         var (certificate, ca) = (HaproxyPath.Quote(files.Certificate), HaproxyPath.Quote(files.Ca));
         return $"""
 
-                # Whoever reaches this address has the certificate's identity. HAProxy verifies a node's name, but not its role.
+                # Every client gets this certificate's identity. HAProxy verifies a node's name, but not its role.
                 default-server ssl crt {certificate} ca-file {ca} verify required {protocol}
             """;
     }

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Proxying;
 
 /// <summary>Reads a node's certificate, to find a name in it that HAProxy can verify.</summary>
-/// <remarks>HAProxy compares a name with a certificate's DNS names and common name, but never with its IP names.</remarks>
+/// <remarks>HAProxy matches a certificate's DNS names and common name, but never its IP names.</remarks>
 internal static class NodeCertificateCheck
 {
     private const string CommonNameOid = "2.5.4.3";

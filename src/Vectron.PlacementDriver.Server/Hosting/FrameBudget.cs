@@ -69,7 +69,7 @@ internal sealed class FrameBudget(TimeProvider time, bool isGateway = false)
     /// <summary>Counts an answered call.</summary>
     public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
 
-    /// <summary>Counts a call that has begun. On a gateway's connection, it earns as much as an answered call.</summary>
+    /// <summary>Counts a new call. On a gateway's connection, it earns as much as an answered call.</summary>
     /// <remarks>
     /// A gateway passes on the cancellations of all its clients, and its proxy sends them over one connection. Closing
     /// that connection would fail everybody's calls. The gateway's rate limit bounds the work instead.

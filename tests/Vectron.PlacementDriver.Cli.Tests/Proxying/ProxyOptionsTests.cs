@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -46,8 +45,8 @@ public sealed class ProxyOptionsTests
     }
 
     [Theory]
-    [InlineData("1.5.0+b4a2793847c7.1f2e3d4c", "", false)]
-    [InlineData("1.10.0-rc.1+1f2e3d4c", "", false)]
+    [InlineData("1.5.0+b4a2793847c7.1f2e3d4c", "without --ca", false)]
+    [InlineData("1.10.0-rc.1+1f2e3d4c", "without --ca", false)]
     [InlineData("1.4.0+1f2e3d4c", "node 2 runs 1.4.0", true)]
     [InlineData("", "node 2 did not report its version", true)]
     public async Task Checks_UseTls_UnlessAllNodesAreKnownToAnswerInPlainText(
@@ -56,7 +55,7 @@ public sealed class ProxyOptionsTests
         var run = await RunAsync($"--for worker {AddTls}", version);
 
         run.Output.Contains("check-ssl", StringComparison.Ordinal).Should().Be(expectsTls, run.ToString());
-        run.Errors.Contains($"warning: {warning}", StringComparison.Ordinal).Should().BeTrue(run.Errors);
+        run.Errors.Should().Contain($"warning: {warning}");
         run.Errors.Contains("checks use TLS", StringComparison.Ordinal).Should().Be(expectsTls, run.Errors);
     }
 
@@ -118,8 +117,8 @@ public sealed class ProxyOptionsTests
     private static async Task<CliRun> RunAsync(string arguments, string secondVersion = "1.5.0")
     {
         var status = new GetClusterStatusResponse { AnsweringNodeId = 1, LeaderNodeId = 1 };
-        status.Nodes.Add(
-            new NodeStatus { NodeId = 1, Member = true, GrpcAddress = "127.0.0.1:1", Version = "1.5.0", Role = "leader" });
+        status.Nodes.Add(new NodeStatus { NodeId = 1, Member = true, GrpcAddress = "127.0.0.1:1", Version = "1.5.0" });
+        status.Nodes[0].Role = "leader";
         status.Nodes.Add(
             new NodeStatus { NodeId = 2, Member = true, GrpcAddress = "127.0.0.2:1", Version = secondVersion });
         await using var node = await FakeDriverNode.StartAsync(_ => status);

@@ -23,14 +23,15 @@ public sealed class ProxyTimingTests
 
     private string WorkerChecks => worker[worker.IndexOf("backend ready", StringComparison.Ordinal)..];
 
-    private TimeSpan PausesBetweenFailedChecks => (ReadNumber(WorkerChecks, "fall") - 1) * ReadTime(worker, "fastinter");
+    private TimeSpan PausesBetweenFailedChecks =>
+        (ReadNumber(WorkerChecks, "fall") - 1) * ReadTime(worker, "fastinter");
 
     [Fact]
     public void WorkersProxy_LeavesAFrozenNode_BeforeTheWorkerBecomesSuspect()
     {
         var timeToReconnect = TimeSpan.FromMilliseconds(500);
-        var failedCheck = new[] { "timeout connect", "timeout check" }.Max(name => ReadTime(WorkerChecks, name));
-        var failedChecks = ReadNumber(WorkerChecks, "fall") * failedCheck;
+        TimeSpan[] timeouts = [ReadTime(WorkerChecks, "timeout connect"), ReadTime(WorkerChecks, "timeout check")];
+        var failedChecks = ReadNumber(WorkerChecks, "fall") * timeouts.Max();
 
         // The node freezes just before a heartbeat arrives, and just after it has passed a check.
         var timeToLeave = ReadTime(worker, "inter") + failedChecks + PausesBetweenFailedChecks;

@@ -111,7 +111,9 @@ public sealed class FirstRoutesTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task WaitingCalls_AreBounded_AndCountInNoOverloadLimit()
     {
-        var channels = Enumerable.Range(0, FirstRoutes.MaxWaitingCalls / PerConnection).Select(_ => OpenSingleConnection()).ToList();
+        var channels = Enumerable.Range(0, FirstRoutes.MaxWaitingCalls / PerConnection)
+            .Select(_ => OpenSingleConnection())
+            .ToList();
         var calls = new List<Task>();
         foreach (var client in channels.Select(channel => new PlacementService.PlacementServiceClient(channel)))
         {

@@ -95,7 +95,7 @@ internal static class HaproxyConfigCommand
             return true;
         }
 
-        if (PlainTextChecks.FindObstacle(status) is not { } obstacle)
+        if (PlainTextCheckSupport.FindObstacle(status) is not { } obstacle)
         {
             return false;
         }

@@ -3,8 +3,8 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Proxying;
 
-/// <summary>Finds out whether nodes with TLS answer health checks in plain text, which saves a handshake each.</summary>
-internal static class PlainTextChecks
+/// <summary>Finds out whether nodes with TLS answer health checks in plain text.</summary>
+internal static class PlainTextCheckSupport
 {
     private static readonly Version FirstRelease = new(1, 5, 0);
 
