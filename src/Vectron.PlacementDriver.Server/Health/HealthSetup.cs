@@ -52,7 +52,7 @@ internal static class HealthSetup
 
     private static async Task ServeReadinessAsync(HttpContext context, ReadinessChecker readiness)
     {
-        var failure = await readiness.FindFailureAsync(context.RequestAborted);
+        var failure = await readiness.FindFailureWithSharedReadAsync(context.RequestAborted);
         if (failure is null)
         {
             context.Response.StatusCode = StatusCodes.Status200OK;

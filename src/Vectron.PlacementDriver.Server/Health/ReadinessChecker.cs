@@ -7,11 +7,40 @@ namespace Vectron.PlacementDriver.Server.Health;
 internal sealed class ReadinessChecker(IReplicationHost replication, CallGate gate, TimeProvider time)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxSharedReadAge = TimeSpan.FromMilliseconds(100);
+
+    // The latest successful read of FindFailureWithSharedReadAsync.
+    private volatile SharedRead? sharedRead;
 
     /// <summary>
     /// Explains why the node is not ready; null if the node is ready. A node is ready if a linearizable read succeeds.
     /// </summary>
-    public async Task<ReadinessFailure?> FindFailureAsync(CancellationToken cancellationToken)
+    public async Task<ReadinessFailure?> FindFailureAsync(CancellationToken cancellationToken) =>
+        FindLocalFailure() ?? await FindReadFailureAsync(cancellationToken);
+
+    /// <summary>
+    /// Like <see cref="FindFailureAsync"/>, but a successful read serves all checks of the next 0.1 s. Proxies send
+    /// hundreds of checks a second, and each read costs a call to another node.
+    /// </summary>
+    public async ValueTask<ReadinessFailure?> FindFailureWithSharedReadAsync(CancellationToken cancellationToken)
+    {
+        if (FindLocalFailure() is { } localFailure)
+        {
+            return localFailure;
+        }
+
+        var now = time.GetTimestamp();
+        if (sharedRead is { } read && time.GetElapsedTime(read.StartTimestamp, now) < MaxSharedReadAge)
+        {
+            return null;
+        }
+
+        var failure = await FindReadFailureAsync(cancellationToken);
+        sharedRead = failure is null ? new SharedRead(now) : null;
+        return failure;
+    }
+
+    private ReadinessFailure? FindLocalFailure()
     {
         if (gate.IsClosed)
         {
@@ -25,11 +54,11 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
             return new ReadinessFailure(status.WaitingFor, PublicReason: "this node is not serving");
         }
 
-        if (status.LeaderNodeId == 0)
-        {
-            return new ReadinessFailure("no leader is known");
-        }
+        return status.LeaderNodeId == 0 ? new ReadinessFailure("no leader is known") : null;
+    }
 
+    private async Task<ReadinessFailure?> FindReadFailureAsync(CancellationToken cancellationToken)
+    {
         using var timeout = new CancellationTokenSource(ReadTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
@@ -47,4 +76,6 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
             return new ReadinessFailure($"a linearizable read took longer than {ReadTimeout.TotalSeconds} s");
         }
     }
+
+    private sealed record SharedRead(long StartTimestamp);
 }

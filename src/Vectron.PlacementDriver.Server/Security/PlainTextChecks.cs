@@ -36,7 +36,7 @@ internal sealed class PlainTextChecks(ReadinessChecker readiness, CallerRateLimi
             return FormatResponse(request, "200 OK", HealthSetup.AliveText);
         }
 
-        return await readiness.FindFailureAsync(cancellationToken) is { } failure
+        return await readiness.FindFailureWithSharedReadAsync(cancellationToken) is { } failure
             ? FormatResponse(request, "503 Service Unavailable", failure.PublicReason)
             : FormatResponse(request, "200 OK", HealthSetup.ReadyText);
     }

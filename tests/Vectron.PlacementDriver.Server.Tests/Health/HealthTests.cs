@@ -67,6 +67,19 @@ public sealed class HealthTests : ServiceFixture, IDisposable
     }
 
     [Fact]
+    public async Task Readyz_SharesASuccessfulReadForATenthOfASecond()
+    {
+        (await GetReadinessAsync()).Status.Should().Be(HttpStatusCode.OK);
+        Replication.FailWith(new ReplicationException(ReplicationFailure.Unavailable, "a majority cannot be reached"));
+
+        Time.Advance(TimeSpan.FromMilliseconds(99));
+        (await GetReadinessAsync()).Status.Should().Be(HttpStatusCode.OK);
+        Time.Advance(TimeSpan.FromMilliseconds(1));
+        (await GetReadinessAsync()).Status.Should().Be(HttpStatusCode.ServiceUnavailable);
+        (await GetReadinessAsync()).Status.Should().Be(HttpStatusCode.ServiceUnavailable);
+    }
+
+    [Fact]
     public async Task DebugState_ShowsTheRoleAndProgressOfTheNode()
     {
         var state = await http.GetFromJsonAsync<JsonElement>(new Uri(Server.Http, "/debug/state"));
