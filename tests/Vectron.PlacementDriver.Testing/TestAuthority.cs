@@ -48,14 +48,21 @@ public sealed class TestAuthority : IAsyncDisposable
     /// <param name="secondUri">A second URI subject alternative name.</param>
     /// <param name="host">The certificate's host name.</param>
     /// <param name="curve">The elliptic curve of the certificate's key; P-256 by default.</param>
+    /// <param name="address">The certificate's IP address, in place of the loopback address.</param>
     public X509Certificate2 IssueCertificate(
-        string? uri, DateTimeOffset? notAfter = null, Oid[]? usages = null, string? secondUri = null, string host = "localhost", ECCurve? curve = null)
+        string? uri,
+        DateTimeOffset? notAfter = null,
+        Oid[]? usages = null,
+        string? secondUri = null,
+        string host = "localhost",
+        ECCurve? curve = null,
+        IPAddress? address = null)
     {
         using var leafKey = ECDsa.Create(curve ?? ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=vectron test", leafKey, HashAlgorithmName.SHA256);
         var alternativeNames = new SubjectAlternativeNameBuilder();
         alternativeNames.AddDnsName(host);
-        alternativeNames.AddIpAddress(IPAddress.Loopback);
+        alternativeNames.AddIpAddress(address ?? IPAddress.Loopback);
         foreach (var name in new[] { uri, secondUri }.OfType<string>())
         {
             alternativeNames.AddUri(new Uri(name));

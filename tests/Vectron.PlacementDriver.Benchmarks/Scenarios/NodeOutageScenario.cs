@@ -13,7 +13,12 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// Fails nodes that run with <c>-stale-routes</c>, while a simulated gateway calls the first one through HAProxy. Needs root,
 /// because each node has its own network namespace.
 /// </summary>
-internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a gateway's calls fail or are stale when a node fails, with and without HAProxy")
+/// <param name="name">The name on the command line.</param>
+/// <param name="usesTls">Whether the nodes require TLS, which the gateway's proxy adds.</param>
+internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
+    name,
+    "how long a gateway's calls fail or are stale when a node fails, "
+    + (usesTls ? "with HAProxy adding TLS" : "with and without HAProxy"))
 {
     private const string Collection = "docs";
     private const double FrozenGoal = 5;
@@ -31,15 +36,19 @@ internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a
             return;
         }
 
-        await using var cluster = await FaultTestCluster.CreateAsync(asRoot: true, "-stale-routes", "10m");
-        await ProcessCluster.EnrollWorkerViaAsync(cluster.Nodes[0].Process);
+        await using var tls = usesTls ? new ClusterTls() : null;
+        await using var cluster = await FaultTestCluster.CreateInNamespacesAsync(tls, "-stale-routes", "10m");
+        await EnrollWorkerAsync(cluster.Nodes[0].Process, tls);
         await cluster.Nodes[0].Process.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = Collection, Dimension = 4 });
-        await using var proxy = await HaproxyProcess.StartAsync([.. cluster.Nodes.Select(node => node.Process)]);
+        await using var proxy = await HaproxyProcess.StartAsync(
+            [.. cluster.Nodes.Select(node => node.Process)],
+            tls is null ? [] : ["--for", "gateway", .. tls.CliArguments, .. tls.CreateProxyArguments("gateway/edge")]);
         foreach (var outage in ListOutages(cluster))
         {
             var results = new List<(double Failing, double Stale, bool IsReconnected)>();
             while (results.Count < run.Rounds)
             {
+                await MakeLeaderAsync(cluster, outage.LeaderId, tls);
                 results.Add(await MeasureAsync(cluster, proxy, outage, [proxy.Address], Window, run));
             }
 
@@ -53,9 +62,27 @@ internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a
             run.AddNote($"{outage.Name}: the connection was replaced in {results.Count(result => result.IsReconnected)} of {results.Count} rounds");
         }
 
+        if (usesTls)
+        {
+            // A gateway cannot dial TLS without a proxy.
+            return;
+        }
+
         var frozen = ListOutages(cluster).First();
+        await MakeLeaderAsync(cluster, frozen.LeaderId, tls: null);
         var direct = await MeasureAsync(cluster, proxy, frozen, [.. cluster.Nodes.Select(node => node.Process.Addresses.Grpc)], WindowWithoutProxy, run);
         run.Record(new Figure($"without the proxy, {frozen.Name}: calls fail or wait, of {WindowWithoutProxy.TotalSeconds} s", [direct.Failing], "s") { AtLeast = 50 });
+    }
+
+    // The node's own client is an operator, who may not register a worker.
+    private static async Task EnrollWorkerAsync(DriverProcess node, ClusterTls? tls)
+    {
+        await using var asWorker = new DriverProcess(
+            node.NodeId,
+            node.Addresses,
+            arguments: [],
+            createTlsHandler: tls is null ? null : () => tls.CreateHandler("worker/127.0.0.1:7201"));
+        await ProcessCluster.EnrollWorkerViaAsync(asWorker);
     }
 
     private static IEnumerable<Outage> ListOutages(FaultTestCluster cluster)
@@ -86,7 +113,6 @@ internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a
     private static async Task<(double Failing, double Stale, bool IsReconnected)> MeasureAsync(
         FaultTestCluster cluster, HaproxyProcess proxy, Outage outage, string[] addresses, TimeSpan window, ScenarioRun run)
     {
-        await MakeLeaderAsync(cluster, outage.LeaderId);
         await proxy.WaitUntilUpAsync("pd1", "pd2", "pd3", "pd1-stale", "pd2-stale", "pd3-stale");
         using var gateway = new RouteWatcher(addresses, Collection);
 
@@ -113,9 +139,18 @@ internal sealed class NodeOutageScenario() : Scenario("node-outage", "how long a
         return (failing, stale, gateway.ConnectionCount > connectionCount);
     }
 
-    private static async Task MakeLeaderAsync(FaultTestCluster cluster, ulong nodeId)
+    private static async Task MakeLeaderAsync(FaultTestCluster cluster, ulong nodeId, ClusterTls? tls)
     {
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Process.Addresses.Grpc] });
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
+        {
+            Addresses = [cluster.Nodes[0].Process.Addresses.Grpc],
+            Security = tls is null ? null : new ClientSecurity
+            {
+                CaFile = tls.CaFile,
+                CertificateFile = tls.OperatorFiles.Certificate,
+                KeyFile = tls.OperatorFiles.Key,
+            },
+        });
         await Eventually.TrueAsync(
             async () =>
             {

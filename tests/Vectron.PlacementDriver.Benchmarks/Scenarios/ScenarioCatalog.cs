@@ -41,7 +41,14 @@ internal static class ScenarioCatalog
         new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
         new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new WorkerCrashScenario(),
         new SteadyLoadScenario("steady", loadPercent: 70), new SteadyLoadScenario("tenants", loadPercent: 0),
-        new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new NodeOutageScenario(), new ScrubScenario(),
+        new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new ScrubScenario(),
+        new NodeOutageScenario("node-outage", usesTls: false), new NodeOutageScenario("node-outage-tls", usesTls: true),
+        new ProxyCostScenario("proxies", isForWorker: true, usesTls: false, maxWorkers: 1_000),
+        new ProxyCostScenario("proxies-tls", isForWorker: true, usesTls: true, maxWorkers: 1_000),
+
+        // Without --for, more proxies than these would saturate two cores.
+        new ProxyCostScenario("general-proxies", isForWorker: false, usesTls: false, maxWorkers: 250),
+        new ProxyCostScenario("general-proxies-tls", isForWorker: false, usesTls: true, maxWorkers: 25),
     ];
 
     /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Published"/>, and <c>all</c> selects <see cref="All"/>.</summary>

@@ -86,7 +86,8 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
             await pipe.Writer.WriteAsync(new[] { nextByte });
         }
 
-        (await reading.WaitAsync(Eventually.Limit)).Should().Be(new CheckRequest(AsksForReadiness: true, WantsBody: true));
+        var request = await reading.WaitAsync(Eventually.Limit);
+        request.Should().Be(new CheckRequest(AsksForReadiness: true, WantsBody: true));
     }
 
     [Theory]

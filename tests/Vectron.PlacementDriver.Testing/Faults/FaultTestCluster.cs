@@ -52,13 +52,18 @@ public sealed class FaultTestCluster : IAsyncDisposable
     /// <param name="extraArguments">Further flags for every node.</param>
     public static Task<FaultTestCluster> CreateAsync(bool asRoot, params string[] extraArguments) => CreateAsync(asRoot, withDisks: asRoot, extraArguments);
 
+    /// <summary>Starts the nodes in network namespaces, with TLS unless <paramref name="tls"/> is null.</summary>
+    public static Task<FaultTestCluster> CreateInNamespacesAsync(ClusterTls? tls, params string[] extraArguments) =>
+        CreateAsync(withNamespaces: true, withDisks: true, extraArguments, tls);
+
     /// <summary>
     /// Starts the nodes behind proxies, and gives each node its own file system. First call
     /// <see cref="LoopDisk.GetSkipReasonAsync"/> to check that this machine can create the file systems.
     /// </summary>
     public static Task<FaultTestCluster> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true, extraArguments: []);
 
-    private static async Task<FaultTestCluster> CreateAsync(bool withNamespaces, bool withDisks, string[] extraArguments)
+    private static async Task<FaultTestCluster> CreateAsync(
+        bool withNamespaces, bool withDisks, string[] extraArguments, ClusterTls? tls = null)
     {
         var folder = Directory.CreateTempSubdirectory("vectron-faults-").FullName;
         var cluster = new FaultTestCluster(folder, withNamespaces ? await TestNetwork.CreateAsync() : null, extraArguments);
@@ -69,7 +74,7 @@ public sealed class FaultTestCluster : IAsyncDisposable
                 cluster.disks.Add(await LoopDisk.MountAsync(Path.Combine(folder, $"{node}")));
             }
 
-            cluster.Nodes = withNamespaces ? cluster.CreateNamespaceNodes() : cluster.CreateProxyNodes();
+            cluster.Nodes = withNamespaces ? cluster.CreateNamespaceNodes(tls) : cluster.CreateProxyNodes();
             foreach (var node in cluster.Nodes)
             {
                 node.Process.Start();
@@ -208,7 +213,7 @@ public sealed class FaultTestCluster : IAsyncDisposable
         })];
     }
 
-    private ImmutableArray<FaultTestNode> CreateNamespaceNodes()
+    private ImmutableArray<FaultTestNode> CreateNamespaceNodes(ClusterTls? tls)
     {
         var members = string.Join(
             ',', Enumerable.Range(1, NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
@@ -218,7 +223,18 @@ public sealed class FaultTestCluster : IAsyncDisposable
             var disk = disks[nodeId - 1];
             var clientAddress = TestNetwork.GetClientAddress(nodeId);
             var addresses = new NodeAddresses($"{clientAddress}:6001", $"{TestNetwork.GetPeerAddress(nodeId)}:7001", $"{clientAddress}:8001");
-            var process = new DriverProcess((ulong)nodeId, addresses, BuildArguments(nodeId, members, addresses, disk.Folder), Network!.GetNamespace(nodeId));
+            var arguments = BuildArguments(nodeId, members, addresses, disk.Folder);
+            if (tls is not null)
+            {
+                arguments = [.. arguments.Where(flag => flag != "-insecure")];
+            }
+
+            var process = new DriverProcess(
+                (ulong)nodeId,
+                addresses,
+                [.. arguments, .. tls?.CreateNodeArguments((ulong)nodeId, addresses) ?? []],
+                Network!.GetNamespace(nodeId),
+                tls is null ? null : tls.CreateOperatorHandler);
             nodes.Add(new FaultTestNode(process, Path.Combine(disk.Folder, $"node-{nodeId}"), Proxy: null, disk));
         }
 

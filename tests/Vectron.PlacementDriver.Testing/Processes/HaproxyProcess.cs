@@ -51,12 +51,7 @@ public sealed class HaproxyProcess : IAsyncDisposable
     public static async Task<HaproxyProcess> StartAsync(IReadOnlyList<DriverProcess> nodes, string[]? arguments = null, Func<string, string>? edit = null)
     {
         var address = $"127.0.0.1:{FreePorts.Take()}";
-        var httpPorts = string.Join(',', nodes.Select(node => node.Addresses.Http.Split(':')[^1]));
-
-        // The command fails until every node has announced its address.
-        var (_, config, _) = await Eventually.ResultAsync(
-            () => RunCliAsync(["haproxy-config", "--address", nodes[0].Addresses.Grpc, "--http-port", httpPorts, "--listen", address, .. arguments ?? []]),
-            run => run.ExitCode == 0);
+        var config = await WriteConfigAsync(nodes, address, arguments ?? []);
         var proxy = new HaproxyProcess(edit?.Invoke(config) ?? config, address);
         try
         {
@@ -91,6 +86,20 @@ public sealed class HaproxyProcess : IAsyncDisposable
         var stopNotice = $"({oldProcess.Id}) : Proxy vectron-pd stopped";
         await Eventually.TrueAsync(
             () => Task.FromResult(Output.Contains(stopNotice, StringComparison.Ordinal)), () => Output);
+    }
+
+    /// <summary>Returns what <c>vectron-pd haproxy-config</c> prints for a proxy that listens on an address.</summary>
+    public static async Task<string> WriteConfigAsync(
+        IReadOnlyList<DriverProcess> nodes, string address, string[] arguments)
+    {
+        var httpPorts = string.Join(',', nodes.Select(node => node.Addresses.Http.Split(':')[^1]));
+        string[] command =
+            ["haproxy-config", "--address", nodes[0].Addresses.Grpc, "--http-port", httpPorts, "--listen", address];
+
+        // The command fails until every node has announced its address.
+        var (_, config, _) = await Eventually.ResultAsync(
+            () => RunCliAsync([.. command, .. arguments]), run => run.ExitCode == 0);
+        return config;
     }
 
     /// <summary>Sends the signal that a reload sends to the old process, and waits until that has ended.</summary>

@@ -10,9 +10,11 @@ namespace Vectron.PlacementDriver.Testing.Processes;
 public sealed class ProcessCluster : IAsyncDisposable
 {
     private readonly string dataDirectory = Directory.CreateTempSubdirectory("vectron-pd-").FullName;
+    private readonly ClusterTls? tls;
 
-    private ProcessCluster(int size, string[] extraArguments)
+    private ProcessCluster(int size, string[] extraArguments, ClusterTls? tls = null)
     {
+        this.tls = tls;
         var addresses = Enumerable.Range(0, size).Select(_ => AllocateAddresses()).ToArray();
         var members = addresses.Select((address, i) => $"{i + 1}:{address.Raft}").ToArray();
         Nodes = [.. addresses.Select((address, i) => CreateNode((ulong)i + 1, address, members, extraArguments))];
@@ -29,6 +31,10 @@ public sealed class ProcessCluster : IAsyncDisposable
     /// test would otherwise race with these tasks.
     /// </summary>
     public static Task<ProcessCluster> StartAsync(int size, params string[] extraArguments) => StartAsync(Create(size, extraArguments), shouldWaitForStartupTasks: true);
+
+    /// <summary>Like <see cref="StartAsync(int, string[])"/>, with TLS unless <paramref name="tls"/> is null.</summary>
+    public static Task<ProcessCluster> StartAsync(int size, ClusterTls? tls, params string[] extraArguments) =>
+        StartAsync(new ProcessCluster(size, extraArguments, tls), shouldWaitForStartupTasks: true);
 
     /// <summary>Starts a cluster and waits until every node is ready, but not for the startup tasks.</summary>
     public static Task<ProcessCluster> StartUntilReadyAsync(int size) => StartAsync(Create(size), shouldWaitForStartupTasks: false);
@@ -214,7 +220,8 @@ public sealed class ProcessCluster : IAsyncDisposable
     [
         "-node-id", $"{nodeId}", "-initial-members", string.Join(',', initialMembers), "-data-dir", dataDirectory,
         "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http, .. extraArguments,
-    ]);
+        .. tls?.CreateNodeArguments(nodeId, addresses) ?? [],
+    ], createTlsHandler: tls is null ? null : tls.CreateOperatorHandler);
 
     private static NodeAddresses AllocateAddresses() =>
         new($"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}", $"127.0.0.1:{FreePorts.Take()}");
