@@ -37,7 +37,25 @@ public sealed partial class ManualStyleTests
         Pages.Where(page => EarlierVersionRegex().IsMatch(File.ReadAllText(page))).Select(Repository.GetRelativePath)
             .Should().BeEquivalentTo("docs/upgrading.md", "docs/CHANGELOG.md");
 
+    // Text logs print no event numbers, so a reader could not find them.
+    [Fact]
+    public void LogMessages_AreNotCitedByNumber() => FindInPages(EventNumberRegex()).Should().BeEmpty();
+
+    // With http_proxy set, curl sends even a call to localhost to that proxy, and a waiting loop never ends.
+    [Fact]
+    public void CurlCommands_BypassAnHttpProxy() => FindInPages(CurlWithoutNoProxyRegex()).Should().BeEmpty();
+
+    private static IEnumerable<string> FindInPages(Regex pattern) => Pages.SelectMany(page => pattern
+        .Matches(File.ReadAllText(page))
+        .Select(match => $"{Repository.GetRelativePath(page)}: {match.Value}"));
+
     // A level's number may follow a link, as in "[feature level](upgrading.md) 2".
     [GeneratedRegex(@"\blevels?(?:\]\([^)]*\))?\s+\d|\b(?:first|earlier)\s+(?:release|version)", RegexOptions.IgnoreCase)]
     private static partial Regex EarlierVersionRegex();
+
+    [GeneratedRegex(@"\bevents?\s+\d{4}\b|^\| \d{4} \|", RegexOptions.IgnoreCase | RegexOptions.Multiline)]
+    private static partial Regex EventNumberRegex();
+
+    [GeneratedRegex(@"\bcurl (?!.*--noproxy '\*').*")]
+    private static partial Regex CurlWithoutNoProxyRegex();
 }
