@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 
 /// <summary>Recognizes the refusals of a heartbeat that an operator has asked for.</summary>
 /// <remarks>
-/// Only the reason tells them from a driver that has lost the registration: the worker list lacks the worker either way.
+/// Only the reason tells them from a lost registration, because the worker list lacks the worker either way.
 /// </remarks>
 internal static class HeartbeatRefusal
 {
