@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <para>DotNext refuses to vote for one election timeout after a contact with the leader. So to vote at once, a leader
 /// that has resigned shortens that timeout, and a follower forgets the contact.</para>
 /// </remarks>
-internal sealed class ElectionControl(RaftEngine engine) : IDisposable
+internal sealed class ElectionControl : IDisposable
 {
     private const int ImmediateTimeoutMs = 1;
     private const int NoWaitMs = 0;
@@ -27,12 +27,22 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     private static readonly Timestamp LongAgo =
         Unsafe.BitCast<long, Timestamp>(-(long)TimeSpan.FromDays(365).TotalSeconds * Stopwatch.Frequency);
 
+    private readonly RaftEngine engine;
+
     // Guards the two fields below, and every change into or out of standby mode that this class makes.
     private readonly SemaphoreSlim stateLock = new(1);
     private bool isPermanentlyExcluded;
 
     // The last term in which this node stood early; -1 for none, because a new cluster stands early in term 0.
     private long lastEarlyTerm = -1;
+
+    public ElectionControl(RaftEngine engine)
+    {
+        this.engine = engine;
+
+        // A new engine believes that it heard from a leader when the machine booted.
+        ForgetLeaderContact();
+    }
 
     /// <summary>
     /// Stands now at the request of a leader that is transferring leadership. To win, the node still needs a majority

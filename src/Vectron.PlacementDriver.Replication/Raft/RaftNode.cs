@@ -75,9 +75,6 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         snapshotReceiver = new SnapshotReceiver(
             Engine, appendGate, Local.Checksums, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
-
-        // A new engine believes that it heard from a leader when the machine booted.
-        elections.ForgetLeaderContact();
         earlyElection = new EarlyElection(Engine, elections, appendGate, options, time, logger);
         firstElection = new FirstElection(this, elections, time, logger);
         History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, time, logger);
