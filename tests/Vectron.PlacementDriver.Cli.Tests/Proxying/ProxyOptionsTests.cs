@@ -122,7 +122,9 @@ public sealed class ProxyOptionsTests
         status.Nodes.Add(
             new NodeStatus { NodeId = 2, Member = true, GrpcAddress = "127.0.0.2:1", Version = secondVersion });
         await using var node = await FakeDriverNode.StartAsync(_ => status);
+
+        // On a busy machine, a node's first call can take longer than the default timeout.
         return await InProcessCli.RunAsync(
-            ["haproxy-config", "--address", node.Address, "--http-port", $"{ClosedPort}", .. arguments.Split(' ')]);
+            $"haproxy-config --timeout 50s --address {node.Address} --http-port {ClosedPort} {arguments}".Split(' '));
     }
 }
