@@ -24,7 +24,8 @@ public sealed class TlsProxyTests : IAsyncLifetime
 
     private static DateTime Deadline => DateTime.UtcNow + Eventually.Limit;
 
-    public Task InitializeAsync() => Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
+    // The tests wait for the nodes themselves, because a failure here would skip DisposeAsync.
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
@@ -93,8 +94,9 @@ public sealed class TlsProxyTests : IAsyncLifetime
     private static Task<HeartbeatResponse> SendHeartbeatAsync(PlacementClient worker) =>
         worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" }, deadline: Deadline).ResponseAsync;
 
-    private Task<HaproxyProcess> StartProxyAsync(string identity, Func<string, string>? edit = null)
+    private async Task<HaproxyProcess> StartProxyAsync(string identity, Func<string, string>? edit = null)
     {
+        await Task.WhenAll(cluster.Nodes.Select(node => node.WaitUntilReadyAsync()));
         var (authority, role) = (cluster.Authority, identity.Split('/')[0]);
         var (certificate, _) = authority.IssueCertificateFiles(role, $"vectron://7/{identity}");
         var proxyCertificate = authority.WriteFile($"{role}.crt", File.ReadAllText(certificate));
@@ -103,7 +105,7 @@ public sealed class TlsProxyTests : IAsyncLifetime
             "--ca", authority.CertificatePath, "--token-file", Path.Combine(authority.Directory, "token"),
             "--for", role, "--proxy-cert", proxyCertificate, "--proxy-ca", authority.CertificatePath,
         ];
-        return HaproxyProcess.StartAsync(
+        return await HaproxyProcess.StartAsync(
             cluster.Nodes, arguments, config => AllowDelays(edit?.Invoke(config) ?? config));
     }
 
