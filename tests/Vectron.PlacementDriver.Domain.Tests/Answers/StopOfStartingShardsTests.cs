@@ -39,6 +39,20 @@ public sealed class StopOfStartingShardsTests
     }
 
     [Fact]
+    public void Forecast_WhenOnlyTheLeaderHasReported_AllowsStoppingOneOtherWorkerButNotBoth()
+    {
+        Deliver(3);
+        ReportRunning(1);
+
+        var forecast = StopForecaster.Forecast(cluster.Current, [2]);
+
+        forecast.CanStop.Should().BeTrue();
+        forecast.Sentences.Should().ContainMatch("*new and still starting*")
+            .And.NotContainMatch("*majority*").And.NotContainMatch("*repaired*");
+        StopForecaster.Forecast(cluster.Current, [2, 3]).CanStop.Should().BeFalse();
+    }
+
+    [Fact]
     public void Forecast_OnceTheShardHasStarted_AllowsTheStop()
     {
         Deliver(3);

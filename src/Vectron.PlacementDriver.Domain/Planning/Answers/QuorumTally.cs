@@ -19,6 +19,9 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     private readonly Func<Replica, bool> keepsUpAfterStop = replica =>
         replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId);
 
+    private readonly Func<Replica, bool> keepsUpOrStartsAfterStop = replica =>
+        (replica.KeepsUp || replica.IsStarting) && !stopping.ContainsKey(replica.WorkerId);
+
     // A worker may be stopped during its maintenance, and afterwards until a heartbeat shows that it runs.
     private readonly Func<Replica, bool> keepsUpDespiteMaintenance = replica =>
         replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
@@ -29,7 +32,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     /// <summary>The shards that would lose their majority.</summary>
     public List<ulong> LosingQuorum { get; } = [];
 
-    /// <summary>The shards in <see cref="LosingQuorum"/> that are new, and whose replicas are still starting.</summary>
+    /// <summary>The new shards whose replicas are still starting. They can be in the other lists too.</summary>
     public List<ulong> Starting { get; } = [];
 
     /// <summary>The shards that would keep their majority, but lose a live replica.</summary>
@@ -53,13 +56,20 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             return;
         }
 
+        if (isStarting)
+        {
+            Starting.Add(shard.Id);
+        }
+
+        if (!hasMajorityNow && CanFinishStarting(shard))
+        {
+            LosingRedundancy.Add(shard.Id);
+            return;
+        }
+
         if (!GroupMajority.IsCertain(snapshot, shard, keepsUpAfterStop))
         {
             LosingQuorum.Add(shard.Id);
-            if (isStarting)
-            {
-                Starting.Add(shard.Id);
-            }
         }
         else if (snapshot.GetReplicas(shard).Any(isLiveAndStopping))
         {
@@ -71,6 +81,11 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
     }
+
+    // Whether a replica that is known to run would remain, and form a majority with those that are starting.
+    private bool CanFinishStarting(Shard shard) =>
+        snapshot.GetReplicas(shard).Any(keepsUpAfterStop)
+        && GroupMajority.IsCertain(snapshot, shard, keepsUpOrStartsAfterStop);
 
     // A new shard's replicas are reported as stopped until their workers' next heartbeats, even after an election.
     private bool IsStarting(Shard shard)

@@ -18,8 +18,8 @@ public sealed record StopForecast
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
     /// <summary>
-    /// The shards in <see cref="ShardsLosingQuorum"/> that are new and still starting, sorted by id. They forbid the
-    /// stop only because their replicas do not take part yet.
+    /// The shards that are new and still starting, sorted by id. They may be in <see cref="ShardsLosingQuorum"/> only
+    /// because their replicas do not take part yet.
     /// </summary>
     internal ImmutableArray<ulong> StartingShards { get; init; } = [];
 

@@ -49,7 +49,7 @@ internal static class StopForecastDescriber
         if (!forecast.StartingShards.IsEmpty)
         {
             var shardsAre = Wording.FormatShards(forecast.StartingShards, "is", "are");
-            yield return Wording.ToSentence($"{shardsAre} new and still starting, so too few replicas count yet");
+            yield return Wording.ToSentence($"{shardsAre} new and still starting, and not all replicas have reported yet");
         }
     }
 
@@ -145,7 +145,8 @@ internal static class StopForecastDescriber
                 + $"{EnglishMessages.EmptyReplicaAdvice}.";
         }
 
-        if (!forecast.StartingShards.IsEmpty)
+        // Only starting shards can still forbid the stop.
+        if (!forecast.CanStop)
         {
             return $"Do not stop {(isOneWorker ? "this worker" : "them")} yet: wait a few seconds, and ask again.";
         }
