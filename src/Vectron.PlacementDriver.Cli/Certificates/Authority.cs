@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Certificates;
 internal sealed class Authority : IDisposable
 {
     private const int SerialNumberBytes = 16;
+    private const string StartOver = "If 'certs create-ca' was interrupted, move its files away and run it again";
 
     // A new certificate must also be valid on a machine whose clock is behind.
     private static readonly TimeSpan Backdating = TimeSpan.FromHours(1);
@@ -30,6 +31,16 @@ internal sealed class Authority : IDisposable
     /// <exception cref="RefusedException">One of the files exists.</exception>
     public static void Create(string certificatePath, string keyPath, TimeSpan lifetime, TimeProvider time)
     {
+        if (DescribeLoneKey(certificatePath, keyPath) is { } problem)
+        {
+            throw new RefusedException($"an authority is never overwritten. {problem}");
+        }
+
+        if (IsEmpty(keyPath))
+        {
+            throw new RefusedException($"an authority is never overwritten. {DescribeEmptyKey(keyPath)}");
+        }
+
         if (Array.Find([certificatePath, keyPath], Path.Exists) is { } existing)
         {
             throw new RefusedException(
@@ -39,17 +50,9 @@ internal sealed class Authority : IDisposable
         var now = time.GetUtcNow();
         using var key = CertificateRequests.CreateKey();
         using var created = CertificateRequests.ForAuthority(key).CreateSelfSigned(now - Backdating, now + lifetime);
-        PemWriter.Create(keyPath, key.ExportPkcs8PrivateKeyPem(), isSecret: true);
-        try
-        {
-            PemWriter.Create(certificatePath, created.ExportCertificatePem(), isSecret: false);
-        }
-        catch
-        {
-            // The key has signed nothing yet, and would block the next attempt.
-            File.Delete(keyPath);
-            throw;
-        }
+        PemWriter.Create(
+            new PemWriter.Content(keyPath, key.ExportPkcs8PrivateKeyPem(), IsSecret: true),
+            new PemWriter.Content(certificatePath, created.ExportCertificatePem(), IsSecret: false));
     }
 
     /// <summary>Reads an authority. If the certificate file holds several, the key selects one.</summary>
@@ -57,6 +60,11 @@ internal sealed class Authority : IDisposable
     /// <exception cref="RefusedException">The authority has expired.</exception>
     public static Authority Load(string certificatePath, string keyPath, TimeProvider time)
     {
+        if (DescribeLoneKey(certificatePath, keyPath) is { } problem)
+        {
+            throw new UsageException(problem);
+        }
+
         if (!File.Exists(certificatePath))
         {
             throw new UsageException($"{certificatePath} does not exist: give --dir, or run 'certs create-ca' first");
@@ -68,10 +76,15 @@ internal sealed class Authority : IDisposable
         }
 
         var keyPem = PemFile.Read(keyPath);
+        if (keyPem.Length == 0)
+        {
+            throw new UsageException(DescribeEmptyKey(keyPath));
+        }
+
         var match = CertificateFile.Read(certificatePath).Certificates
             .Where(CertificateFile.IsAuthority)
             .OrderByDescending(candidate => candidate.NotAfter)
-            .Select(candidate => TryAttachKey(candidate, keyPem))
+            .Select(candidate => CertificateFile.TryAttachKey(candidate, keyPem))
             .FirstOrDefault(withKey => withKey is not null)
             ?? throw new UsageException(
                 $"{keyPath} does not hold the unencrypted private key of an authority in {certificatePath}");
@@ -142,16 +155,20 @@ internal sealed class Authority : IDisposable
     /// <inheritdoc/>
     public void Dispose() => certificate.Dispose();
 
-    // Returns null if the text has no private key for the certificate.
-    private static X509Certificate2? TryAttachKey(X509Certificate2 candidate, string keyPem)
+    // The key gets its name first, so an interrupted creation can leave it alone. But it may also be a key in use,
+    // whose certificate was lost, so the advice is never to delete it.
+    private static string? DescribeLoneKey(string certificatePath, string keyPath)
     {
-        try
-        {
-            return X509Certificate2.CreateFromPem(candidate.ExportCertificatePem(), keyPem);
-        }
-        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
+        var hasCertificate = Path.Exists(certificatePath) && !IsEmpty(certificatePath);
+        if (hasCertificate || !File.Exists(keyPath))
         {
             return null;
         }
+
+        return $"{keyPath} exists, but {certificatePath} is missing or empty: check --dir, or restore it. {StartOver}";
     }
+
+    private static string DescribeEmptyKey(string keyPath) => $"{keyPath} is empty: restore it. {StartOver}";
+
+    private static bool IsEmpty(string path) => new FileInfo(path) is { Exists: true, Length: 0 };
 }

@@ -10,7 +10,9 @@ namespace Vectron.PlacementDriver.Cli.Certificates;
 /// <param name="Path">The file's path.</param>
 /// <param name="Certificates">Its certificates, in order; empty if it holds only a key.</param>
 /// <param name="HasKey">Whether it holds a private key.</param>
-internal sealed record CertificateFile(string Path, ImmutableArray<X509Certificate2> Certificates, bool HasKey)
+/// <param name="HasMatchingKey">Whether that key is intact, unencrypted, and belongs to the certificate.</param>
+internal sealed record CertificateFile(
+    string Path, ImmutableArray<X509Certificate2> Certificates, bool HasKey, bool HasMatchingKey)
 {
     /// <summary>The holder that the first certificate names; null if it names none.</summary>
     public CertificateHolder? Holder =>
@@ -58,12 +60,57 @@ internal sealed record CertificateFile(string Path, ImmutableArray<X509Certifica
             throw new InvalidDataException($"{path} holds no intact certificate in PEM format");
         }
 
-        return new CertificateFile(path, [.. certificates], hasKey);
+        if (text.AsSpan().Count("-----BEGIN") > text.AsSpan().Count("-----END"))
+        {
+            throw new InvalidDataException($"{path} is cut off inside a key or a certificate");
+        }
+
+        // In a file of authorities, the key may belong to any of them.
+        var candidates = certificates.Take(certificates.All(IsAuthority) ? certificates.Count : 1);
+        var hasMatchingKey = hasKey && candidates.Any(candidate => HasKeyFor(candidate, text));
+        return new CertificateFile(path, [.. certificates], hasKey, hasMatchingKey);
+    }
+
+    /// <summary>Returns a certificate with its private key from a PEM text; null if the text has none for it.</summary>
+    public static X509Certificate2? TryAttachKey(X509Certificate2 certificate, string keyPem)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), keyPem);
+        }
+        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Whether a certificate may sign others.</summary>
     public static bool IsAuthority(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(limits => limits.CertificateAuthority);
+
+    /// <summary>Whether signatures lead from the first certificate, expired or not, to one in another file.</summary>
+    public bool LeadsTo(CertificateFile authorities)
+    {
+        using var chain = new X509Chain();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.CustomTrustStore.AddRange(authorities.Certificates.ToArray());
+        chain.ChainPolicy.ExtraStore.AddRange(Certificates.ToArray());
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+
+        // The chain as a whole is also invalid if it has expired, or ends at an intermediate authority.
+        _ = chain.Build(Certificates[0]);
+        return chain.ChainElements
+            .TakeWhile(link => link.ChainElementStatus.All(
+                status => status.Status != X509ChainStatusFlags.NotSignatureValid))
+            .Any(link => authorities.Certificates.Any(known => known.RawData.SequenceEqual(link.Certificate.RawData)));
+    }
+
+    private static bool HasKeyFor(X509Certificate2 certificate, string text)
+    {
+        using var withKey = TryAttachKey(certificate, text);
+        return withKey is not null;
+    }
 
     private static bool HasCertificateExtension(string path) =>
         System.IO.Path.GetExtension(path).ToUpperInvariant() is ".PEM" or ".CRT";

@@ -82,6 +82,11 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
                 $"'{name}' must be host:port, exactly as in the worker's -raft-addr, for example w1.example.com:9191");
         }
 
+        if (role == WorkerRole)
+        {
+            RejectMistypedIpAddress(name[..name.LastIndexOf(':')]);
+        }
+
         return new CertificateHolder(clusterId, role, name, Hosts: []);
     }
 
@@ -129,6 +134,7 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
             return $"{address}";
         }
 
+        RejectMistypedIpAddress(host);
         var withoutWildcard = host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host;
         var isHostName = withoutWildcard.All(char.IsAscii) && Uri.CheckHostName(withoutWildcard) == UriHostNameType.Dns;
         if (!isHostName)
@@ -138,6 +144,16 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
         }
 
         return host;
+    }
+
+    private static void RejectMistypedIpAddress(string host)
+    {
+        var looksLikeAddress = host.Contains('.', StringComparison.Ordinal)
+            && host.All(character => char.IsAsciiDigit(character) || character == '.');
+        if (looksLikeAddress && ParseIpAddress(host) is null)
+        {
+            throw new UsageException($"'{host}' is not an IP address, which has four numbers from 0 to 255");
+        }
     }
 
     private static bool IsNameCharacter(char character) =>

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The output of <c>certs</c>: the files that it wrote or found.</summary>
 /// <param name="Certificates">A row for each holder and each authority.</param>
-/// <param name="Problems">Why other files cannot be read. Each problem names its file.</param>
+/// <param name="Problems">Why files cannot be read or used. Each problem names its file.</param>
 internal sealed record CertificatesReport(
     ImmutableArray<CertificatesReport.CertificateRow> Certificates, ImmutableArray<string> Problems) : Report
 {
@@ -19,15 +19,18 @@ internal sealed record CertificatesReport(
         Problems.IsEmpty && !Certificates.Any(row => row.Expired) ? ExitCode.Done : ExitCode.No;
 
     /// <summary>Reads files, and describes them.</summary>
-    public static CertificatesReport Of(IEnumerable<string> paths, TimeProvider time)
+    /// <param name="paths">The files.</param>
+    /// <param name="time">The clock that decides what has expired.</param>
+    /// <param name="authorityPath">The one of the files that must have signed all holders; null for no check.</param>
+    public static CertificatesReport Of(IEnumerable<string> paths, TimeProvider time, string? authorityPath = null)
     {
-        List<CertificateRow> rows = [];
+        List<CertificateFile> files = [];
         List<string> problems = [];
         foreach (var path in paths)
         {
             try
             {
-                rows.AddRange(CreateRows(CertificateFile.Read(path), time.GetUtcNow()));
+                files.Add(CertificateFile.Read(path));
             }
             catch (Exception failure)
                 when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
@@ -36,6 +39,9 @@ internal sealed record CertificatesReport(
             }
         }
 
+        var authorities = files.Find(file => file.Path == authorityPath);
+        problems.AddRange(files.SelectMany(file => FindProblems(file, authorities)));
+        var rows = files.SelectMany(file => CreateRows(file, time.GetUtcNow()));
         return new CertificatesReport([.. rows], [.. problems]);
     }
 
@@ -60,6 +66,19 @@ internal sealed record CertificatesReport(
         }
     }
 
+    private static IEnumerable<string> FindProblems(CertificateFile file, CertificateFile? authorities)
+    {
+        if (file is { Certificates.IsEmpty: false, HasKey: true, HasMatchingKey: false })
+        {
+            yield return $"{file.Path} holds a key that is damaged, encrypted, or for another certificate";
+        }
+
+        if (authorities is not null && file.Holder is not null && !file.LeadsTo(authorities))
+        {
+            yield return $"{file.Path} was not signed by an authority in {authorities.Path}";
+        }
+    }
+
     private static IEnumerable<CertificateRow> CreateRows(CertificateFile file, DateTimeOffset now)
     {
         // A file of authorities may hold several. In a holder's file, the others are its issuers.
@@ -79,7 +98,7 @@ internal sealed record CertificatesReport(
             expiry.ToUnixTimeMilliseconds(),
             Expired: expiry <= now,
             CertificateFile.IsAuthority(certificate),
-            file.HasKey);
+            file.HasMatchingKey);
     }
 
     private static IEnumerable<string> GetNotes(CertificateRow row)

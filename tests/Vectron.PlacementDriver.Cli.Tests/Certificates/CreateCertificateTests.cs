@@ -94,6 +94,9 @@ public sealed class CreateCertificateTests : IDisposable
     [InlineData("create-node 1 [::1]:6001", "without a port")]
     [InlineData("create-node 1 pd1,pd", "Separate hosts by spaces")]
     [InlineData("create-node 1 münchen", "in ASCII")]
+    [InlineData("create-node 5 10.0.0.300", "'10.0.0.300' is not an IP address")]
+    [InlineData("create-node 5 10.0.1", "'10.0.1' is not an IP address")]
+    [InlineData("create-worker 10.0.0.300:9191", "'10.0.0.300' is not an IP address")]
     [InlineData("create-worker w1:9191 w2", "'w2' must be host:port")]
     [InlineData("create-gateway ../edge", "letters, digits")]
     [InlineData("create-gateway ..", "cannot be part of a URI")]
@@ -118,6 +121,36 @@ public sealed class CreateCertificateTests : IDisposable
         await File.WriteAllTextAsync(certs[file], "an authority");
 
         await certs.ShouldRefuseAsync("create-ca", ExitCode.Refused, "never overwritten");
+    }
+
+    [Theory]
+    [InlineData("ca.pem", true)]
+    [InlineData("ca.pem", false)]
+    [InlineData("ca.key", false)]
+    public async Task HalfMadeAuthority_GetsTheSameAdviceFromEveryCommand(string file, bool isMissing)
+    {
+        const string advice = "move its files away and run it again";
+        await certs.PrepareAsync("create-ca");
+        await File.WriteAllTextAsync(certs[file], "");
+        if (isMissing)
+        {
+            File.Delete(certs[file]);
+        }
+
+        await certs.ShouldRefuseAsync("create-ca", ExitCode.Refused, advice);
+        await certs.ShouldRefuseAsync("create-gateway edge", ExitCode.WrongUsage, advice);
+        await certs.ShouldRefuseAsync("renew", ExitCode.WrongUsage, advice);
+    }
+
+    [Fact]
+    public async Task Create_TakesTheDirectorysCluster_AndRefusesToChooseAmongSeveral()
+    {
+        await certs.PrepareAsync("create-ca", "create-node 1 pd1 --cluster-id 7");
+
+        (await certs.RunAsync("create-worker w1:9191")).Output.Should().Contain("vectron://7/worker/w1:9191");
+
+        await certs.PrepareAsync("create-gateway edge --cluster-id 8");
+        await certs.ShouldRefuseAsync("create-worker w2:9191", ExitCode.WrongUsage, "8, 7: give --cluster-id");
     }
 
     [Fact]
@@ -199,5 +232,6 @@ public sealed class CreateCertificateTests : IDisposable
 
         await File.WriteAllTextAsync(certs["ca.pem"], root.ExportCertificatePem());
         certs.IsTrusted("gateway-edge.pem").Should().BeTrue();
+        await certs.PrepareAsync("list");
     }
 }

@@ -78,6 +78,7 @@ public sealed class RenewCertificatesTests : IDisposable
         await File.WriteAllTextAsync(certs["forged.pem"], forged.ExportCertificatePem());
 
         await certs.ShouldRefuseAsync("renew", ExitCode.Refused, "forged.pem was not signed by this authority");
+        (await certs.RunAsync("list")).Output.Should().Contain("forged.pem was not signed");
     }
 
     [Fact]
@@ -100,6 +101,59 @@ public sealed class RenewCertificatesTests : IDisposable
         list.ExitCode.Should().Be((int)ExitCode.No);
         list.Output.Should().ContainAll("vectron://1/gateway/a", "gateway-b.pem holds no intact certificate");
         await certs.ShouldRefuseAsync("renew", ExitCode.No, "gateway-b.pem holds no intact certificate");
+    }
+
+    [Fact]
+    public async Task List_ACertificateWithAnothersKey_IsReported()
+    {
+        await certs.PrepareAsync("create-ca", "create-gateway a");
+        using var certificate = certs.ReadWithKey("gateway-a.pem");
+        using var key = CertificateRequests.CreateKey();
+        await File.WriteAllTextAsync(
+            certs["gateway-a.pem"], $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+
+        var list = await certs.RunAsync("list");
+
+        list.ExitCode.Should().Be((int)ExitCode.No);
+        list.Output.Should().Contain("gateway-a.pem holds a key that is").And.NotContain("holds the key");
+    }
+
+    [Fact]
+    public async Task List_AFileCutOffInsideTheKey_IsReported()
+    {
+        await certs.PrepareAsync("create-ca", "create-gateway a");
+        var text = await File.ReadAllTextAsync(certs["gateway-a.pem"]);
+        await File.WriteAllTextAsync(certs["gateway-a.pem"], text[..^60]);
+
+        var list = await certs.RunAsync("list");
+
+        list.ExitCode.Should().Be((int)ExitCode.No);
+        list.Output.Should().Contain("gateway-a.pem is cut off").And.NotContain("holds the key");
+    }
+
+    [Fact]
+    public async Task List_ACertificateOfAnotherAuthority_IsReportedUntilThatOneIsAppended()
+    {
+        using var other = new CertsDirectory();
+        await other.PrepareAsync("create-ca", "create-gateway b");
+        await certs.PrepareAsync("create-ca", "create-gateway a");
+        File.Copy(other["gateway-b.pem"], certs["gateway-b.pem"]);
+
+        var list = await certs.RunAsync("list");
+
+        list.ExitCode.Should().Be((int)ExitCode.No);
+        list.Output.Should().Contain("gateway-b.pem was not signed").And.NotContain("gateway-a.pem was not");
+        await File.AppendAllTextAsync(certs["ca.pem"], await File.ReadAllTextAsync(other["ca.pem"]));
+        await certs.PrepareAsync("list");
+    }
+
+    [Fact]
+    public async Task List_WithoutTheAuthority_SaysThatNoSignatureWasChecked()
+    {
+        await certs.PrepareAsync("create-ca", "create-gateway a");
+        File.Delete(certs["ca.pem"]);
+
+        (await certs.RunAsync("list")).Errors.Should().Contain("no signature was checked");
     }
 
     [Fact]

@@ -26,7 +26,7 @@ internal static class CertsCommand
             CertificateHolder.GatewayRole, argumentName: "name", "Each gateway's name, for the audit log"),
         CreateCertificateCommand.BuildForClients(
             CertificateHolder.OperatorRole, argumentName: "name", "Each operator's name, for the audit log"),
-        new Command("list", "Lists identities and expiry dates; exits with 7 if a file is expired or unreadable")
+        new Command("list", "Lists identities and expiry dates; exits with 7 if a file is expired or unusable")
         {
             CertsOptions.Dir,
         }.WithOfflineReport(List),
@@ -45,10 +45,16 @@ internal static class CertsCommand
     private static CertificatesReport List(ParseResult parsed)
     {
         var directory = CertsOptions.GetDirectory(parsed);
-        var report = CertificatesReport.Of(CertificateFile.FindAll(directory), TimeProvider.System);
+        var authorityPath = CertsOptions.GetAuthorityCertificatePath(parsed);
+        var report = CertificatesReport.Of(CertificateFile.FindAll(directory), TimeProvider.System, authorityPath);
         if (report is { Certificates.IsEmpty: true, Problems.IsEmpty: true })
         {
             throw new NotFoundException($"{directory} has no certificate in a .pem or .crt file");
+        }
+
+        if (!File.Exists(authorityPath))
+        {
+            CommandOutput.WriteNote($"warning: {authorityPath} does not exist, so no signature was checked");
         }
 
         return report;

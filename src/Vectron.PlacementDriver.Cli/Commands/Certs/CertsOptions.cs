@@ -35,7 +35,7 @@ internal static class CertsOptions
     /// <summary>The cluster of a new certificate.</summary>
     public static Option<ulong?> ClusterId { get; } = new("--cluster-id")
     {
-        Description = $"The nodes' -cluster-id (default: {ClusterIdVariable}, else 1)",
+        Description = $"The nodes' -cluster-id (default: {ClusterIdVariable}, else that of the directory, else 1)",
         HelpName = "number",
     };
 
@@ -57,8 +57,8 @@ internal static class CertsOptions
             : throw new UsageException($"{option.Name} is {days}, must be from 1 to {MaxDays}");
     }
 
-    /// <summary>The cluster's id, from the command line, the environment or the default.</summary>
-    /// <exception cref="UsageException">It is not a positive number.</exception>
+    /// <summary>The cluster's id, from the command line, the environment or the directory's certificates.</summary>
+    /// <exception cref="UsageException">It is not a positive number, or the directory has several.</exception>
     public static ulong GetClusterId(ParseResult parsed)
     {
         if (parsed.GetValue(ClusterId) is { } typed)
@@ -69,7 +69,7 @@ internal static class CertsOptions
         var text = Environment.GetEnvironmentVariable(ClusterIdVariable);
         if (string.IsNullOrWhiteSpace(text))
         {
-            return 1;
+            return FindClusterId(GetDirectory(parsed)) ?? 1;
         }
 
         return ulong.TryParse(text, CultureInfo.InvariantCulture, out var id) && id > 0
@@ -95,11 +95,15 @@ internal static class CertsOptions
         return parsed.GetRequiredValue(Dir);
     }
 
+    /// <summary>The path of the authority's certificate.</summary>
+    public static string GetAuthorityCertificatePath(ParseResult parsed) =>
+        Path.Combine(GetDirectory(parsed), "ca.pem");
+
     /// <summary>The paths of the authority's certificate and key.</summary>
     public static (string Certificate, string Key) GetAuthorityPaths(ParseResult parsed)
     {
-        var directory = GetDirectory(parsed);
-        return (Path.Combine(directory, "ca.pem"), parsed.GetValue(CaKey) ?? Path.Combine(directory, "ca.key"));
+        var keyPath = parsed.GetValue(CaKey) ?? Path.Combine(GetDirectory(parsed), "ca.key");
+        return (GetAuthorityCertificatePath(parsed), keyPath);
     }
 
     /// <summary>Reads the authority, and warns if it expires before the lifetime of a new certificate ends.</summary>
@@ -114,5 +118,37 @@ internal static class CertsOptions
         }
 
         return authority;
+    }
+
+    // Returns null if no certificate in the directory names a cluster.
+    private static ulong? FindClusterId(string directory)
+    {
+        if (!Directory.Exists(directory))
+        {
+            return null;
+        }
+
+        var ids = CertificateFile.FindAll(directory).Select(TryReadClusterId).OfType<ulong>().Distinct().ToArray();
+        if (ids.Length > 1)
+        {
+            throw new UsageException(
+                $"{directory} has certificates for the clusters {string.Join(", ", ids)}: give {ClusterId.Name}");
+        }
+
+        return ids is [var id] ? id : null;
+    }
+
+    // A damaged file must not stop the command that replaces it.
+    private static ulong? TryReadClusterId(string path)
+    {
+        try
+        {
+            return CertificateFile.Read(path).Holder?.ClusterId;
+        }
+        catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            CommandOutput.WriteNote($"warning: the cluster of a file is unknown: {failure.Message}");
+            return null;
+        }
     }
 }

@@ -70,17 +70,15 @@ internal static class CreateCertificateCommand
         EnsureWritable(paths, mayOverwrite, CertsOptions.GetAuthorityPaths(parsed).Key);
 
         using var authority = CertsOptions.LoadAuthority(parsed, lifetime);
-        foreach (var (holder, path) in holders.Zip(paths))
+        var files = holders.Zip(paths, (holder, path) =>
+            new PemWriter.Content(path, authority.IssueWithNewKey(holder, lifetime), IsSecret: true));
+        if (mayOverwrite)
         {
-            var pem = authority.IssueWithNewKey(holder, lifetime);
-            if (mayOverwrite)
-            {
-                PemWriter.Replace(path, pem, isSecret: true);
-            }
-            else
-            {
-                PemWriter.Create(path, pem, isSecret: true);
-            }
+            PemWriter.Replace([.. files]);
+        }
+        else
+        {
+            PemWriter.Create([.. files]);
         }
 
         return CertificatesReport.Of(paths, TimeProvider.System);

@@ -37,6 +37,7 @@ internal static class RenewCertificatesCommand
             EnsureRenewable(file, authority);
         }
 
+        List<PemWriter.Content> renewed = [];
         foreach (var file in files)
         {
             var holder = file.Holder! with { ClusterId = newClusterId ?? file.Holder.ClusterId };
@@ -46,9 +47,10 @@ internal static class RenewCertificatesCommand
                 ? authority.IssueWithNewKey(holder, lifetime)
                 : authority.Issue(holder, file.Certificates[0].PublicKey, lifetime);
             var realPath = new FileInfo(file.Path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? file.Path;
-            PemWriter.Replace(realPath, pem, isSecret: file.HasKey);
+            renewed.Add(new PemWriter.Content(realPath, pem, IsSecret: file.HasKey));
         }
 
+        PemWriter.Replace([.. renewed]);
         return CertificatesReport.Of(files.Select(file => file.Path), TimeProvider.System);
     }
 
