@@ -31,9 +31,15 @@ internal static class PlainTextRefusal
     {
         try
         {
-            using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
-            timeoutSource.CancelAfter(timeLimit);
-            if (await BeginsWithPlainTextAsync(connection.Transport.Input, timeoutSource.Token))
+            // ConnectionClosed must not cancel this: it also fires when a client has only finished sending.
+            using var timeoutSource = new CancellationTokenSource(timeLimit);
+            if (await PeekFirstByteAsync(connection.Transport.Input, timeoutSource.Token) is not { } firstByte)
+            {
+                return;
+            }
+
+            // A TLS record starts with a control character. A plain-text request starts with an upper-case method name.
+            if (char.IsAsciiLetterUpper((char)firstByte))
             {
                 await RespondAsync(connection, checks, onRefused, timeoutSource.Token);
                 return;
@@ -48,15 +54,15 @@ internal static class PlainTextRefusal
         await next(connection);
     }
 
-    // A TLS record starts with a control character. A plain-text request starts with an upper-case method name.
-    private static async ValueTask<bool> BeginsWithPlainTextAsync(PipeReader input, CancellationToken cancellationToken)
+    // Returns null if the client closes the connection without sending anything.
+    private static async ValueTask<byte?> PeekFirstByteAsync(PipeReader input, CancellationToken cancellationToken)
     {
         var read = await input.ReadAsync(cancellationToken);
-        var isPlainText = !read.Buffer.IsEmpty && char.IsAsciiLetterUpper((char)read.Buffer.FirstSpan[0]);
+        byte? firstByte = read.Buffer.IsEmpty ? null : read.Buffer.FirstSpan[0];
 
         // Consume nothing, so that the next reader gets the same bytes.
         input.AdvanceTo(read.Buffer.Start);
-        return isPlainText;
+        return firstByte;
     }
 
     private static async Task RespondAsync(

@@ -45,6 +45,17 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
         response.Should().Be(("HTTP/1.1 400 Bad Request", Hint));
     }
 
+    // The end of the input races with the answer, so one try would prove little.
+    [Fact]
+    public async Task Check_OfAClientThatClosesItsSendingSide_IsAnswered()
+    {
+        for (var i = 0; i < 20; i++)
+        {
+            (await ExchangeAsync(secure.Server.Http, "GET /readyz HTTP/1.0\r\n\r\n", endsSending: true))
+                .Should().Be(("HTTP/1.1 200 OK", "ready\n"));
+        }
+    }
+
     [Fact]
     public async Task SecondRequest_OnTheConnectionOfACheck_IsNotAnswered()
     {
@@ -103,13 +114,19 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
     }
 
     // Reads until the server closes the connection.
-    private static async Task<(string StatusLine, string Body)> ExchangeAsync(Uri listener, string request)
+    private static async Task<(string StatusLine, string Body)> ExchangeAsync(
+        Uri listener, string request, bool endsSending = false)
     {
         using var timeout = new CancellationTokenSource(Eventually.Limit);
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, listener.Port, timeout.Token);
         await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(request), timeout.Token);
         using var reader = new StreamReader(client.GetStream());
+        if (endsSending)
+        {
+            client.Client.Shutdown(SocketShutdown.Send);
+        }
+
         var headAndBody = (await reader.ReadToEndAsync(timeout.Token)).Split("\r\n\r\n", count: 2);
         return (headAndBody[0].Split("\r\n")[0], headAndBody[^1]);
     }
