@@ -60,9 +60,6 @@ internal sealed class FrameBudget(TimeProvider time, bool isGateway = false)
     /// <summary>Whether the client has exceeded its budget by far.</summary>
     public bool IsFlooded => excessFrames > MaxExcessFrames;
 
-    /// <summary>The number of bytes sent to the client.</summary>
-    public long SentByteCount => Interlocked.Read(ref sentByteCount);
-
     /// <summary>The number of answered calls.</summary>
     public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
 
@@ -125,7 +122,7 @@ internal sealed class FrameBudget(TimeProvider time, bool isGateway = false)
         lastRefillTimestamp = now;
 
         // Bytes that do not earn a whole frame stay for the next refill.
-        var framesForBytes = (SentByteCount - creditedByteCount) / SentBytesPerEarnedFrame;
+        var framesForBytes = (Interlocked.Read(ref sentByteCount) - creditedByteCount) / SentBytesPerEarnedFrame;
         creditedByteCount += framesForBytes * SentBytesPerEarnedFrame;
 
         balance = Math.Min(MaxBurstFrames, balance + framesForTime + framesForBytes + framesForCalls);

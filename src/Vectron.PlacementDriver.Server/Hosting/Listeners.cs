@@ -64,8 +64,6 @@ internal static class Listeners
             // Each connection passes through the following steps, in this order.
             AddConnectionFeatures(listener, kind, kestrel.ApplicationServices);
             listener.Use(next => connection => limiter.ServeAsync(connection, kind, totalLimit, next));
-            var idleConnections = kestrel.ApplicationServices.GetRequiredService<IdleConnectionCloser>();
-            listener.Use(next => connection => idleConnections.ServeAsync(connection, next));
             if (configureTls is null)
             {
                 LogUnexpectedTlsHandshakes(listener, kind, refusalLog);
