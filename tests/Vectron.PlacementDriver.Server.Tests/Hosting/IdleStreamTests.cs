@@ -36,10 +36,7 @@ public sealed class IdleStreamTests : IAsyncLifetime, IDisposable
     {
         await using var connection = await StartCallAsync(path, settings: []);
 
-        await server.StopAsync().WaitAsync(timeout.Token);
-
-        // The stream ends with its trailers.
-        await WaitForFrameAsync(connection, streamId: 1, FrameType.Headers);
+        await AssertCallAndStopEndAsync(connection, server.StopAsync());
     }
 
     [Fact]
@@ -55,7 +52,15 @@ public sealed class IdleStreamTests : IAsyncLifetime, IDisposable
         await connection.FlushAsync(timeout.Token);
 
         await WaitForFrameAsync(connection, streamId: 1, FrameType.Data);
+        await AssertCallAndStopEndAsync(connection, stop);
+    }
+
+    // After the trailers, the client closes its connection, as real ones do after a GOAWAY. Kestrel may wait for that,
+    // because a stopping server no longer checks its connections every second.
+    private async Task AssertCallAndStopEndAsync(RawHttp2Connection connection, Task stop)
+    {
         await WaitForFrameAsync(connection, streamId: 1, FrameType.Headers);
+        await connection.DisposeAsync();
         await stop.WaitAsync(timeout.Token);
     }
 
