@@ -147,9 +147,12 @@ await_nodes
 await_answers ^fresh "${clients[@]}"
 
 step 'back to plain text'
-for role in worker gateway; do vectron-pd haproxy-config --for $role --user haproxy >$role.cfg; done
 rm pd?/compose.override.yml
 set_up_nodes "${nodes[@]}"
+await_nodes
+for role in worker gateway; do
+  env "${without_tls[@]}" vectron-pd haproxy-config --for $role --user haproxy >$role.cfg
+done
 set_up_proxies
 await_reloads
 await_answers ^fresh "${clients[@]}"
