@@ -35,6 +35,7 @@ public sealed partial class ManualLinkTests
     // Users may have saved links to these sections, which have since been renamed or moved.
     [Theory]
     [InlineData("docs/connect.md#when-a-node-fails")]
+    [InlineData("docs/tls-and-access.md#tls-for-the-compose-cluster")]
     [InlineData("docs/troubleshooting.md#a-worker-does-not-start")]
     [InlineData("docs/upgrading.md#what-changes")]
     [InlineData("docs/upgrading.md#replicas-that-are-behind")]
