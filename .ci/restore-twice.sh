@@ -33,7 +33,8 @@ follow_step() { # NUMBER
 }
 pd() { $docker exec vectron-check_pd1_1 vectron-pd "$@" --timeout 1m; }
 has_full_shards() {
-  curl --noproxy '*' --silent --max-time 3 localhost:8001/metrics | grep "^vectron_pd_shards_redundancy{.*level=\"full\"} $1\$"
+  curl --noproxy '*' --silent --max-time 3 localhost:8001/metrics |
+    grep "^vectron_pd_shards_redundancy{.*level=\"full\"} $1\$"
 }
 
 start pd "${nodes[@]}"

@@ -16,7 +16,9 @@ public sealed class HaproxyConfigTests
     [Fact]
     public void ConfigOfTheComposeFile_IsWhatTheCommandWrites() =>
         File.ReadAllText(Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Server", "Packaging", "haproxy.cfg")).Should().Be(
-            HaproxyConfig.Write(HaproxyConfigCommand.GetTargets(CreateStatus("pd1:6001", "pd2:6001", "pd3:6001"), [8001]), new("0.0.0.0:6001")));
+            HaproxyConfig.Write(
+                HaproxyConfigCommand.GetTargets(CreateStatus("pd1:6001", "pd2:6001", "pd3:6001"), [8001]),
+                new("0.0.0.0:6001")));
 
     [Fact]
     public void Config_WithAUser_GivesUpRoot() =>
@@ -67,7 +69,8 @@ public sealed class HaproxyConfigTests
     [Fact]
     public void NameThatDnsLacks_IsAlsoListedWithoutTheResolver()
     {
-        var config = HaproxyConfig.Write([new ProxyTarget(1, "pd1", 6001, 8001) { IsUnknownToDns = true }], new("127.0.0.1:6000"));
+        var config = HaproxyConfig.Write(
+            [new ProxyTarget(1, "pd1", 6001, 8001) { IsUnknownToDns = true }], new("127.0.0.1:6000"));
 
         config.Should().ContainAll("server pd1 pd1:6001 resolvers dns", "server pd1-fixed pd1:6001 check", "server pd1-fixed-stale pd1:6001 backup track running/pd1-fixed");
     }
@@ -81,7 +84,9 @@ public sealed class HaproxyConfigTests
         var (nodePort, listenPort) = (FreePorts.Take(), FreePorts.Take());
         using var oldNode = StartNode("127.0.0.2", nodePort);
         using var newNode = StartNode("127.0.0.3", nodePort);
-        var config = HaproxyConfig.Write([new ProxyTarget(1, "pd1.test", nodePort, nodePort), new ProxyTarget(2, "::1", FreePorts.Take(), FreePorts.Take())], new($"127.0.0.1:{listenPort}"));
+        var config = HaproxyConfig.Write(
+            [new(1, "pd1.test", nodePort, nodePort), new(2, "::1", FreePorts.Take(), FreePorts.Take())],
+            new($"127.0.0.1:{listenPort}"));
         await using var proxy = new HaproxyProcess(config.Replace("parse-resolv-conf", $"nameserver test {dns.Address}", StringComparison.Ordinal), $"127.0.0.1:{listenPort}");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         await Eventually.ResultAsync(proxy.ReadServersAsync, servers => servers[0].Status.StartsWith("MAINT", StringComparison.Ordinal));

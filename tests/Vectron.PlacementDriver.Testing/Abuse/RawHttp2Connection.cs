@@ -95,7 +95,8 @@ public sealed class RawHttp2Connection : IAsyncDisposable
     /// <exception cref="IOException">The server closed the connection, which it is allowed to do.</exception>
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        await Stream.WriteAsync(sendBuffer.GetBuffer().AsMemory(0, (int)sendBuffer.Length), cancellationToken).ConfigureAwait(false);
+        await Stream.WriteAsync(sendBuffer.GetBuffer().AsMemory(0, (int)sendBuffer.Length), cancellationToken)
+            .ConfigureAwait(false);
         sendBuffer.SetLength(0);
     }
 
@@ -106,7 +107,8 @@ public sealed class RawHttp2Connection : IAsyncDisposable
         while (true)
         {
             await Stream.ReadExactlyAsync(header, cancellationToken).ConfigureAwait(false);
-            await Stream.ReadExactlyAsync(new byte[BinaryPrimitives.ReadInt32BigEndian(header) >> 8], cancellationToken).ConfigureAwait(false);
+            await Stream.ReadExactlyAsync(new byte[BinaryPrimitives.ReadInt32BigEndian(header) >> 8], cancellationToken)
+                .ConfigureAwait(false);
             if (BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(5)) == streamId)
             {
                 return (FrameType)header[3];

@@ -51,7 +51,12 @@ public sealed class SecureCluster : IAsyncDisposable
         string logLevel = "info", string thirdCertificateName = "vectron://7/peer/3", string[]? flags = null)
     {
         var cluster = new SecureCluster(
-            new SortedDictionary<ulong, string> { [1] = "vectron://7/peer/1", [2] = "vectron://7/peer/2", [3] = thirdCertificateName },
+            new SortedDictionary<ulong, string>
+            {
+                [1] = "vectron://7/peer/1",
+                [2] = "vectron://7/peer/2",
+                [3] = thirdCertificateName,
+            },
             logLevel,
             flags ?? []);
         foreach (var node in cluster.Nodes)

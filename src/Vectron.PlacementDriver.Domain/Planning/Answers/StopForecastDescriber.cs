@@ -49,7 +49,7 @@ internal static class StopForecastDescriber
         if (!forecast.StartingShards.IsEmpty)
         {
             var shardsAre = Wording.FormatShards(forecast.StartingShards, "is", "are");
-            yield return Wording.ToSentence($"{shardsAre} new and still starting, and not all replicas have reported yet");
+            yield return Wording.ToSentence($"{shardsAre} new and still starting, so some replicas do not count yet");
         }
     }
 

@@ -24,9 +24,12 @@ export function Workers() {
   const columns = [
     { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true, sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
     { key: "state", title: "Health", width: "minmax(8.5rem, 2fr)", showOnNarrowScreen: true, sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
-    { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, sortValue: worker => worker.grpc, cell: worker => html`<${LongText} text=${worker.grpc} />` },
+    { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, sortValue: worker => worker.grpc,
+      cell: worker => html`<${LongText} text=${worker.grpc} />` },
     { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation,
-      cell: worker => formatLocation(worker) ? html`<${LongText} text=${formatLocation(worker)} />` : html`<span class="muted">unknown</span>` },
+      cell: worker => formatLocation(worker)
+        ? html`<${LongText} text=${formatLocation(worker)} />`
+        : html`<span class="muted">unknown</span>` },
     { key: "cpu", title: "CPU", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
     { key: "memory", title: "Memory", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
     { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)",
