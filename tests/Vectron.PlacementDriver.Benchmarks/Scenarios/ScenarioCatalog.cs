@@ -48,7 +48,7 @@ internal static class ScenarioCatalog
 
         // Without --for, more proxies than these would saturate two cores.
         new ProxyCostScenario("general-proxies", isForWorker: false, usesTls: false, maxWorkers: 250),
-        new ProxyCostScenario("general-proxies-tls", isForWorker: false, usesTls: true, maxWorkers: 25),
+        new ProxyCostScenario("general-proxies-tls", isForWorker: false, usesTls: true, maxWorkers: 8),
     ];
 
     /// <summary>Finds scenarios by name. <c>table</c> selects <see cref="Published"/>, and <c>all</c> selects <see cref="All"/>.</summary>
