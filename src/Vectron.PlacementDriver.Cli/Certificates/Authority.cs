@@ -135,11 +135,8 @@ internal sealed class Authority : IDisposable
     /// <summary>Whether this authority signed a certificate, which may have expired.</summary>
     public bool HasSigned(X509Certificate2 other)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        using var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
         chain.ChainPolicy.CustomTrustStore.Add(certificate);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
 
         // The chain as a whole is invalid if the authority is an intermediate one, so only its first link counts.
         _ = chain.Build(other);

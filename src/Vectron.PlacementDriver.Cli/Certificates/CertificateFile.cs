@@ -91,12 +91,9 @@ internal sealed record CertificateFile(
     /// <summary>Whether signatures lead from the first certificate, expired or not, to one in another file.</summary>
     public bool LeadsTo(CertificateFile authorities)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        using var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities.Certificates.ToArray());
         chain.ChainPolicy.ExtraStore.AddRange(Certificates.ToArray());
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
 
         // The chain as a whole is also invalid if it has expired, or ends at an intermediate authority.
         _ = chain.Build(Certificates[0]);
