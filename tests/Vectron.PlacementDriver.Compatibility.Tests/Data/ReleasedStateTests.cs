@@ -82,13 +82,14 @@ public sealed class ReleasedStateTests
     {
         var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
-        // At level 4 and from level 6 on, "kept" comes from a restore or an import, and so has no idempotency key.
-        var (name, distance) = Release.Of(commit).FeatureLevel switch
+        // In some releases' data, "kept" comes from a restore or an import, and so has no idempotency key.
+        var (name, distance) = commit switch
         {
-            4 => ("load-0-0", ""),
-            6 => ("emptied-2", "euclidean"),
-            7 => ("checked-2", "euclidean"),
-            8 => ("caught-up", "euclidean"),
+            "9a5a4ed" => ("load-0-0", ""),
+            "19397bf" => ("emptied-2", "euclidean"),
+            "dd64dd6" => ("checked-2", "euclidean"),
+            "496d7a4e" => ("caught-up", "euclidean"),
+            "bd49cbf3" => ("kept", "cosine"),
             _ => ("kept", "dot"),
         };
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
@@ -99,11 +100,12 @@ public sealed class ReleasedStateTests
         var createWithoutKey = () => CreateAsync([]);
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
 
-        // A key is valid only for the same call and request. At levels 5, 7 and 8, it was a custom collection.
-        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel switch
+        // A key is valid only for the same call and request. Three releases created a custom collection.
+        Task CreateAsync(Metadata headers) => commit switch
         {
-            5 or 8 => CreateCustomAsync(headers, shards: 0, new() { RequiredCapabilities = { "full_snapshots" } }),
-            7 => CreateCustomAsync(headers, shards: 3, new()),
+            "e2cee9f" or "496d7a4e" =>
+                CreateCustomAsync(headers, shards: 0, new() { RequiredCapabilities = { "full_snapshots" } }),
+            "dd64dd6" => CreateCustomAsync(headers, shards: 3, new()),
             _ => server.Placement.CreateCollectionAsync(request, headers).ResponseAsync,
         };
 
