@@ -103,12 +103,13 @@ internal sealed record CertificateFile(
             .Any(link => authorities.Certificates.Any(known => known.RawData.SequenceEqual(link.Certificate.RawData)));
     }
 
+    /// <summary>Whether <see cref="FindAll"/> takes a file for a certificate.</summary>
+    public static bool HasCertificateExtension(string path) =>
+        System.IO.Path.GetExtension(path).ToUpperInvariant() is ".PEM" or ".CRT";
+
     private static bool HasKeyFor(X509Certificate2 certificate, string text)
     {
         using var withKey = TryAttachKey(certificate, text);
         return withKey is not null;
     }
-
-    private static bool HasCertificateExtension(string path) =>
-        System.IO.Path.GetExtension(path).ToUpperInvariant() is ".PEM" or ".CRT";
 }

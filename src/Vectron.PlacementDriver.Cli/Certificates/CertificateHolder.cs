@@ -127,8 +127,12 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
         return isWholeAddress ? address : null;
     }
 
-    private static string NormalizeHost(string host)
+    /// <summary>Removes the dot that ends an absolute DNS name. With it, a certificate matches no host.</summary>
+    public static string RemoveFinalDot(string host) => host is [.., not '.', '.'] ? host[..^1] : host;
+
+    private static string NormalizeHost(string typedHost)
     {
+        var host = RemoveFinalDot(typedHost);
         if (ParseIpAddress(host) is { } address)
         {
             return $"{address}";

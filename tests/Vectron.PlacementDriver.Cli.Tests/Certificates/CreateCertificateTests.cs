@@ -18,6 +18,15 @@ public sealed class CreateCertificateTests : IDisposable
 
     public void Dispose() => certs.Dispose();
 
+    [Fact]
+    public async Task CreateNode_HostsWithAFinalDot_RemovesTheDot()
+    {
+        await certs.PrepareAsync("create-ca", "create-node 1 pd1.test. pd1.test *.pd.test.");
+
+        CertificateFile.Read(certs["node-1.pem"]).Holder!.Hosts.Should().Equal("pd1.test", "*.pd.test");
+        await certs.ShouldRefuseAsync("create-node 2 pd2..", ExitCode.WrongUsage, "must be one host name");
+    }
+
     [Theory]
     [InlineData("table", "")]
     [InlineData("json", "-json")]

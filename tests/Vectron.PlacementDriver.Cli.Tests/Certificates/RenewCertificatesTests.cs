@@ -31,6 +31,19 @@ public sealed class RenewCertificatesTests : IDisposable
     }
 
     [Fact]
+    public async Task Renew_HostWithAFinalDot_RemovesTheDot()
+    {
+        await certs.PrepareAsync("create-ca");
+        using var authority = Authority.Load(certs["ca.pem"], certs["ca.key"], TimeProvider.System);
+        var holder = new CertificateHolder(1, "peer", "1", ["pd1.test."]);
+        await File.WriteAllTextAsync(certs["node-1.pem"], authority.IssueWithNewKey(holder, TimeSpan.FromDays(1)));
+
+        await certs.PrepareAsync("renew");
+
+        CertificateFile.Read(certs["node-1.pem"]).Holder!.Hosts.Should().Equal("pd1.test");
+    }
+
+    [Fact]
     public async Task Renew_OneFileForAnotherCluster_ChangesOnlyThatIdentity()
     {
         await certs.PrepareAsync("create-ca", "create-gateway a b", $"renew {certs["gateway-b.pem"]} --cluster-id 2");

@@ -46,7 +46,9 @@ internal static class CertsCommand
     {
         var directory = CertsOptions.GetDirectory(parsed);
         var authorityPath = CertsOptions.GetAuthorityCertificatePath(parsed);
-        var report = CertificatesReport.Of(CertificateFile.FindAll(directory), TimeProvider.System, authorityPath);
+        var paths = CertsOptions.FindCertificates(
+            directory, advice: "Those files may have expired. To list a subfolder, give it with --dir.");
+        var report = CertificatesReport.Of(paths, TimeProvider.System, authorityPath);
         if (report is { Certificates.IsEmpty: true, Problems.IsEmpty: true })
         {
             throw new NotFoundException($"{directory} has no certificate in a .pem or .crt file");

@@ -95,6 +95,26 @@ internal static class CertsOptions
         return parsed.GetRequiredValue(Dir);
     }
 
+    /// <summary>Returns the paths of a directory's certificates, and warns of those that are left out.</summary>
+    /// <param name="directory">The directory.</param>
+    /// <param name="advice">What to do about certificates that are left out.</param>
+    public static string[] FindCertificates(string directory, string advice)
+    {
+        var paths = CertificateFile.FindAll(directory);
+        var omissions = SkippedCertificates.Describe(directory).ToArray();
+        foreach (var omission in omissions)
+        {
+            CommandOutput.WriteNote($"warning: {omission}");
+        }
+
+        if (omissions.Length > 0)
+        {
+            CommandOutput.WriteNote(advice);
+        }
+
+        return paths;
+    }
+
     /// <summary>The path of the authority's certificate.</summary>
     public static string GetAuthorityCertificatePath(ParseResult parsed) =>
         Path.Combine(GetDirectory(parsed), "ca.pem");

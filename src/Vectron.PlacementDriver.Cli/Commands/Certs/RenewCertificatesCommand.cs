@@ -40,7 +40,11 @@ internal static class RenewCertificatesCommand
         List<PemWriter.Content> renewed = [];
         foreach (var file in files)
         {
-            var holder = file.Holder! with { ClusterId = newClusterId ?? file.Holder.ClusterId };
+            var holder = file.Holder! with
+            {
+                ClusterId = newClusterId ?? file.Holder.ClusterId,
+                Hosts = [.. file.Holder.Hosts.Select(CertificateHolder.RemoveFinalDot).Distinct()],
+            };
 
             // A key in a file of its own stays, because two files cannot be replaced at once.
             var pem = file.HasKey
@@ -64,7 +68,8 @@ internal static class RenewCertificatesCommand
         }
 
         var directory = CertsOptions.GetDirectory(parsed);
-        var files = CertificateFile.FindAll(directory).Select(CertificateFile.Read)
+        const string Advice = "Replace those files with renewed copies, or name them: vectron-pd certs renew FILE";
+        var files = CertsOptions.FindCertificates(directory, Advice).Select(CertificateFile.Read)
             .Where(file => file.Holder is not null)
             .ToArray();
         return files.Length > 0 ? files : throw new NotFoundException($"{directory} has no certificate to renew");
