@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Parsing;
+
+namespace Vectron.PlacementDriver.Server.Diagnostics;
+
+/// <summary>
+/// Limits the log lines that every call can cause. It passes on the first few of each kind in a minute, and then
+/// reports how many more there were. All other lines, such as audit lines, always pass.
+/// </summary>
+internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : ILogEventSink, IDisposable
+{
+    /// <summary>The messages that are limited, besides those of the gRPC library and the web server.</summary>
+    public static readonly ImmutableArray<int> EventIds =
+    [
+        2000, 2007, 2022, // A peer's call was refused, stale or damaged.
+        2214, 2301, 2303, // A write was not replicated, or its outcome is unknown.
+        3100, 3102, // A client's call was slow, or failed unexpectedly.
+        3110, 3112, // A worker's heartbeat does not match the state.
+    ];
+
+    private const int MaxLinesPerKind = 5;
+    private const int MaxKinds = 100;
+    private const string SummaryPrefix = "Suppressed more lines ({Suppressed}) in the last minute, such as: ";
+
+    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+
+    private readonly Lock sync = new();
+    private readonly Dictionary<LineKind, (long Count, LogEvent Last)> linesByKind = [];
+
+    // Ends the current window. It is null until a line starts a window.
+    private ITimer? windowTimer;
+
+    /// <inheritdoc/>
+    public void Emit(LogEvent logEvent)
+    {
+        if (!IsLimited(logEvent) || CountLine(logEvent) <= MaxLinesPerKind)
+        {
+            output.Emit(logEvent);
+        }
+    }
+
+    /// <summary>Reports the lines that were suppressed in the unfinished minute.</summary>
+    public void Dispose() => EndWindow();
+
+    private static bool IsLimited(LogEvent line)
+    {
+        var source = GetText(line, Constants.SourceContextPropertyName) ?? "";
+        if (source.StartsWith("Grpc.AspNetCore.Server", StringComparison.Ordinal)
+            || source.StartsWith("Microsoft.AspNetCore.Server.Kestrel", StringComparison.Ordinal))
+        {
+            return true;
+        }
+
+        var eventId = line.Properties.GetValueOrDefault("EventId") as StructureValue;
+        var id = eventId?.Properties.FirstOrDefault(property => property.Name == "Id")?.Value;
+        return id is ScalarValue { Value: int number } && EventIds.Contains(number);
+    }
+
+    private static string? GetText(LogEvent line, string property) =>
+        (line.Properties.GetValueOrDefault(property) as ScalarValue)?.Value as string;
+
+    // Returns the number of lines of this kind in the current window.
+    private long CountLine(LogEvent line)
+    {
+        var subject = GetText(line, "Method") ?? GetText(line, "Reason");
+        var kind = new LineKind(
+            line.MessageTemplate.Text, subject, line.Exception?.GetType(), line.Exception?.StackTrace);
+        lock (sync)
+        {
+            windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
+            if (linesByKind.Count >= MaxKinds && !linesByKind.ContainsKey(kind))
+            {
+                // A reason can quote the caller, so there can be any number of them.
+                kind = kind with { Subject = null };
+            }
+
+            var count = linesByKind.GetValueOrDefault(kind).Count + 1;
+            linesByKind[kind] = (count, line);
+            return count;
+        }
+    }
+
+    private void EndWindow()
+    {
+        (long Count, LogEvent Last)[] overLimit;
+        lock (sync)
+        {
+            overLimit = [.. linesByKind.Values.Where(lines => lines.Count > MaxLinesPerKind)];
+            linesByKind.Clear();
+            windowTimer?.Dispose();
+            windowTimer = null;
+        }
+
+        foreach (var (count, last) in overLimit)
+        {
+            output.Emit(CreateSummary(last, count - MaxLinesPerKind));
+        }
+    }
+
+    // The summary keeps the example's level and properties, so that the same filters find it.
+    private LogEvent CreateSummary(LogEvent example, long suppressedCount)
+    {
+        var template = new MessageTemplateParser().Parse(SummaryPrefix + example.MessageTemplate.Text);
+        var properties = example.Properties
+            .Select(property => new LogEventProperty(property.Key, property.Value))
+            .Append(new LogEventProperty("Suppressed", new ScalarValue(suppressedCount)));
+        return new LogEvent(time.GetLocalNow(), example.Level, example.Exception, template, properties);
+    }
+
+    // Each method and each error is counted separately, so that a frequent one cannot hide a rare one.
+    private sealed record LineKind(string Template, string? Subject, Type? ExceptionType, string? StackTrace);
+}
