@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Shared;
@@ -26,6 +27,9 @@ internal static class ConnectionErrors
         return GetCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity });
     }
 
+    /// <summary>Whether the server answered a TLS handshake in plain text, as a node without TLS does.</summary>
+    public static bool IsServerPlainText(RpcException failure) => GetCauses(failure).Any(IsInvalidTlsFrame);
+
     /// <summary>
     /// Whether the server accepted the connection, and then closed or reset it without an answer. A node does that
     /// when it is killed, and a proxy when its node is down. A node of the first release refuses plain text this way.
@@ -46,6 +50,10 @@ internal static class ConnectionErrors
         return GetCauses(failure)
             .Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
     }
+
+    // SslStream gives this failure no error code, so only the message identifies it.
+    private static bool IsInvalidTlsFrame(Exception cause) =>
+        cause is AuthenticationException && cause.Message.Contains("the frame size", StringComparison.Ordinal);
 
     private static bool IsFailedNameLookup(Exception cause) =>
         cause is SocketException socket

@@ -14,4 +14,7 @@ public enum MemberProblem
 
     /// <summary>The member's certificate was not accepted.</summary>
     Certificate,
+
+    /// <summary>Either the member or this node uses TLS, but not both.</summary>
+    TlsMismatch,
 }

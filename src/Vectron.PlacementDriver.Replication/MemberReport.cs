@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Replication;
 
@@ -44,6 +45,15 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// The earliest expiry time in its certificate chain, in Unix milliseconds; 0 without a certificate.
     /// </summary>
     public long CertificateExpiryUnixMs { get; init; }
+
+    /// <summary>Its advertised host, if its certificate does not name that host; otherwise empty.</summary>
+    public string HostMissingFromCertificate { get; init; } = "";
+
+    /// <summary>Its clients' certificates that need renewal, and the renewals that it has seen.</summary>
+    public ImmutableArray<ClientCertificateUse> ClientCertificates { get; init; } = [];
+
+    /// <summary>Why its work is repeatedly late; null unless it is overloaded.</summary>
+    public NodeOverload? Overload { get; init; }
 
     /// <summary>Describes recent slow writes to its disk; empty if the disk is fast enough.</summary>
     public string SlowDiskWarning { get; init; } = "";

@@ -66,7 +66,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         availability = new AvailabilityGuard(statusReporter, leaderMonitor, unreachableLeader, timeForOneElection);
 
         // These parts query and change the members.
-        describer = new NodeDescriber(node, statusReporter, unreachableLeader, options, time);
+        describer = new NodeDescriber(node, statusReporter, unreachableLeader, options, time, logger);
         survey = new MemberSurvey(node, describer, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
         memberChanges = new MemberChangeRouter(node, Members);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Replication;
 
@@ -60,6 +61,15 @@ public sealed record ReplicationOptions
 
     /// <summary>Returns the expiry time of this node's current certificate; null if TLS is not used.</summary>
     public Func<DateTimeOffset>? GetCertificateExpiry { get; init; }
+
+    /// <summary>Optional. Returns the advertised host if this node's certificate lacks it; otherwise null.</summary>
+    public Func<string?>? FindHostMissingFromCertificate { get; init; }
+
+    /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientCertificates"/>.</summary>
+    public Func<ImmutableArray<ClientCertificateUse>>? GetClientCertificates { get; init; }
+
+    /// <summary>Optional. Returns how many calls this node has answered slowly or shed since its start.</summary>
+    public Func<long>? GetLateCallCount { get; init; }
 
     /// <summary>Optional. Returns recent problems on this node that an operator has to fix.</summary>
     public Func<ImmutableArray<string>>? GetOperatorNotices { get; init; }

@@ -95,7 +95,7 @@ internal static class AvailabilityCheckers
             {
                 yield return Findings.Warning(
                     $"node {node.NodeId} is {lag} log entries behind",
-                    "check whether its disk or its network is slow",
+                    node.Overload is null ? "check whether its disk or its network is slow" : "relieve its overload",
                     node.NodeId);
             }
         }
@@ -105,6 +105,7 @@ internal static class AvailabilityCheckers
     {
         NodeProblem.OtherDirectory => "mount the old data directory again, or readmit the node as the message describes",
         NodeProblem.Certificate => CertificateExpiry.NodeAdvice,
+        NodeProblem.TlsMismatch => "set -tls-cert, -tls-key and -tls-ca on all nodes or on none",
         _ => "start it, and check that the other nodes can reach this address",
     };
 

@@ -25,8 +25,9 @@ internal static class ClusterVerdict
 
     private const string NoLiveReplicaStatus = "none";
 
-    // The checks that find failing reads and writes, or data that is about to be lost.
-    private static readonly string[] OutageChecks = ["shards-no-majority", "shards-leaderless", "last-copy"];
+    // The checks that find failing reads and writes, data that is about to be lost, or the common cause of these.
+    private static readonly string[] OutageChecks =
+        ["common-cause", "shards-no-majority", "shards-leaderless", "last-copy"];
 
     /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
     /// <param name="status">The response. It already has the findings about workers and shards.</param>

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Shared.Health;
 
-/// <summary>Checks each node's clock, disk and certificate, and passes on its notices.</summary>
+/// <summary>Checks each node's clock, disk, load and certificate, and passes on its notices.</summary>
 internal static class MachineCheckers
 {
     // If a node's clock is off by more than this and the node becomes leader, it miscalculates worker timeouts and the
@@ -50,6 +50,37 @@ internal static class MachineCheckers
                 $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
                 "move the node's data directory to a faster disk, "
                     + "or raise -election-timeout-min and -election-timeout-max on all nodes",
+                node.NodeId);
+        }
+    }
+
+    /// <summary>Reports nodes that lack processor time or memory.</summary>
+    public static IEnumerable<HealthFinding> CheckLoad(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetMembers().Where(node => node.Overload is not null))
+        {
+            var (resource, advice) = node.Overload.LacksMemory
+                ? ("memory", "give the node more memory, or raise the limit of its container or its heap")
+                : ("processor time", "give the node more or faster cores, raise its container's CPU limit, "
+                    + "or move other programs off its machine");
+            yield return Findings.Warning(
+                $"{node.Describe()} is overloaded, and lacks {resource}: {node.Overload.Measurements}",
+                advice,
+                node.NodeId);
+        }
+    }
+
+    /// <summary>Reports certificates that lack their node's advertised host.</summary>
+    /// <remarks>This is only a warning, because all clients may dial the node by another name.</remarks>
+    public static IEnumerable<HealthFinding> CheckCertificateHosts(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers().Where(node => node.HostMissingFromCertificate.Length > 0))
+        {
+            var host = node.HostMissingFromCertificate;
+            yield return Findings.Warning(
+                $"the certificate of {node.Describe()} lacks its advertised host {host}, "
+                    + "so clients and proxies that expect this name reject the node",
+                $"give the node a certificate that also names {host}, or correct its -advertise-grpc-addr",
                 node.NodeId);
         }
     }

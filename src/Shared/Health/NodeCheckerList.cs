@@ -12,10 +12,11 @@ internal static class NodeCheckerList
         ("leader", AvailabilityCheckers.CheckLeader),
         ("node-down", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
         ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
-        ("certificate", CheckRejectedAndExpiringCertificates),
+        ("certificate", CheckCertificates),
         ("node-waiting", AvailabilityCheckers.CheckServing),
         ("node-redundancy", AvailabilityCheckers.CheckRedundancy),
         ("node-count", AvailabilityCheckers.CheckNodeCount),
+        ("node-overloaded", MachineCheckers.CheckLoad),
         ("lag", AvailabilityCheckers.CheckLag),
         ("clock", MachineCheckers.CheckClocks),
         ("disk", MachineCheckers.CheckDiskSpace),
@@ -33,10 +34,12 @@ internal static class NodeCheckerList
     public static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) =>
         All.SelectMany(checker => Findings.OfCheck(checker.Name, checker.Check(status)));
 
-    private static IEnumerable<HealthFinding> CheckRejectedAndExpiringCertificates(GetClusterStatusResponse status)
-    {
-        var rejected = AvailabilityCheckers.CheckAnswers(status, NodeProblem.Certificate);
-        var expiring = MachineCheckers.CheckCertificates(status);
-        return rejected.Concat(expiring);
-    }
+    private static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) =>
+    [
+        .. AvailabilityCheckers.CheckAnswers(status, NodeProblem.TlsMismatch),
+        .. AvailabilityCheckers.CheckAnswers(status, NodeProblem.Certificate),
+        .. MachineCheckers.CheckCertificates(status),
+        .. MachineCheckers.CheckCertificateHosts(status),
+        .. ClientCertificateChecker.Check(status),
+    ];
 }

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Checks the operator's own certificate, which no node keeps track of.</summary>
+/// <summary>Checks the operator's own certificate, which gets an earlier warning than other clients'.</summary>
 internal static class CertificateChecks
 {
     /// <summary>Reports a certificate that will expire soon, or whose chain will.</summary>

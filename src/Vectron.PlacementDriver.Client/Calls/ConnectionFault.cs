@@ -27,7 +27,7 @@ internal static class ConnectionFault
             return "nothing is listening there: is the node running?";
         }
 
-        if (IsServerPlainText(failure))
+        if (ConnectionErrors.IsServerPlainText(failure))
         {
             return "it answers in plain text, and this client speaks TLS";
         }
@@ -55,7 +55,8 @@ internal static class ConnectionFault
     /// </summary>
     public static bool IsPermanent(RpcException failure)
     {
-        var onlyOneSideUsesTls = IsServerPlainText(failure) || ConnectionErrors.IsServerTlsOnly(failure);
+        var onlyOneSideUsesTls = ConnectionErrors.IsServerPlainText(failure)
+            || ConnectionErrors.IsServerTlsOnly(failure);
         return onlyOneSideUsesTls || GetCertificateRejectionReason(failure) is not null;
     }
 
@@ -69,12 +70,6 @@ internal static class ConnectionFault
     private static bool IsConnectionRefused(RpcException failure) =>
         ConnectionErrors.GetCauses(failure)
             .Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
-
-    // A server without TLS does not reply with a handshake, so SslStream reports an invalid frame.
-    private static bool IsServerPlainText(RpcException failure) =>
-        ConnectionErrors.GetCauses(failure)
-            .OfType<AuthenticationException>()
-            .Any(cause => cause.Message.Contains("frame", StringComparison.Ordinal));
 
     private static bool IsServerHttp1Only(RpcException failure)
     {

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Raft;
@@ -8,9 +10,11 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 /// <summary>Gives this node's answer to the <see cref="MemberSurvey"/> of any node.</summary>
 internal sealed class NodeDescriber(
     RaftNode node, StatusReporter status, UnreachableLeaderMonitor unreachableLeader, ReplicationOptions options,
-    TimeProvider time)
+    TimeProvider time, ILogger logger)
 {
     private readonly Volume disk = new(options.DataDirectory);
+    private readonly ThreadPoolProbe threadPool = new(options.Timings.SlowWriteThreshold, time);
+    private readonly OverloadMonitor overload = new(ResourceUsage.Measure, time, logger);
 
     /// <summary>Builds this node's status response.</summary>
     public DescribeResponse DescribeThisNode()
@@ -33,6 +37,9 @@ internal sealed class NodeDescriber(
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
             WantsNewLeader = unreachableLeader.WantsNewLeader,
+            HostMissingFromCertificate = options.FindHostMissingFromCertificate?.Invoke() ?? "",
+            ClientCertificates = { options.GetClientCertificates?.Invoke() ?? [] },
+            Overload = CheckOverload(),
         };
         if (options.GetCertificateExpiry is not null)
         {
@@ -45,5 +52,13 @@ internal sealed class NodeDescriber(
         }
 
         return response;
+    }
+
+    // Every node surveys itself every few seconds, so this check needs no timer.
+    private NodeOverload? CheckOverload()
+    {
+        threadPool.ProbeIfBusy();
+        var lateCallCount = options.GetLateCallCount?.Invoke() ?? 0;
+        return overload.Check(lateCallCount + threadPool.LateCount + node.Disk.InterruptedWriteCount);
     }
 }

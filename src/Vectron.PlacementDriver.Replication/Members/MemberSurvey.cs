@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Raft;
@@ -15,6 +17,10 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeProvider time)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxOverloadAge = TimeSpan.FromMinutes(1);
+
+    // What each member's last answer said about overload, by node id.
+    private readonly ConcurrentDictionary<ulong, (NodeOverload? Overload, long Timestamp)> lastAnswers = new();
 
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
     public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
@@ -44,6 +50,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             var startTimestamp = time.GetTimestamp();
             var response = await channel.DescribeAsync(ResponseTimeout, cancellationToken);
             var roundTrip = time.GetElapsedTime(startTimestamp);
+            lastAnswers[member.NodeId] = (response.Overload, startTimestamp);
 
             // Open the connection for votes now, so that an election need not wait for it. This is done here because
             // the survey is the only regular contact between two followers.
@@ -56,9 +63,20 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return report with { Problem = ExplainFailure(failure), ProblemKind = GetProblemKind(failure) };
+            return report with
+            {
+                Problem = ExplainFailure(failure),
+                ProblemKind = GetProblemKind(failure),
+                Overload = failure.StatusCode == StatusCode.DeadlineExceeded ? FindRecentOverload(member.NodeId) : null,
+            };
         }
     }
+
+    // An overloaded member often answers too late. Its last answer then explains the silence.
+    private NodeOverload? FindRecentOverload(ulong nodeId) =>
+        lastAnswers.TryGetValue(nodeId, out var last) && time.GetElapsedTime(last.Timestamp) < MaxOverloadAge
+            ? last.Overload
+            : null;
 
     /// <summary>Explains why a member did not answer.</summary>
     internal static string ExplainFailure(RpcException failure)
@@ -66,6 +84,16 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
         if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved";
+        }
+
+        if (ConnectionErrors.IsServerPlainText(failure))
+        {
+            return "it runs without TLS, but the node that answered requires TLS";
+        }
+
+        if (ConnectionErrors.IsServerTlsOnly(failure))
+        {
+            return "it requires TLS, but the node that answered runs without TLS";
         }
 
         if (PeerCallFailure.FindCertificateRejection(failure) is { } rejection)
@@ -78,8 +106,14 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
         return isSilent ? "does not answer" : failure.Status.Detail;
     }
 
-    private static MemberProblem GetProblemKind(RpcException failure)
+    /// <summary>Classifies why a member did not answer.</summary>
+    internal static MemberProblem GetProblemKind(RpcException failure)
     {
+        if (ConnectionErrors.IsServerPlainText(failure) || ConnectionErrors.IsServerTlsOnly(failure))
+        {
+            return MemberProblem.TlsMismatch;
+        }
+
         if (PeerCallFailure.FindCertificateRejection(failure) is not null)
         {
             return MemberProblem.Certificate;
@@ -110,6 +144,9 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             // A node that reports no level (0) supports only the first level.
             MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)response.MaxFeatureLevel),
             SlowDiskWarning = response.SlowDisk,
+            HostMissingFromCertificate = response.HostMissingFromCertificate,
+            ClientCertificates = [.. response.ClientCertificates],
+            Overload = response.Overload,
             Notices = [.. response.Notices],
         };
 

@@ -1,11 +1,13 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// Times the log's synchronous writes, which run one at a time. Slow writes are reported in a warning, a metric and the
-/// node's status. The first slow write also gives the process's thread pool more threads, for good.
+/// node's status. The disk is not blamed for an interrupted write, whose thread mostly waited for a processor or the
+/// garbage collector. The first slow write also gives the process's thread pool more threads, for good.
 /// </summary>
 internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time, ILogger logger)
 {
@@ -23,7 +25,16 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     // The latest slow writes, oldest first; at most MinSlowWritesToReport. The queue is also its own lock.
     private readonly Queue<(long Timestamp, TimeSpan Duration)> slowWrites = new();
     private long writeStartTimestamp = NotWriting;
-    private long? lastWarningTimestamp;
+    private ThreadPauses pausesBeforeWrite;
+    private long interruptedWriteCount;
+    private long? lastDiskWarningTimestamp;
+    private long? lastPauseWarningTimestamp;
+
+    /// <summary>Measures the pauses of the writing thread. A test can replace it.</summary>
+    public Func<ThreadPauses> MeasurePauses { get; init; } = ThreadPauses.Measure;
+
+    /// <summary>How many writes were slow because their thread was kept from running.</summary>
+    public long InterruptedWriteCount => Interlocked.Read(ref interruptedWriteCount);
 
     /// <summary>
     /// A message if the current write has taken more than twice the append timeout; otherwise empty.
@@ -81,6 +92,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     /// <summary>Called before a write.</summary>
     public void BeginWrite()
     {
+        pausesBeforeWrite = MeasurePauses();
         Volatile.Write(ref writeStartTimestamp, time.GetTimestamp());
         options.BeforeLogWrite?.Invoke(); // Lets a test slow down the disk.
     }
@@ -95,26 +107,51 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
             return;
         }
 
+        var paused = MeasurePauses().Since(pausesBeforeWrite);
         ReplicationMetrics.SlowWrites.Add(1);
         RaiseThreadPoolMinimum();
-        var now = time.GetTimestamp();
+        var diskTime = duration - paused;
+        if (diskTime > options.Timings.SlowWriteThreshold || diskTime > paused)
+        {
+            RecordSlowDisk(duration);
+        }
+        else
+        {
+            RecordInterruptedWrite(duration);
+        }
+    }
+
+    private void RecordSlowDisk(TimeSpan duration)
+    {
         lock (slowWrites)
         {
-            slowWrites.Enqueue((now, duration));
+            slowWrites.Enqueue((time.GetTimestamp(), duration));
             if (slowWrites.Count > MinSlowWritesToReport)
             {
                 _ = slowWrites.Dequeue();
             }
         }
 
-        var hasWarnedRecently = lastWarningTimestamp is { } last && time.GetElapsedTime(last, now) < MinWarningInterval;
-        if (!hasWarnedRecently)
+        if (!IsRecent(lastDiskWarningTimestamp))
         {
-            lastWarningTimestamp = now;
+            lastDiskWarningTimestamp = time.GetTimestamp();
             var limit = options.Timings.SlowWriteThreshold;
             StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)limit.TotalMilliseconds);
         }
     }
+
+    private void RecordInterruptedWrite(TimeSpan duration)
+    {
+        _ = Interlocked.Increment(ref interruptedWriteCount);
+        if (!IsRecent(lastPauseWarningTimestamp))
+        {
+            lastPauseWarningTimestamp = time.GetTimestamp();
+            StorageLog.InterruptedWrite(logger, (long)duration.TotalMilliseconds);
+        }
+    }
+
+    private bool IsRecent(long? warningTimestamp) =>
+        warningTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < MinWarningInterval;
 
     // A write blocks a pool thread, and so does each caller that waits for it. Without extra threads, a machine with
     // few cores would have no thread left to answer the other nodes.

@@ -50,6 +50,11 @@ internal static partial class StorageLog
         "A write to the log took {Milliseconds} ms, and should take less than {Limit} ms. Use a faster disk, or raise the election timeouts")]
     public static partial void SlowWrite(ILogger logger, long milliseconds, long limit);
 
+    [LoggerMessage(2117, LogLevel.Warning,
+        "A write to the log took {Milliseconds} ms, " +
+        "mostly because this node waited for a processor or for garbage collection")]
+    public static partial void InterruptedWrite(ILogger logger, long milliseconds);
+
     [LoggerMessage(2112, LogLevel.Warning,
         "{Path} was missing or damaged and has been recreated. The log is intact up to entry {Index}, but later entries may have been lost")]
     public static partial void EndUnknown(ILogger logger, string path, long index);

@@ -29,7 +29,7 @@ internal static class PeerCallFailure
             return "its host name cannot be resolved: correct the name or check DNS";
         }
 
-        if (IsPeerUsingPlainText(failure))
+        if (ConnectionErrors.IsServerPlainText(failure))
         {
             return "it answers in plain text, but this node uses TLS: "
                 + "set -tls-cert, -tls-key and -tls-ca on all nodes or on none";
@@ -71,12 +71,4 @@ internal static class PeerCallFailure
         return cause is HttpRequestException http
             && http.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
     }
-
-    // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool IsPeerUsingPlainText(RpcException failure) =>
-        ConnectionErrors.GetCauses(failure).Any(IsInvalidTlsFrame);
-
-    private static bool IsInvalidTlsFrame(Exception cause) =>
-        cause is AuthenticationException { InnerException: null }
-        && cause.Message.Contains("frame", StringComparison.Ordinal);
 }

@@ -17,6 +17,7 @@ internal static class DiagnosticsSetup
                 .AddPrometheusExporter())
             .AddOtlpExport(options);
         return services
+            .AddSingleton<SlowCallCounter>()
             .AddSingleton<ServerMetrics>()
             .AddSingleton<StateMetrics>()
             .AddSingleton<HealthMetrics>()

@@ -42,6 +42,20 @@ internal sealed class HealthMetrics
             ObserveOwnViolations,
             unit: "{violation}",
             "Findings about this node itself, by check.");
+        meter.CreateObservableGauge(
+            "vectron.pd.client.certificates",
+            ObserveClientCertificates,
+            unit: "{client}",
+            "Clients whose certificates need renewal, by state: expiring or refused.");
+    }
+
+    private IEnumerable<Measurement<int>> ObserveClientCertificates()
+    {
+        var status = GetStatus();
+        var expiring = ClientCertificateChecker.FindClients(status, ClientCertificateState.Expiring);
+        var refused = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused);
+        yield return new Measurement<int>(expiring.Length, CreateTag("state", "expiring"));
+        yield return new Measurement<int>(refused.Length, CreateTag("state", "refused"));
     }
 
     private IEnumerable<Measurement<int>> ObserveVerdict()

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>Asks all members for their status every two seconds, so that the page and the metrics need not wait for them.</summary>
-internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider time) : BackgroundService
+internal sealed class MemberMonitor(
+    IReplicationHost replication, ClientCertificateTracker certificates, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
@@ -25,6 +27,7 @@ internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider t
             do
             {
                 Reports = await SurveyAsync(stoppingToken);
+                certificates.WatchForRenewals(Reports.SelectMany(report => report.ClientCertificates));
                 firstSurvey.TrySetResult();
             }
             while (await timer.WaitForNextTickAsync(stoppingToken));

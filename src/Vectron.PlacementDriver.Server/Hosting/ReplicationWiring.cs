@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -55,11 +56,14 @@ internal static class ReplicationWiring
         ReplicationOptions baseOptions, IServiceProvider services, PlacementDriverOptions options)
     {
         var notices = services.GetRequiredService<OperatorNotices>();
+        var slowCalls = services.GetRequiredService<SlowCallCounter>();
+        var limiters = services.GetRequiredService<AdmissionLimiters>();
         var raftListenerProblem = WarnAboutLoopbackNames(services, options);
         var optionsWithoutTls = baseOptions with
         {
             GetOperatorNotices = notices.GetRecent,
             AddOperatorNotice = text => notices.Add(text),
+            GetLateCallCount = () => slowCalls.Count + limiters.All.Sum(limiter => limiter.RefusedCount),
             ListenerProblem = raftListenerProblem,
         };
         if (services.GetService<PeerTls>() is not { } tls)
@@ -67,10 +71,13 @@ internal static class ReplicationWiring
             return optionsWithoutTls;
         }
 
+        var credentials = services.GetRequiredService<Credentials>();
         return optionsWithoutTls with
         {
             ConfigureTls = tls.ConfigureHandler,
             GetCertificateExpiry = () => tls.CertificateExpiry,
+            FindHostMissingFromCertificate = () => credentials.Current.MissingHost,
+            GetClientCertificates = services.GetRequiredService<ClientCertificateTracker>().Describe,
         };
     }
 

@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "Flushing the log of pd1:8001 takes 497.5 ms at the 99th percentile"
-              description: "Every write waits for it. Give the data directory a dedicated disk."
+              description: "Every write waits for it. vectron-pd doctor tells a slow disk from an overloaded node."
               runbook_url: docs/troubleshooting.md#vectronflushslow
 
   - name: writes that are refused
@@ -500,3 +500,37 @@ tests:
               summary: "16 shards of vectron-pd have had no clean scrub for two days"
               description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
               runbook_url: docs/troubleshooting.md#vectronscruboverdue
+
+  - name: clients whose certificates are expiring, until they are renewed
+    interval: 1m
+    input_series:
+      - series: 'vectron_pd_client_certificates{job="vectron-pd",instance="pd1:8001",state="expiring"}'
+        values: '0x4 2x20 0x10'
+    alert_rule_test:
+      - {eval_time: 5m, alertname: VectronClientCertificateExpiring, exp_alerts: []}
+      - {eval_time: 30m, alertname: VectronClientCertificateExpiring, exp_alerts: []}
+      - eval_time: 21m
+        alertname: VectronClientCertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd}
+            exp_annotations:
+              summary: "The certificates of 2 clients of vectron-pd expire soon"
+              description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
+              runbook_url: docs/troubleshooting.md#vectronclientcertificateexpiring
+
+  - name: clients whose certificates are refused, until they are renewed
+    interval: 1m
+    input_series:
+      - series: 'vectron_pd_client_certificates{job="vectron-pd",instance="pd1:8001",state="refused"}'
+        values: '0x4 2x20 0x10'
+    alert_rule_test:
+      - {eval_time: 5m, alertname: VectronClientCertificateRefused, exp_alerts: []}
+      - {eval_time: 30m, alertname: VectronClientCertificateRefused, exp_alerts: []}
+      - eval_time: 7m
+        alertname: VectronClientCertificateRefused
+        exp_alerts:
+          - exp_labels: {severity: critical, job: vectron-pd}
+            exp_annotations:
+              summary: "2 clients of vectron-pd are refused, because their certificates have expired"
+              description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
+              runbook_url: docs/troubleshooting.md#vectronclientcertificaterefused

@@ -98,7 +98,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Flushing the log of {{ $labels.instance }} takes {{ $value | humanize }} ms at the 99th percentile"
-          description: "Every write waits for it. Give the data directory a dedicated disk."
+          description: "Every write waits for it. vectron-pd doctor tells a slow disk from an overloaded node."
           runbook_url: docs/troubleshooting.md#vectronflushslow
 
       - alert: VectronQueueFilling
@@ -211,6 +211,24 @@ groups:
           summary: "{{ $value }} shards of {{ $labels.job }} have had no clean scrub for two days"
           description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
           runbook_url: docs/troubleshooting.md#vectronscruboverdue
+
+      - alert: VectronClientCertificateExpiring
+        expr: max by (job) (vectron_pd_client_certificates{state="expiring"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificates of {{ $value }} clients of {{ $labels.job }} expire soon"
+          description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
+          runbook_url: docs/troubleshooting.md#vectronclientcertificateexpiring
+
+      - alert: VectronClientCertificateRefused
+        expr: max by (job) (vectron_pd_client_certificates{state="refused"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} clients of {{ $labels.job }} are refused, because their certificates have expired"
+          description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
+          runbook_url: docs/troubleshooting.md#vectronclientcertificaterefused
 
       - alert: VectronFrozen
         expr: max by (job) (vectron_pd_frozen) > 0

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// the endpoints of each listener.
 /// </summary>
 internal sealed class AccessControl(
-    CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
+    CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog,
+    SecurityMetrics metrics, ClientCertificateTracker certificates)
 {
     /// <summary>Calls the next handler, or refuses the call.</summary>
     /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
@@ -43,6 +44,11 @@ internal sealed class AccessControl(
 
         if (FindRefusal(context, endpoint, rule, result) is { } refusal)
         {
+            if (result is { Identity: null, Certificate: { } expired })
+            {
+                certificates.RecordRefusal(expired);
+            }
+
             metrics.RecordRefusal(refusal.StatusCode);
             LogRefusal(context, GetMethodName(context, endpoint), rule, result.Identity, refusal);
             return RefusalResponse.WriteAsync(context, refusal);

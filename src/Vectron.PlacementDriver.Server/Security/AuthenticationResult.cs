@@ -18,8 +18,11 @@ internal sealed record AuthenticationResult
     /// <summary>Why authentication failed.</summary>
     public string FailureReason { get; private init; } = "";
 
+    /// <summary>The caller's certificate, if it was accepted, or refused only because it has expired.</summary>
+    public SignedCertificate? Certificate { get; init; }
+
     /// <summary>When the caller's certificate or one of its issuers expires, whichever is first.</summary>
-    public DateTimeOffset NotAfter { get; init; } = DateTimeOffset.MaxValue;
+    public DateTimeOffset NotAfter => Certificate?.NotAfter ?? DateTimeOffset.MaxValue;
 
     /// <summary>Creates a successful result.</summary>
     public static AuthenticationResult Success(Identity identity) => new() { Identity = identity };

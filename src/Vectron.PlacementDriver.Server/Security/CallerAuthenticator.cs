@@ -62,8 +62,9 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
         var identity = handshake.AuthenticationResult.Identity;
         if (identity is not null && handshake.NotAfter < time.GetUtcNow())
         {
-            return AuthenticationResult.Failure(
+            var failure = AuthenticationResult.Failure(
                 $"the certificate of {identity} has expired: renew it and connect again");
+            return failure with { Certificate = handshake.AuthenticationResult.Certificate };
         }
 
         return handshake.AuthenticationResult;

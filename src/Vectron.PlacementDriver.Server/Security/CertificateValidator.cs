@@ -34,19 +34,35 @@ internal static class CertificateValidator
         chain.ChainPolicy.ExtraStore.AddRange(presentedChain ?? []);
         chain.ChainPolicy.ApplicationPolicy.Add(purpose);
         var isChainValid = chain.Build(certificate);
-        if (!isChainValid)
+        var result = ReadIdentity(certificate, clusterId);
+        if (isChainValid)
         {
-            return Reject(certificate, ExplainFailure(chain, certificate));
+            return result with { Certificate = ToSignedCertificate(result.Identity, chain) };
         }
 
-        var result = ReadIdentity(certificate, clusterId);
-        var earliestExpiry = chain.ChainElements.Min(element => element.Certificate.NotAfter);
-        return result with { NotAfter = earliestExpiry };
+        var rejection = Reject(certificate, ExplainFailure(chain, certificate));
+        return HasOnlyExpired(chain)
+            ? rejection with { Certificate = ToSignedCertificate(result.Identity, chain) }
+            : rejection;
     }
 
     /// <summary>Describes a certificate for messages.</summary>
     public static string Describe(X509Certificate2 certificate) =>
         $"the certificate {QuotedText.Of(certificate.Subject)} (serial {certificate.SerialNumber})";
+
+    private static SignedCertificate? ToSignedCertificate(Identity? holder, X509Chain chain)
+    {
+        var firstToExpire = FindFirstToExpire(chain);
+        return holder is null ? null : new SignedCertificate(holder, firstToExpire.NotBefore, firstToExpire.NotAfter);
+    }
+
+    // A certificate that is not valid yet also has the status NotTimeValid.
+    private static bool HasOnlyExpired(X509Chain chain) =>
+        chain.ChainStatus is [{ Status: X509ChainStatusFlags.NotTimeValid }]
+        && FindFirstToExpire(chain).NotAfter.ToUniversalTime() <= chain.ChainPolicy.VerificationTime.ToUniversalTime();
+
+    private static X509Certificate2 FindFirstToExpire(X509Chain chain) =>
+        chain.ChainElements.Select(element => element.Certificate).MinBy(certificate => certificate.NotAfter)!;
 
     private static AuthenticationResult Reject(X509Certificate2 certificate, string problem) =>
         AuthenticationResult.Failure($"{Describe(certificate)} {problem}");

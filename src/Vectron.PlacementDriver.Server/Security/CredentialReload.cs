@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Checks the certificates and tokens once a second, and reloads them if they have changed. Also warns when a
-/// certificate is about to expire.
+/// certificate is about to expire, or lacks the advertised host.
 /// </summary>
 internal sealed partial class CredentialReload(Credentials credentials, TimeProvider time, ILogger<CredentialReload> logger)
     : BackgroundService
@@ -17,6 +17,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        WarnOfMissingHost();
         using var timer = new PeriodicTimer(PollInterval, time);
         do
         {
@@ -37,11 +38,20 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
                 var certificate = current.Tls.Certificate;
                 var notAfter = certificate.NotAfter.ToUniversalTime();
                 Log.Reloaded(logger, certificate.SerialNumber, notAfter, current.Tokens.Count);
+                WarnOfMissingHost();
             }
         }
         catch (CredentialException exception)
         {
             Log.NotReloaded(logger, exception.Message);
+        }
+    }
+
+    private void WarnOfMissingHost()
+    {
+        if (credentials.Current.MissingHost is { } host)
+        {
+            Log.LacksHost(logger, host);
         }
     }
 
@@ -89,5 +99,10 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
 
         [LoggerMessage(3403, LogLevel.Error, "This node's certificate, or a CA certificate in its chain, has expired ({End:u}): clients and other nodes refuse to connect to this node. Replace the certificate files; no restart is needed")]
         public static partial void HasExpired(ILogger logger, DateTimeOffset end);
+
+        [LoggerMessage(3404, LogLevel.Warning,
+            "This node's certificate lacks its advertised host {Host}, so clients and proxies that expect this name " +
+            "reject the node. Replace the certificate, or correct -advertise-grpc-addr")]
+        public static partial void LacksHost(ILogger logger, string host);
     }
 }

@@ -11,6 +11,9 @@ internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
     /// <summary>Bearer tokens.</summary>
     public TokenList Tokens { get; } = tokens;
 
+    /// <summary>The node's advertised host, if the certificate does not name it; otherwise null.</summary>
+    public string? MissingHost { get; init; }
+
     /// <summary>Completes when newer credentials replace this set.</summary>
     public Task Superseded => superseded.Task;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -73,7 +74,7 @@ internal sealed class Credentials
             throw new CredentialException($"{files.Certificate} cannot be used: {error}");
         }
 
-        return new CredentialSet(tls, LoadTokens());
+        return new CredentialSet(tls, LoadTokens()) { MissingHost = FindMissingHost(tls) };
     }
 
     private void RequireOwnIdentity(TlsMaterial tls)
@@ -139,6 +140,18 @@ internal sealed class Credentials
     {
         var isValidHost = Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown;
         return isValidHost && tls.Certificate.MatchesHostname(advertisedHost);
+    }
+
+    private string? FindMissingHost(TlsMaterial tls)
+    {
+        var host = advertisedHost.TrimEnd('.');
+        var names = tls.Certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(extension => extension.EnumerateDnsNames())
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+        // MatchesHostname ignores a final dot in the certificate, but TLS clients do not.
+        var hasOnlyDottedName = names.Contains($"{host}.") && !names.Contains(host);
+        return CoversAdvertisedHost(tls) && !hasOnlyDottedName ? null : host;
     }
 
     private TokenList LoadTokens()

@@ -15,7 +15,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// without a valid certificate, so that the client can still send a token or get a readable error.
 /// </summary>
 internal sealed class TlsListener(
-    Credentials credentials, ListenerKind kind, PlainTextChecks checks, RefusalLog refusalLog, TimeProvider time)
+    Credentials credentials, ListenerKind kind, PlainTextChecks checks, RefusalLog refusalLog,
+    ClientCertificateTracker certificates, TimeProvider time)
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
@@ -30,6 +31,16 @@ internal sealed class TlsListener(
             OnConnection = context => ValueTask.FromResult(CreateAuthenticationOptions(context.Connection)),
         });
         listener.Use(next => connection => lifetime.ServeAsync(connection, next));
+        listener.Use(next => connection => TrackCertificateAsync(connection, next));
+    }
+
+    private async Task TrackCertificateAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var result = connection.Features.Get<TlsHandshakeResult>()?.AuthenticationResult;
+        using var tracking = result is { Identity: not null, Certificate: { } accepted }
+            ? certificates.TrackConnection(accepted)
+            : null;
+        await next(connection);
     }
 
     private Task RefusePlainTextAsync(ConnectionContext connection, ConnectionDelegate next) =>

@@ -36,6 +36,8 @@ internal static class DoctorSamples
             case "leaderless": status.LeaderNodeId = 0; break;
             case "cut-off": (status.LeaderNodeId, status.AnsweringNodeId, status.Nodes[0].Role) = (0, 3, "leader"); break;
             case "disk-slow": lastNode.SlowDisk = "writes took 260 ms"; break;
+            case "busy": lastNode.Overload = new() { Measurements = "it used 2 cores" }; break;
+            case "full-heap": (lastNode.Problem, lastNode.Overload) = ("silent", new() { LacksMemory = true }); break;
             case "clock-ahead": lastNode.ClockOffsetMs = 2_100; break;
             case "clock-behind": lastNode.ClockOffsetMs = -2_100; break;
             case "clock-within-limit": lastNode.ClockOffsetMs = 2_000; break;

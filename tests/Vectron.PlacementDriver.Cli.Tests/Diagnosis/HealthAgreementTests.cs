@@ -56,9 +56,10 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
 
     private static ulong[] GetIds(JsonElement element, string name) => [.. element.GetProperty(name).EnumerateArray().Select(id => id.GetUInt64())];
 
-    // Skips the findings about the test machine's disk, which may change between two views.
+    // Skips the findings about the test machine's disk and load, which may change between two views.
     private static IEnumerable<JsonElement> GetFindings(JsonElement report) =>
-        report.GetProperty("findings").EnumerateArray().Where(finding => GetString(finding, "check") is not ("disk" or "disk-slow"));
+        report.GetProperty("findings").EnumerateArray()
+            .Where(finding => GetString(finding, "check") is not ("disk" or "disk-slow" or "node-overloaded"));
 
     private async Task InjectFaultsAsync()
     {

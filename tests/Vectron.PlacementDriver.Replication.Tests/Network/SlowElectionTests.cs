@@ -38,7 +38,8 @@ public sealed class SlowElectionTests
         var node = cluster.Nodes[0];
         cluster.SetWriteDelay(node, TimeSpan.FromMilliseconds(210));
 
-        for (var i = 0; i < 3; i++)
+        // Three writes are enough, unless a busy machine interrupts some of them.
+        for (var i = 0; i < 50 && node.Raft.Disk.SlowWritesMessage.Length == 0; i++)
         {
             _ = await node.PutAsync($"key{i}", "1");
         }

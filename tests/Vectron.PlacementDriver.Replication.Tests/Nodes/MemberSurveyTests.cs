@@ -60,6 +60,13 @@ public sealed class MemberSurveyTests
             .Should().StartWith("it does not accept plain text");
     }
 
+    [Theory]
+    [InlineData("Cannot determine the frame size or a corrupted frame was received.", MemberProblem.TlsMismatch)]
+    [InlineData("node 3 was refused: the certificate 'CN=mainframe' has expired", MemberProblem.Certificate)]
+    public void GetProblemKind_FailedHandshake_TellsPlainTextFromABadCertificate(string text, MemberProblem expected) =>
+        MemberSurvey.GetProblemKind(CreateRpcException(StatusCode.Internal, new AuthenticationException(text)))
+            .Should().Be(expected);
+
     [Fact]
     public void ExplainFailure_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()
     {

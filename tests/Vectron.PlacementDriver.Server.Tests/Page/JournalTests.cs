@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using Vectron.PlacementDriver.Testing;
 
@@ -102,7 +103,7 @@ public sealed class JournalTests : ServiceFixture
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));
         var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var replication = new InMemoryReplicationHost(time);
-        using var members = new MemberMonitor(replication, time);
+        using var members = new MemberMonitor(replication, new ClientCertificateTracker(time), time);
         using var updater = new JournalUpdater(journal, replication, members, time);
         await updater.StartAsync(CancellationToken.None);
         replication.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");

@@ -25,6 +25,25 @@ public sealed class CredentialsTests : IAsyncLifetime
     [Fact]
     public void Open_WithoutTls_ReturnsNoCredentials() => Credentials.Open(CreateOptions() with { Tls = null }).Should().BeNull();
 
+    [Theory]
+    [InlineData("pd1.test", "PD1.test", null)]
+    [InlineData("pd1.test.", "pd1.test", null)]
+    [InlineData("pd_1", "pd_1", null)]
+    [InlineData("pd1.example.test", "*.example.test", null)]
+    [InlineData("127.0.0.1", "pd1.test", null)]
+    [InlineData("10.0.0.1", "pd1.test", "10.0.0.1")]
+    [InlineData("pd1.test", "pd2.test", "pd1.test")]
+    [InlineData("pd1.test", "pd1.test.", "pd1.test")]
+    public void Open_NoticesAMissingAdvertisedHost(string advertised, string certified, string? expected)
+    {
+        var options = CreateOptions() with { GrpcAdvertised = new HostPort(advertised, 1) };
+        using var certificate = authority.IssueCertificate("vectron://1/peer/1", host: certified);
+        authority.WriteFile("node.pem", certificate.ExportCertificatePem());
+        authority.WriteFile("node.key", certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+
+        Credentials.Open(options)!.Current.MissingHost.Should().Be(expected);
+    }
+
     [Fact]
     public void Refresh_UnchangedFiles_ChangesNothing()
     {

@@ -48,8 +48,8 @@ public sealed class ClusterTls : IAsyncDisposable
     public SocketsHttpHandler CreateOperatorHandler() => CreateHandler(Operator);
 
     /// <summary>Creates an HTTP handler with a new certificate for an identity.</summary>
-    public SocketsHttpHandler CreateHandler(string identity) =>
-        authority.CreateHttpHandler(authority.IssueCertificate(ToUri(identity)));
+    public SocketsHttpHandler CreateHandler(string identity, DateTimeOffset? notAfter = null) =>
+        authority.CreateHttpHandler(authority.IssueCertificate(ToUri(identity), notAfter));
 
     public ValueTask DisposeAsync() => authority.DisposeAsync();
 

@@ -48,7 +48,27 @@ internal static class ClusterDescription
 
         // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
+        CorrectAdviceForRefusedWorkers(response, snapshot);
         return response;
+    }
+
+    // The state shows only that a worker is silent. If the nodes refuse it, a restart or a new disk would not help.
+    private static void CorrectAdviceForRefusedWorkers(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        var refused = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused)
+            .Select(client => client.Identity)
+            .ToHashSet(StringComparer.Ordinal);
+
+        bool IsRefused(ulong workerId) =>
+            snapshot.Workers.TryGetValue(workerId, out var worker) && refused.Contains($"worker/{worker.RaftAddress}");
+
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "worker-down"))
+        {
+            if (finding.WorkerIds is [var workerId] && IsRefused(workerId))
+            {
+                finding.Advice = "its certificate has expired: renew that, and reload its proxy";
+            }
+        }
     }
 
     private static ClusterCounts GetCounts(EvaluatedState state) => new()
@@ -105,6 +125,9 @@ internal static class ClusterDescription
             DiskTotalBytes = member.DiskTotalBytes,
             CertificateEndUnixMs = member.CertificateExpiryUnixMs,
             SlowDisk = member.SlowDiskWarning,
+            HostMissingFromCertificate = member.HostMissingFromCertificate,
+            ClientCertificates = { member.ClientCertificates },
+            Overload = member.Overload,
             MaxFeatureLevel = (uint)member.MaxFeatureLevel,
             ProblemKind = member.ProblemKind switch
             {
@@ -112,6 +135,7 @@ internal static class ClusterDescription
                 // The node is running with a different data directory than the one that was admitted.
                 MemberProblem.OtherDirectory => NodeProblem.OtherDirectory,
                 MemberProblem.Certificate => NodeProblem.Certificate,
+                MemberProblem.TlsMismatch => NodeProblem.TlsMismatch,
                 _ => NodeProblem.Unspecified,
             },
             Notices = { member.Notices },
