@@ -32,6 +32,8 @@ flock 9
 
 # A release must still build after a new advisory, and with a later SDK that has new warnings.
 build_options=(-p:RunAnalyzers=false -p:TreatWarningsAsErrors=false)
+# A distribution's own build of ILLink would not match the release's lock files.
+build_options+=(-p:DisableImplicitLibraryPacksFolder=true)
 
 extract_release_source() {
   [ -d "$folder/source" ] && return
