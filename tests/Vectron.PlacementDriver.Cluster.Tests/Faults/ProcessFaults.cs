@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Vectron.PlacementDriver.Testing.Faults;
 using Vectron.PlacementDriver.Testing.Processes;
 
@@ -224,7 +225,9 @@ internal sealed class LittleMemory : Fault
 /// <summary>Makes a running node's wall clock jump. As on a real machine, monotonic time is not affected.</summary>
 internal abstract class ClockJumpFault(string offsetSeconds) : Fault
 {
-    private const string FakeTimeLibraryPath = "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1";
+    private static readonly string FakeTimeLibraryPath = RuntimeInformation.OSArchitecture == Architecture.Arm64
+        ? "/usr/lib/aarch64-linux-gnu/faketime/libfaketime.so.1"
+        : "/usr/lib/x86_64-linux-gnu/faketime/libfaketime.so.1";
 
     private DriverProcess? victim;
     private string? offsetFile;

@@ -1,0 +1,44 @@
+name: native programs and image
+
+on:
+  schedule:
+    - cron: "47 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  native:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5.0.0
+        with:
+          global-json-file: global.json
+      - name: Install a linker, and the programs without which tests are skipped
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends gcc libc6-dev faketime haproxy prometheus
+      - run: .ci/native
+      # The filter replaces the default one, so the long tests run too.
+      - name: Run the cluster tests against the native programs
+        env:
+          VECTRON_BIN: ${{ github.workspace }}/artifacts/native
+        run: |
+          dotnet test tests/Vectron.PlacementDriver.Cluster.Tests --filter Cluster.Tests \
+            --blame-hang-timeout 30m --blame-hang-dump-type none
+      # .ci/image would replace the base images, but a hosted runner can pull the real ones.
+      - name: Build the image, and start its programs
+        if: ${{ !cancelled() }}
+        run: |
+          docker build --build-arg SourceRevisionId="$GITHUB_SHA" --build-arg TreatWarningsAsErrors=true \
+            --tag vectron-placementdriver:now .
+          .ci/check-image vectron-placementdriver:now
