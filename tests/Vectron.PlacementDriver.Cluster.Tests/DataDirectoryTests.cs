@@ -30,7 +30,7 @@ public sealed class DataDirectoryTests
     }
 
     // The log and the snapshots contain the cluster's state, which other users of the machine must not read.
-    [Fact]
+    [LinuxFact("checks file modes")]
     [UnsupportedOSPlatform("windows")]
     [Trait("Category", "Long")]
     public async Task Start_CreatesADirectoryThatOnlyItsOwnerCanRead()
@@ -44,7 +44,7 @@ public sealed class DataDirectoryTests
             .Select(entry => $"{entry.FullName}: {entry.UnixFileMode}").Should().BeEmpty();
     }
 
-    [Fact]
+    [LinuxFact("checks file modes")]
     [UnsupportedOSPlatform("windows")]
     [Trait("Category", "Long")]
     public async Task Start_DirectoryReadableByOtherUsers_SucceedsAndKeepsThePermissions()

@@ -24,7 +24,7 @@ public sealed class EarlyElectionTests
         await Eventually.TrueAsync(() => cluster.Nodes.Any(node => node.EarlyElectionCount == 1));
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Probe_OfALiveNode_CausesNoWarning()
     {
         await using var cluster = await ProcessCluster.StartAsync(1, "-log-format", "text");
@@ -32,7 +32,7 @@ public sealed class EarlyElectionTests
         (await ProbeAndReadWarningsAsync(cluster.Nodes[0])).Should().BeEmpty();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Probe_OfALiveNodeWithTls_CausesNoWarning()
     {
         await using var cluster = SecureCluster.Start();

@@ -17,7 +17,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public Task Writes_LeaderKilledUnderFullLoad_NothingIsLostOrStale() => KillLeaderAsync(clientPause: TimeSpan.Zero);
 
-    [Fact]
+    [LinuxFact("sends signals")]
     [Trait("Category", "Long")]
     public async Task Writes_LeaderPaused_NothingIsLostOrStale()
     {
@@ -56,7 +56,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         await cluster.StopAndVerifyAsync();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     [Trait("Category", "Long")]
     public async Task Writes_AllNodesKilledAtOnceAndRestarted_NothingIsLost()
     {
@@ -75,7 +75,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         await cluster.StopAndVerifyAsync();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     [Trait("Category", "Long")]
     public async Task Stop_LeaderUnderLoad_TransfersLeadershipAndExitsWithZero()
     {
@@ -92,7 +92,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         await cluster.StopAndVerifyAsync();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     [Trait("Category", "Long")]
     public async Task Stop_AllNodesAtOnce_AllExitWithZero()
     {

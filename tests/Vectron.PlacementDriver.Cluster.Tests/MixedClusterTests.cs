@@ -20,6 +20,7 @@ public sealed class MixedClusterTests
     [MemberData(nameof(Levels))]
     public async Task Cluster_WithNativeAndJitNodes_ReachesEqualStateHashes(int level)
     {
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs Linux, because it reads /proc");
         Skip.If(TestedPrograms.Folder is null, "set VECTRON_BIN to the folder that .ci/native writes");
         await using var cluster = ProcessCluster.Create(
             3, "-max-feature-level", $"{level}", "-snapshot-interval", $"{SnapshotInterval}", "-unhealthy-after", "1h");

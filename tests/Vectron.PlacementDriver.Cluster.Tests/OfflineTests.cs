@@ -152,7 +152,7 @@ public sealed class OfflineTests
     }
 
     // A dangling link cannot be read even by root, who could read a lost+found.
-    [Fact]
+    [LinuxFact("creates symbolic links")]
     [Trait("Category", "Long")]
     public async Task InspectAndSalvage_WithForeignFilesInTheDirectory_ReadTheStateAndWriteNothing()
     {

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 [Trait("Category", "Long")]
 public sealed partial class SurroundingsTests
 {
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task ReloadSignals_AreLoggedAndIgnored()
     {
         await using var cluster = await ProcessCluster.StartAsync(1);
@@ -33,7 +33,7 @@ public sealed partial class SurroundingsTests
         (await node.WaitForExitAsync()).Should().Be(0);
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task StopSignal_AsSoonAsAPortIsOpen_EndsTheNodeCleanly()
     {
         await using var cluster = ProcessCluster.Create(1);
@@ -50,7 +50,7 @@ public sealed partial class SurroundingsTests
         await node.WaitUntilReadyAsync();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Node_WhoseOutputIsNotRead_ServesReportsTheLossAndStops()
     {
         var (grpc, raft, web) = ($"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}", $"localhost:{FreePorts.Take()}");
@@ -85,7 +85,7 @@ public sealed partial class SurroundingsTests
         }
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Follower_StoppedWhileCallsWaitForALeader_FailsThemAndExitsWithZero()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);

@@ -22,7 +22,7 @@ public sealed class WatchTests
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Watch_DuringNodeFailuresAndLogCompaction_DeliversEveryChangeOnceAndInOrder()
     {
         await using var cluster = await ProcessCluster.StartAsync(

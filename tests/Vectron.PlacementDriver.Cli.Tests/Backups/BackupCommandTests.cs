@@ -46,7 +46,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         run.ToString().Should().Contain("standard input");
     }
 
-    [Fact]
+    [LinuxFact("runs a shell script")]
     [Trait("Category", "Long")]
     public async Task Backup_IntoAClosedPipe_FailsWithTheReason()
     {
@@ -96,7 +96,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     // The console can fail to write to standard error once standard output is closed.
-    [Fact]
+    [LinuxFact("runs a shell script")]
     [Trait("Category", "Long")]
     public async Task Backup_IntoAPipe_KeepsItOpenUntilTheSummaryIsPrinted()
     {
@@ -126,7 +126,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         (await System.IO.File.ReadAllTextAsync(BackupPath)).Should().Be("existing content");
     }
 
-    [Fact]
+    [LinuxFact("checks file modes")]
     [UnsupportedOSPlatform("windows")]
     public async Task Backup_ToAFile_MakesTheFileReadableOnlyByItsOwner()
     {
@@ -137,7 +137,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
 
     // In a shared directory, another user could put a symlink at the backup's temporary path, to make the backup
     // overwrite another file.
-    [Fact]
+    [LinuxFact("creates symbolic links")]
     public async Task Backup_WithASymlinkAtItsTemporaryPath_DoesNotWriteToTheLinkTarget()
     {
         var target = Path.Combine(directory, "target");

@@ -39,7 +39,7 @@ public sealed class BackupListTests : IDisposable
         run.Errors.Should().Contain("may be newer").And.Contain("index-200.jsonl is truncated");
     }
 
-    [Fact]
+    [LinuxFact("runs mkfifo")]
     public async Task List_NamesPipesAndImpossibleTimesAndGoesOn()
     {
         _ = WriteBackup("good", 'a', index: 1);

@@ -33,7 +33,7 @@ public sealed class RestoreWithWorkersTests : IDisposable
 
     private string BackupPath => Path.Combine(directory.FullName, "backup.jsonl");
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Restore_WhileWorkersRun_LosesNoData()
     {
         await using var oldCluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "4");

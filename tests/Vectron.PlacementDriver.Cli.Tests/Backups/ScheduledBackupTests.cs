@@ -24,7 +24,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await authority.DisposeAsync();
 
-    [Fact]
+    [LinuxFact("runs a shell script")]
     [Trait("Category", "Long")]
     public async Task DocumentedCommands_RestoreAScheduledBackupIntoAWorkingCluster()
     {

@@ -73,7 +73,7 @@ public sealed class CreateCertificateTests : IDisposable
         usages.Cast<Oid>().Select(usage => usage.Value).Should().BeEquivalentTo(expectedUsages);
     }
 
-    [Fact]
+    [LinuxFact("checks file modes")]
     public async Task Keys_AreReadableOnlyByTheirOwner()
     {
         await certs.PrepareAsync(

@@ -11,7 +11,7 @@ public sealed class MembersUnderWritesTests
 {
     private const int WritesBetweenSteps = 30;
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Members_AddedRemovedReplacedAndRestarted_NoWriteFailsOrIsLost()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-shards-per-collection", "1", "-unhealthy-after", "1h");

@@ -96,7 +96,7 @@ public sealed class SearchGateTests
         probe.Failure.Should().StartWith("GetVector failed");
     }
 
-    [Fact]
+    [LinuxFact("expects a bound port without a listener to refuse connections")]
     public async Task RefusedConnection_IsNoBreak()
     {
         using var port = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

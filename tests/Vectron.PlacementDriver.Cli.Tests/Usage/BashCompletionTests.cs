@@ -8,7 +8,7 @@ public sealed class BashCompletionTests
 {
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(1);
 
-    [Theory]
+    [LinuxTheory("runs a shell script")]
     [InlineData("vectron-pd wor", "worker", "workers")]
     [InlineData("vectron-pd worker ", "confirm", "disk-lost", "drain", "maintenance", "remove", "undrain")]
     [InlineData("vectron-pd worker drain --dr", "--dry-run")]
@@ -22,7 +22,7 @@ public sealed class BashCompletionTests
         completions.Should().BeEquivalentTo(expected.Where(word => word.Length > 0));
     }
 
-    [Fact]
+    [LinuxFact("runs a shell script")]
     public async Task Run_WithStandardOutputClosed_Succeeds()
     {
         var startInfo = new ProcessStartInfo("bash", ["--noprofile", "--norc", "-c", "\"$DOTNET\" \"$PROGRAM\" completion bash >&-"])

@@ -16,7 +16,7 @@ public sealed class FailoverTimeTests(ITestOutputHelper output)
 {
     private const int DefaultKills = 2;
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task Writes_AfterEachLeaderKill_Resume()
     {
         var (maxKills, maxSeconds) = (RunSettings.GetInt32("VECTRON_KILLS", DefaultKills), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));

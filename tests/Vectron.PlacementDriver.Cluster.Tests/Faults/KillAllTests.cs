@@ -19,7 +19,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
     private const int DefaultCycles = 3;
     private const int ConcurrentWriters = 4;
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task KillAllAndRestartAMajority_Repeatedly_LosesNothing()
     {
         var (maxCycles, maxSeconds) = (RunSettings.GetInt32("VECTRON_CYCLES", DefaultCycles), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));

@@ -53,6 +53,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
     private async Task RunAsync(bool asRoot)
     {
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs Linux, because it sends signals");
+
         // The run with proxies allows stale routes. Every answer that is not marked as stale must still be linearizable.
         await using var cluster = await FaultTestCluster.CreateAsync(asRoot, asRoot ? [] : ["-stale-routes", "10m"]);
         var supportedFaults = FaultCatalog.All.Where(fault => fault.GetSkipReason(cluster) is null).ToArray();

@@ -22,7 +22,7 @@ public sealed class DamagedReleaseTests
 
     public static TheoryData<string> Commits => [.. Release.All.Select(release => release.Commit)];
 
-    [Fact]
+    [LinuxFact("runs a shell script")]
     public async Task CommandLine_AgainstARunningRelease_ReportsTheDamage()
     {
         await using var cluster = ProcessCluster.Create(1, "-shards-per-collection", "4", "-unhealthy-after", "1h");

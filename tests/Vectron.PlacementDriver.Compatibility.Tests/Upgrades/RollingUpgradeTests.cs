@@ -79,7 +79,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await cluster.DisposeAsync();
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task RollingUpgrade_WithRollbackAndSecondUpgrade_LosesNoData()
     {
         using var simulator = new SimulatorProcess(Scenario, Addresses);
@@ -99,7 +99,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await AssertNothingLostAsync();
     }
 
-    [Fact]
+    [LinuxFact("sends signals")]
     public async Task UpgradeAndRollback_OfAllNodesAtOnce_LosesNoData()
     {
         await cluster.EnrollWorkerAsync();

@@ -49,7 +49,7 @@ public sealed class PeerConnectionTests
         PeerCallFailure.IsUnsent(failure).Should().BeTrue($"{failure.Status} {failure.Status.DebugException?.GetType()}");
     }
 
-    [Fact]
+    [LinuxFact("expects a full backlog to drop connections silently")]
     [Trait("Category", "Long")]
     public async Task Call_WhoseConnectionTimesOut_IsClassifiedAsUnsent()
     {

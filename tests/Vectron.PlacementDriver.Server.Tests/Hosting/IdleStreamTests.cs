@@ -28,7 +28,7 @@ public sealed class IdleStreamTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => timeout.Dispose();
 
-    [Theory]
+    [LinuxTheory("binds 127.0.0.66")]
     [InlineData("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo")]
     [InlineData("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo")]
     [InlineData("/grpc.health.v1.Health/Watch")]
@@ -39,7 +39,7 @@ public sealed class IdleStreamTests : IAsyncLifetime, IDisposable
         await AssertCallAndStopEndAsync(connection, server.StopAsync());
     }
 
-    [Fact]
+    [LinuxFact("binds 127.0.0.66")]
     public async Task Stop_WithABackupWhoseReaderPauses_WaitsForIt()
     {
         await using var connection = await StartCallAsync(

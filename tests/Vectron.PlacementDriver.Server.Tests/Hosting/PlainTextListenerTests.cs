@@ -23,7 +23,7 @@ public sealed class PlainTextListenerTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await server.DisposeAsync();
 
-    [Theory]
+    [LinuxTheory("binds 127.0.0.66")]
     [InlineData("http", "pd.example.org")]
     [InlineData("https", "pd.example.org")]
     [InlineData("http", "outbound|6001||pd.default.svc.cluster.local")]

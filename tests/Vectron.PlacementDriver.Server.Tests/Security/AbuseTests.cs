@@ -31,7 +31,7 @@ public sealed class AbuseTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => timeout.Dispose();
 
-    [Theory]
+    [LinuxTheory("binds 127.0.0.66")]
     [MemberData(nameof(AttackNames))]
     [Trait("Category", "Long")]
     public async Task Server_UnderAttack_ServesOtherClients(string name)
@@ -52,7 +52,7 @@ public sealed class AbuseTests : IAsyncLifetime, IDisposable
         await AssertServerRespondsAsync(http);
     }
 
-    [Fact]
+    [LinuxFact("binds 127.0.0.66")]
     [Trait("Category", "Long")]
     public async Task PingFlood_FromOneAddress_ClosesTheConnectionAndDelaysNewConnections()
     {
@@ -75,7 +75,7 @@ public sealed class AbuseTests : IAsyncLifetime, IDisposable
         await server.Placement.ListCollectionsAsync(new ListCollectionsRequest(), deadline: DateTime.UtcNow.AddSeconds(20));
     }
 
-    [Fact]
+    [LinuxFact("binds 127.0.0.66")]
     public async Task PingFlood_WithTls_ClosesTheConnection()
     {
         await using var authority = TestAuthority.Create();

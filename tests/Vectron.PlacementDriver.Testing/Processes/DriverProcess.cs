@@ -136,10 +136,15 @@ public sealed class DriverProcess : IAsyncDisposable
 
     public void SendSignal(int signal) => Signals.Send(ProcessId, signal);
 
-    /// <summary>Sends SIGKILL and waits until the process has exited.</summary>
+    /// <summary>Kills the process, which must be running, and waits until it has exited.</summary>
     public async Task KillAsync()
     {
-        SendSignal(Signals.Kill);
+        if (process is not { HasExited: false })
+        {
+            throw new InvalidOperationException($"node {NodeId} has no running process; it printed:\n{Output}");
+        }
+
+        process.Kill();
         await WaitForExitAsync();
     }
 

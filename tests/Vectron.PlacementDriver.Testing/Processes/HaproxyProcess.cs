@@ -24,7 +24,8 @@ public sealed class HaproxyProcess : IAsyncDisposable
     }
 
     /// <summary>Why HAProxy cannot run here; null if it can.</summary>
-    public static string? SkipReason => File.Exists(Program) ? null : "needs haproxy";
+    public static string? SkipReason =>
+        OperatingSystem.IsLinux() && File.Exists(Program) ? null : "needs Linux and haproxy";
 
     /// <summary>The host:port that clients dial.</summary>
     public string Address { get; }

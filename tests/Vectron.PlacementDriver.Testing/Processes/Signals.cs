@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Vectron.PlacementDriver.Testing.Processes;
 
-/// <summary>Sends signals to processes that a test has started.</summary>
+/// <summary>Sends signals to processes that a test has started. The numbers are those of Linux.</summary>
 public static partial class Signals
 {
     public const int HangUp = 1;
@@ -16,6 +16,12 @@ public static partial class Signals
 
     public static void Send(int processId, int signal)
     {
+        // On macOS, the same numbers would stop a process that should continue, and the reverse.
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new PlatformNotSupportedException("A test that sends signals must be skipped except on Linux.");
+        }
+
         if (SendSignal(processId, signal) != 0)
         {
             throw new Win32Exception(Marshal.GetLastPInvokeError(), $"could not send signal {signal} to process {processId}");
