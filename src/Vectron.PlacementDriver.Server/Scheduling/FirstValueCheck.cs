@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>Warns once after the start about each given first value that differs from the cluster's setting.</summary>
+/// <summary>
+/// Flags such as <c>-replication-factor</c> apply only to a new cluster. If this node was started with such a flag and
+/// the cluster uses another value, this check warns once that the flag is ignored.
+/// </summary>
 internal sealed partial class FirstValueCheck(
     IReplicationHost replication, PlacementDriverOptions options, TimeProvider time, ILogger<FirstValueCheck> logger)
     : BackgroundService
