@@ -7,9 +7,14 @@ internal static partial class MetricsSurface
 {
     private const string TypePrefix = "# TYPE ";
 
+    // It appears with the first snapshot, which a slow machine takes sooner. MonitoringTests checks it instead.
+    private const string SnapshotHistogram = "vectron_pd_snapshot_duration_seconds";
+
     /// <summary>Parses the output of /metrics, ignoring the metrics of the runtime and the web server.</summary>
     public static IEnumerable<(string Name, string Description)> Describe(string text) =>
-        ParseMetrics(text).Where(line => line.Name.StartsWith("vectron_", StringComparison.Ordinal));
+        ParseMetrics(text)
+            .Where(line => line.Name.StartsWith("vectron_", StringComparison.Ordinal))
+            .Where(line => !line.Name.StartsWith(SnapshotHistogram, StringComparison.Ordinal));
 
     private static IEnumerable<(string Name, string Description)> ParseMetrics(string text)
     {
