@@ -29,19 +29,32 @@ internal static class CommandExtensions
     }
 
     /// <summary>Like <see cref="WithReport"/>, but ignores the driver's address and the credentials for it.</summary>
-    public static Command WithOfflineReport(this Command command, Func<ParseResult, Report> buildReport)
-    {
-        command.SetAction((parsed, _) => Task.FromResult((int)RunOffline(parsed, buildReport)));
-        return command;
-    }
-
-    private static ExitCode RunOffline(ParseResult parsed, Func<ParseResult, Report> buildReport)
-    {
-        try
+    public static Command WithOfflineReport(this Command command, Func<ParseResult, Report> buildReport) =>
+        command.WithOfflineAction((parsed, _) =>
         {
             var report = buildReport(parsed);
             CommandOutput.Show(report, GlobalOptions.IsJsonOutput(parsed));
             return report.ExitCode;
+        });
+
+    /// <summary>Like <see cref="WithAction"/>, but ignores the driver's address and the credentials for it.</summary>
+    public static Command WithOfflineAction(this Command command, Func<ParseResult, CancellationToken, ExitCode> run)
+    {
+        command.SetAction((parsed, cancellationToken) =>
+            Task.FromResult((int)RunOffline(parsed, run, cancellationToken)));
+        return command;
+    }
+
+    private static ExitCode RunOffline(
+        ParseResult parsed, Func<ParseResult, CancellationToken, ExitCode> run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return run(parsed, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return ExitCode.Interrupted;
         }
         catch (Exception failure) when (MapException(failure) is { } error)
         {

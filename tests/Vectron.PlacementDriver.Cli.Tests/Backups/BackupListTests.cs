@@ -142,6 +142,22 @@ public sealed class BackupListTests : IDisposable
         run.Errors.Contains("holds no collections", StringComparison.Ordinal).Should().Be(!hasCollection);
     }
 
+    [Theory]
+    [InlineData("--ca missing/ca.pem --cert missing/node.pem --key missing/node.pem")]
+    [InlineData("--ca missing/ca.pem --token-file missing/token")]
+    [InlineData("--cert missing/node.pem")]
+    [InlineData("--address no:such:address")]
+    public async Task ListAndCheck_IgnoreTheOptionsForCalls(string options)
+    {
+        var file = WriteBackup("saved", 'a', index: 1);
+
+        var list = await InProcessCli.RunAsync(["backup", "list", directory, "--newest", .. options.Split(' ')]);
+        var check = await InProcessCli.RunAsync(["backup", "check", file, .. options.Split(' ')]);
+
+        (list.ExitCode, list.Output.TrimEnd()).Should().Be((0, file), list.ToString());
+        check.ExitCode.Should().Be(0, check.ToString());
+    }
+
     // Returns the newest intact backup. Each of the other files would be chosen by its name or its time.
     private string WriteMisleadingDirectory()
     {

@@ -31,11 +31,11 @@ internal static class BackupCommand
         var file = new Argument<string>("file") { Description = "Backup file, or '-' for standard input" };
         file.Validators.Add(PathArguments.RejectEmpty);
         var command = new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file };
-        return command.WithReport((session, _) =>
+        return command.WithOfflineReport(parsed =>
         {
-            var backup = BackupFile.CheckInput(session.GetRequired(file));
+            var backup = BackupFile.CheckInput(parsed.GetRequiredValue(file));
             BackupWarnings.Show(backup, TimeProvider.System);
-            return Task.FromResult<Report>(new BackupReport(backup));
+            return new BackupReport(backup);
         });
     }
 

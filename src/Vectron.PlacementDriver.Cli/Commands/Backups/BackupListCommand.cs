@@ -28,20 +28,20 @@ internal static class BackupListCommand
     public static Command Build() => new Command("list", "Checks and lists the backups in a directory; needs no cluster")
     {
         DirectoryArgument, Cluster, Newest,
-    }.WithAction((session, cancellationToken) => Task.FromResult(Run(session, cancellationToken)));
+    }.WithOfflineAction(Run);
 
-    private static ExitCode Run(Session session, CancellationToken cancellationToken)
+    private static ExitCode Run(ParseResult parsed, CancellationToken cancellationToken)
     {
-        var directory = session.GetRequired(DirectoryArgument);
-        var uidPrefix = session.Get(Cluster) ?? "";
+        var directory = parsed.GetRequiredValue(DirectoryArgument);
+        var uidPrefix = parsed.GetValue(Cluster) ?? "";
         var list = ReadDirectory(directory, uidPrefix, cancellationToken);
-        if (session.Get(Newest))
+        if (parsed.GetValue(Newest))
         {
-            ShowNewest(list, session.IsJsonOutput);
+            ShowNewest(list, GlobalOptions.IsJsonOutput(parsed));
         }
         else
         {
-            ShowAll(list, session.IsJsonOutput);
+            ShowAll(list, GlobalOptions.IsJsonOutput(parsed));
         }
 
         if (list.Backups.IsEmpty)
