@@ -113,7 +113,10 @@ services:
   scrub:
     <<: *node
     entrypoint: [vectron-pd]
-    command: [scrub, --all, --follow, --address, "pd1:6001,pd2:6001,pd3:6001"]
+    command: [scrub, --all, --follow]
+    # The manual runs other commands through this service too, so the addresses are in a variable.
+    environment:
+      VECTRON_PD_ADDRESS: pd1:6001,pd2:6001,pd3:6001
     # pd1 builds the image. The scrub waits for the nodes by itself.
     depends_on: [pd1]
     healthcheck:

@@ -8,6 +8,7 @@ x-tls: &tls
   # A node's certificate has no operator's rights, so vectron-pd in its container needs the token.
   VECTRON_PD_TOKEN_FILE: /tls/tom.token
 
+# Mount directories, because a container does not see when a mounted file is replaced.
 services:
   pd1:
     environment: *tls
@@ -22,4 +23,4 @@ services:
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
   scrub:
     environment: {VECTRON_PD_TLS_CA: /tls/ca.pem, VECTRON_PD_TOKEN_FILE: /tls/tom.token}
-    volumes: ["./tls/pd1/ca.pem:/tls/ca.pem:ro", "./tls/pd1/tom.token:/tls/tom.token:ro"]
+    volumes: ["./tls/scrub:/tls:ro"]

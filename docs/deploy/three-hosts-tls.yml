@@ -6,12 +6,13 @@ services:
       VECTRON_PD_TLS_CERT: "/etc/vectron/node.pem"
       VECTRON_PD_TLS_KEY: "/etc/vectron/node.pem"
       VECTRON_PD_TLS_CA: "/etc/vectron/ca.pem"
+      # Optional, and passed through from .env.
+      VECTRON_PD_AUTH_TOKENS:
     # Mount the directory, because a container does not see when a mounted file is replaced.
     volumes:
       - /etc/vectron:/etc/vectron:ro
 
-  # The scrubber is an operator, so its key is kept from the node. On its host, run:
-  #   sudo install -D -o 10001 -m 600 --target-directory /etc/vectron-scrub tls/operator-scrubber.pem tls/ca.pem
+  # The scrubber is an operator, so its key is kept from the node.
   scrub:
     environment:
       VECTRON_PD_TLS_CERT: "/etc/vectron-scrub/operator-scrubber.pem"

@@ -41,7 +41,10 @@ services:
     restart: unless-stopped
     network_mode: host
     entrypoint: [vectron-pd]
-    command: [scrub, --all, --follow, --address, "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"]
+    command: [scrub, --all, --follow]
+    # The manual runs other commands through this service too, so the addresses are in a variable.
+    environment:
+      VECTRON_PD_ADDRESS: "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"
     healthcheck: {disable: true}
     logging:
       driver: json-file

@@ -43,11 +43,17 @@ public sealed partial class KubernetesTests
         .Contain("kubectl taint node HOST node.kubernetes.io/out-of-service:NoExecute");
 
     [Fact]
-    public void BackupsInContainers_AvoidTheDataVolume() =>
+    public void BackupsInContainers_GoToStandardOutput() =>
         Repository.GetFiles("docs", "*.md")
             .SelectMany(page => BackupInContainerRegex().Matches(File.ReadAllText(page)))
             .Select(match => match.Groups["file"].Value)
-            .Should().NotBeEmpty().And.AllSatisfy(file => file.Should().StartWith("/backups/"));
+            .Should().NotBeEmpty().And.AllBe("-");
+
+    // With TLS, only the scrubber's container has an operator's certificate.
+    [Fact]
+    public void Commands_AvoidTheContainersOfNodes() =>
+        Repository.GetFiles("docs", "*.md").SelectMany(File.ReadLines)
+            .Should().NotContain(line => CommandInNodeRegex().IsMatch(line));
 
     private static string Read(string file) =>
         File.ReadAllText(Path.Combine(Repository.Root, "docs", file)).ReplaceLineEndings("\n");
@@ -57,6 +63,9 @@ public sealed partial class KubernetesTests
         .Split(["\n---\n", "```"], StringSplitOptions.None)
         .Single(part => part.Contains(marker, StringComparison.Ordinal));
 
-    [GeneratedRegex(@" exec [^`\n]*vectron-pd backup (?!list |check |- )(?<file>\S+)")]
+    [GeneratedRegex(@"(?: exec [^`\n]*vectron-|[\s`])pd backup (?!list |check )(?<file>\S+)")]
     private static partial Regex BackupInContainerRegex();
+
+    [GeneratedRegex(@" exec (?:-\w )?(?:vectron-pd-\d --|pd|\$node) vectron-pd ")]
+    private static partial Regex CommandInNodeRegex();
 }

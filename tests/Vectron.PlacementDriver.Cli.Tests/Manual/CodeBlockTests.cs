@@ -17,7 +17,10 @@ public sealed class CodeBlockTests
             ("container-recovery.md", "list_backups"),
             ("container-recovery.md", "docker volume rm"),
             ("container-recovery.md", "healthcheck"),
-            ("container-recovery.md", "$node vectron-pd verify"),
+            ("container-recovery.md", "pd verify"),
+            ("container-recovery.md", "--no-deps scrub"),
+            ("installation.md", "docker run"),
+            ("secure-cluster.md", "scrape_configs"),
         ],
         ["needs a registry, three hosts or Kubernetes"] =
         [
@@ -32,7 +35,7 @@ public sealed class CodeBlockTests
             ("hosts.md", "scrape_configs"),
             ("container-recovery.md", "rescue.yml"),
             ("container-recovery.md", "kubectl delete pvc"),
-            ("container-recovery.md", "-- vectron-pd verify"),
+            ("container-recovery.md", "deploy/vectron-pd-scrub"),
         ],
         ["needs Vectron's own programs"] =
         [

@@ -1,6 +1,6 @@
-# Three hosts with TLS, three workers and a gateway behind real proxies: faults, a renewal, and the way back and forth.
-# Each host is a directory that stands for its root, and has its own loopback address.
-needs haproxy pgrep
+# Three hosts with TLS, three workers and a gateway behind real proxies: faults, a renewal, a new authority, and the way
+# back and forth. Each host is a directory that stands for its root, and has its own loopback address.
+needs haproxy openssl pgrep
 nodes=(pd1 pd2 pd3) workers=(w1 w2 w3) clients=(w1 w2 w3 edge)
 for n in 1 2 3; do echo "127.0.1.$n pd$n.example.com"; echo "127.0.2.$n w$n"; done >>"$SESSION/hosts"
 echo '127.0.2.4 edge' >>"$SESSION/hosts"
@@ -21,13 +21,24 @@ sudo() {
   "${words[@]/#\/etc/$host/etc}"
 }
 
-# Starts the host's node with the settings of the deployment files. Like Compose, it restarts it only if they changed.
+# Prints the variables of a service on the host, from the deployment files. Those without a value come from .env.
+service_settings() {
+  local variables
+  variables=$(sed -n "/^  $1:/,/^$/p" "$host"/compose.yml $(find "$host" -maxdepth 1 -name compose.override.yml))
+  {
+    sed -nE 's/^ *(VECTRON_\w+): "(.*)"$/\1=\2/p' <<<"$variables"
+    sed -nE 's/^ *(VECTRON_\w+):$/^\1=/p' <<<"$variables" | grep -f - .env || true
+  } | sed -E "s/\\$\{NODE[^}]*\}/$NODE/; s/0\.0\.0\.0/$host.example.com/; s|=/|=$host/|"
+}
+
+# Stands for "docker compose run scrub" on the host.
+as_scrubber() { env "${without_tls[@]}" --unset=VECTRON_PD_ADDRESS $(service_settings scrub) vectron-pd "$@"; }
+
+# Starts the host's node. Like Compose, it restarts it only if its settings changed.
 docker() {
-  [ "$*" = 'compose up --detach' ]
+  [[ $* == 'compose up --detach'* ]]
   local settings
-  settings=$(for file in "$host"/compose{,.override}.yml; do
-    [ ! -f "$file" ] || sed -nE '/^  scrub:/q; s/^ *(VECTRON_\w+): "(.*)"$/\1=\2/p' "$file"
-  done | sed -E "s/\\$\{NODE[^}]*\}/$NODE/; s/0\.0\.0\.0/$host.example.com/; s|=/|=$host/|")
+  settings=$(service_settings pd)
   if [ -f "$host.pid" ] && send 0 "$host" 2>/dev/null; then
     [ "$settings" != "$(cat "$host.env")" ] || return 0
     stop "$host"
@@ -94,8 +105,28 @@ count_announced_nodes() {
 
 count_sound_workers() { vectron-pd workers | grep ' up ' | grep -vc suspect; }
 
+create_certificates() { example secure-cluster.md 'certs create-gateway' >/dev/null; }
+
+# Follows the manual after a change of the files in tls, and fails if any call has failed.
+hand_out_files() {
+  for host in "${nodes[@]}"; do : >"$host.log"; done
+  set_up_nodes "${nodes[@]}"
+  for host in "${nodes[@]}"; do await grep 'New credentials are in use' "$host.log"; done
+  await_answers ^fresh "${clients[@]}"
+  set_up_proxies
+  await_reloads
+  await_answers ^fresh "${clients[@]}"
+  if grep ^failed "${clients[@]/%/.log}"; then exit 1; fi
+}
+
+# http_status URL_PATH OPTION...: asks the host's node.
+http_status() {
+  curl --silent --output /dev/null --write-out '%{http_code}' --cacert tls/ca.pem "${@:2}" \
+    "https://$host.example.com:8001$1"
+}
+
 step 'from nothing'
-example secure-cluster.md 'certs create-ca' >/dev/null
+create_certificates
 for host in "${nodes[@]}"; do
   cp "$deploy/three-hosts.yml" "$host/compose.yml"
   cp "$deploy/three-hosts-tls.yml" "$host/compose.override.yml"
@@ -104,6 +135,7 @@ set_up_nodes "${nodes[@]}"
 await_nodes
 await env $(cat pd1.env) vectron-placementdriver healthcheck
 await prints '^3$' count_announced_nodes
+for host in "${nodes[@]}"; do as_scrubber backup - >/dev/null; done
 write_proxy_files
 set_up_proxies
 for host in "${workers[@]}"; do start_client "$host" worker "$host:6000" "$host.example.com"; done
@@ -122,13 +154,23 @@ for client in "${clients[@]}"; do : >"$client.log"; done
 cp -r tls old-tls
 example secure-cluster.md 'certs renew' >/dev/null
 for file in tls/*-*.pem; do [ "$(cat "$file")" != "$(cat "old-$file")" ]; done
-set_up_nodes "${nodes[@]}"
-for host in "${nodes[@]}"; do await grep 'New credentials are in use' "$host.log"; done
-await_answers ^fresh "${clients[@]}"
-set_up_proxies
-await_reloads
-await_answers ^fresh "${clients[@]}"
-if grep ^failed "${clients[@]/%/.log}"; then exit 1; fi
+hand_out_files
+
+step 'a new authority fails no call, and shuts out the old certificates'
+example secure-cluster.md 'create-ca --dir' >/dev/null
+hand_out_files
+example secure-cluster.md 'mv tls/next/ca.key'
+vectron-pd() { [ "$2" = create-ca ] || command vectron-pd "$@" --overwrite; }
+create_certificates
+unset -f vectron-pd
+hand_out_files
+for host in "${nodes[@]}"; do await prints 200 http_status /metrics --cert old-tls/operator-anna.pem; done
+example secure-cluster.md 'rm -r tls/next' >/dev/null
+hand_out_files
+for host in "${nodes[@]}"; do
+  await prints 401 http_status /metrics --cert old-tls/operator-anna.pem
+  as_scrubber members >/dev/null
+done
 
 step 'the first node freezes'
 send STOP pd1
@@ -146,10 +188,18 @@ set_up_nodes pd1 pd2
 await_nodes
 await_answers ^fresh "${clients[@]}"
 
+step 'a token opens the web page'
+example tls-and-access.md '>> tls/tokens'
+set_up_nodes pd3
+prints 401 http_status /ui/ --user "tom:$(cat tls/tom.token)"
+example secure-cluster.md 'VECTRON_PD_AUTH_TOKENS'
+await prints 200 http_status /ui/ --user "tom:$(cat tls/tom.token)"
+
 step 'back to plain text'
 rm pd?/compose.override.yml
 set_up_nodes "${nodes[@]}"
 await_nodes
+as_scrubber members >/dev/null
 for role in worker gateway; do
   env "${without_tls[@]}" vectron-pd haproxy-config --for $role --user haproxy >$role.cfg
 done

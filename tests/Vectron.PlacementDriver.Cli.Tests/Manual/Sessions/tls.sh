@@ -11,12 +11,11 @@ prints 'vectron://1/worker/workers-2\.workers\.default' vectron-pd certs list
 test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/deploy/sidecar-tls.yml | sed 's/$(POD)/workers-2/')"
 rm -r tls
 
-vectron-pd certs create-ca
+example secure-cluster.md 'pd localhost'
 example tls-and-access.md '>> tls/tokens'
 
 # The service's settings file, with the certificate of node 2. The node waits for the others.
-vectron-pd certs create-node 2 pd2
-mkdir service && mv tls/node-2.pem service/node.pem && cp tls/ca.pem service
+mkdir service && cp tls/node-2.pem service/node.pem && cp tls/ca.pem service
 cp service/node.pem service/node.key
 (set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; example installation.md 'VECTRON_PD_TLS_CERT'; printenv) |
   grep ^VECTRON_PD_ | grep -v INSECURE | sed 's|/etc/vectron|service|' >service.env
@@ -25,6 +24,7 @@ await curl --silent --fail --cacert tls/ca.pem https://pd2:8001/healthz
 curl --silent --fail --cacert tls/ca.pem --user "tom:$(cat tls/tom.token)" https://pd2:8001/metrics >/dev/null
 stop service KILL
 
+example secure-cluster.md 'tls/scrub'
 example secure-cluster.md 'compose-tls.yml'
 await prints '"stateHash"' curl --silent --cacert tls/ca.pem --user "tom:$(cat tls/tom.token)" \
   https://localhost:8001/debug/state
