@@ -5,4 +5,7 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <param name="Duration">The length of each measurement in a round.</param>
 /// <param name="WarmUp">How long a new node runs under load before it counts as warm.</param>
 /// <param name="MaxWorkers">The number of workers in the largest cluster.</param>
-internal sealed record RunSettings(int Rounds, TimeSpan Duration, TimeSpan WarmUp, int MaxWorkers);
+/// <param name="NodeCount">The number of nodes that serve a fleet.</param>
+/// <param name="CollectionCount">The number of collections in a fleet; null lets the scenario choose.</param>
+internal sealed record RunSettings(
+    int Rounds, TimeSpan Duration, TimeSpan WarmUp, int MaxWorkers, int NodeCount, int? CollectionCount);

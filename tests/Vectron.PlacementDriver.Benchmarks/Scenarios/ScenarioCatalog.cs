@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Benchmarks.Fleets;
 using Vectron.PlacementDriver.Benchmarks.Load;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
@@ -36,7 +37,7 @@ internal static class ScenarioCatalog
     public static IReadOnlyList<Scenario> All { get; } =
     [
         .. Published,
-        new LargeRestartScenario(),
+        new LargeRestartScenario(), new FleetScenario(),
         new ReadOnLeaderScenario(), new ReadUnderWritesScenario(), new ReadOnFollowerScenario(), new SteadyWorkersScenario(), new HeartbeatGrowthScenario(),
         new SnapshotPauseScenario(), new HungNodeScenario(), new LogGrowthScenario(), new RollingRestartScenario(), new OverloadScenario(),
         new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new WorkerCrashScenario(),

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text.Json;
 using Spectre.Console;
 using Vectron.PlacementDriver.Benchmarks.References;
@@ -41,6 +42,19 @@ internal static class ScenarioCommand
         Description = "The number of workers in the largest cluster, at least 10. The cluster has ten shards per worker.",
     };
 
+    private static readonly Option<int> NodesOption = new("--nodes")
+    {
+        DefaultValueFactory = _ => 3,
+        Description = "The number of nodes in the scenario 'fleet'.",
+        Validators = { RequirePositive },
+    };
+
+    private static readonly Option<int?> CollectionsOption = new("--collections")
+    {
+        Description = "The number of collections in the scenario 'fleet'. If omitted, there are two per worker.",
+        Validators = { RequirePositive },
+    };
+
     private static readonly Option<string?> OutputOption = new("--output")
     {
         Description = "The folder for results.json and the charts. If omitted, nothing is saved.",
@@ -61,11 +75,19 @@ internal static class ScenarioCommand
     {
         var command = new Command("scenario", "Runs end-to-end benchmarks against real processes.")
         {
-            NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, OutputOption, PageOption,
-            KeepOption,
+            NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, NodesOption, CollectionsOption,
+            OutputOption, PageOption, KeepOption,
         };
         command.SetAction(RunAsync);
         return command;
+    }
+
+    private static void RequirePositive(OptionResult result)
+    {
+        if (result.Tokens is [var token] && int.TryParse(token.Value, out var count) && count < 1)
+        {
+            result.AddError($"{result.Option.Name} must be at least 1, but is {count}.");
+        }
     }
 
     private static async Task<int> RunAsync(ParseResult parseResult, CancellationToken cancellationToken)
@@ -82,7 +104,9 @@ internal static class ScenarioCommand
             parseResult.GetValue(RoundsOption),
             TimeSpan.FromSeconds(parseResult.GetValue(SecondsOption)),
             TimeSpan.FromSeconds(parseResult.GetValue(WarmUpOption)),
-            parseResult.GetValue(WorkersOption));
+            parseResult.GetValue(WorkersOption),
+            parseResult.GetValue(NodesOption),
+            parseResult.GetValue(CollectionsOption));
         var earlier = parseResult.GetValue(KeepOption) is { } file ? Load(file) : null;
         var results = new List<ScenarioResult>();
         var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.GetLoadAverage(), results);

@@ -28,6 +28,12 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>The number of workers in the largest cluster.</summary>
     public int MaxWorkers => settings.MaxWorkers;
 
+    /// <summary>The number of nodes that serve a fleet.</summary>
+    public int NodeCount => settings.NodeCount;
+
+    /// <summary>The number of collections in a fleet; null lets the scenario choose.</summary>
+    public int? CollectionCount => settings.CollectionCount;
+
     /// <summary>Cancels the run.</summary>
     public CancellationToken Cancellation => cancellationToken;
 
