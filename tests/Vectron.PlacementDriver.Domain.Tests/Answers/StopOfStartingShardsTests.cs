@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 
@@ -14,42 +15,92 @@ public sealed class StopOfStartingShardsTests
         cluster.CreateCollection("docs");
     }
 
+    /// <summary>Each stage of the start: how many workers know the shard, and how many have named its leader.</summary>
+    public static TheoryData<int, int> Stages => new() { { 0, 0 }, { 1, 0 }, { 2, 0 }, { 3, 0 }, { 3, 1 }, { 3, 2 } };
+
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(2, false)]
-    [InlineData(3, false)]
-    [InlineData(3, true)]
-    public void Forecast_BeforeTheReplicasHaveReported_AsksToWait(int deliveredCount, bool hasLeader)
+    [MemberData(nameof(Stages))]
+    public void Forecast_ForOneWorker_AllowsTheStop(int deliveredCount, int reportedCount)
     {
-        Deliver(deliveredCount);
-        if (hasLeader)
+        Reach(deliveredCount, reportedCount);
+
+        foreach (var id in cluster.Shard(1).Replicas)
         {
-            ReportRunning(1);
+            var forecast = StopForecaster.Forecast(cluster.Current, [id]);
+
+            forecast.CanStop.Should().BeTrue();
+            forecast.LosingQuorumWithMaintenanceCount.Should().Be(0);
+            forecast.ShardsLosingRedundancy.Should().Equal(1);
+            forecast.Sentences.Should().ContainMatch("*new and still starting*")
+                .And.NotContainMatch("*majority*").And.NotContainMatch("*complete copy*")
+                .And.NotContainMatch("*repaired*");
         }
+    }
 
-        var forecast = StopForecaster.Forecast(cluster.Current, [1]);
+    [Theory]
+    [MemberData(nameof(Stages))]
+    public void Forecast_ForTwoWorkers_ForbidsTheStop(int deliveredCount, int reportedCount)
+    {
+        Reach(deliveredCount, reportedCount);
 
-        forecast.CanStop.Should().BeFalse();
-        forecast.ShardsWithoutQuorum.Should().BeEmpty();
-        forecast.Sentences.Should().ContainMatch("*new and still starting*")
-            .And.NotContainMatch("*majority*").And.NotContainMatch("*complete copy*")
-            .And.NotContainMatch("*repaired*");
-        forecast.Sentences[^1].Should().Contain("wait a few seconds");
-        StopForecaster.Forecast(cluster.Current, [4]).CanStop.Should().BeTrue();
+        foreach (var (first, second) in GetWorkerPairs())
+        {
+            var forecast = StopForecaster.Forecast(cluster.Current, [first, second]);
+
+            forecast.ShardsLosingQuorum.Should().Equal(1);
+            forecast.Sentences.Should().ContainMatch("Do not stop them together*").And.NotContainMatch("*crashed*");
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Stages))]
+    public void Forecast_BesideAWorkerInMaintenance_NamesTheConflict(int deliveredCount, int reportedCount)
+    {
+        Reach(deliveredCount, reportedCount);
+
+        foreach (var (first, second) in GetWorkerPairs())
+        {
+            var state = ChangeWorker(first, worker => worker with { MaintenanceUntilUnixMs = long.MaxValue });
+
+            var forecast = StopForecaster.Forecast(state, [second]);
+
+            forecast.LosingQuorumWithMaintenanceCount.Should().Be(1);
+            forecast.ConflictingWorkerIds.Should().Equal(first);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Stages))]
+    public void Forecast_BesideASuspectWorker_ForbidsTheStop(int deliveredCount, int reportedCount)
+    {
+        Reach(deliveredCount, reportedCount);
+
+        var state = ChangeWorker(3, worker => worker with { Suspected = true });
+
+        StopForecaster.Forecast(state, [2]).CanStop.Should().BeFalse();
+    }
+
+    [Theory]
+    [MemberData(nameof(Stages))]
+    public void Forecast_BesideARestartedWorker_ForbidsTheStop(int deliveredCount, int reportedCount)
+    {
+        Reach(deliveredCount, reportedCount);
+        cluster.UnixMs += 1_000;
+
+        cluster.Apply(TestCluster.Registration(3, ""));
+        cluster.Apply(TestCluster.Heartbeat(3));
+
+        StopForecaster.Forecast(cluster.Current, [2]).CanStop.Should().BeFalse();
     }
 
     [Fact]
-    public void Forecast_WhenOnlyTheLeaderHasReported_AllowsStoppingOneOtherWorkerButNotBoth()
+    public void Forecast_BesideAReplicaThatNeverStarts_ForbidsTheStop()
     {
         Deliver(3);
-        ReportRunning(1);
+        cluster.UnixMs += 30_000;
+        ReportRunning(1, 2);
 
-        var forecast = StopForecaster.Forecast(cluster.Current, [2]);
-
-        forecast.CanStop.Should().BeTrue();
-        forecast.Sentences.Should().ContainMatch("*new and still starting*")
-            .And.NotContainMatch("*majority*").And.NotContainMatch("*repaired*");
-        StopForecaster.Forecast(cluster.Current, [2, 3]).CanStop.Should().BeFalse();
+        StopForecaster.Forecast(cluster.Current, [2]).CanStop.Should().BeFalse();
     }
 
     [Fact]
@@ -81,6 +132,17 @@ public sealed class StopOfStartingShardsTests
         Deliver(3);
 
         StopForecaster.Forecast(cluster.Current, [1]).Sentences.Should().ContainMatch("*no live majority*");
+    }
+
+    private static (ulong First, ulong Second)[] GetWorkerPairs() => [(1, 2), (1, 3), (2, 1), (2, 3), (3, 1), (3, 2)];
+
+    private PlacementSnapshot ChangeWorker(ulong id, Func<Worker, Worker> change) =>
+        cluster.Current with { Workers = cluster.Current.Workers.SetItem(id, change(cluster.Worker(id))) };
+
+    private void Reach(int deliveredCount, int reportedCount)
+    {
+        Deliver(deliveredCount);
+        ReportRunning([.. cluster.Shard(1).Replicas.Order().Take(reportedCount)]);
     }
 
     // A worker learns of the shard from the answer to a heartbeat that does not list it yet.

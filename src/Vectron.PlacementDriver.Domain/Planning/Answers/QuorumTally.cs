@@ -13,18 +13,15 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worker> stopping)
 {
     // The predicates are fields, so that they are not allocated again for each shard.
-    private readonly Func<Replica, bool> isLiveAndStopping = replica =>
-        replica.IsLive && stopping.ContainsKey(replica.WorkerId);
+    private readonly Func<Replica, bool> runsAndIsStopping = replica =>
+        stopping.ContainsKey(replica.WorkerId) && (replica.IsLive || IsExpectedToStart(replica));
 
-    private readonly Func<Replica, bool> keepsUpAfterStop = replica =>
-        replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId);
-
-    private readonly Func<Replica, bool> keepsUpOrStartsAfterStop = replica =>
-        (replica.KeepsUp || replica.IsStarting) && !stopping.ContainsKey(replica.WorkerId);
+    private readonly Func<Replica, bool> countsAfterStop = replica =>
+        !stopping.ContainsKey(replica.WorkerId) && CanRelyOn(replica);
 
     // A worker may be stopped during its maintenance, and afterwards until a heartbeat shows that it runs.
-    private readonly Func<Replica, bool> keepsUpDespiteMaintenance = replica =>
-        replica.KeepsUp && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
+    private readonly Func<Replica, bool> countsDespiteMaintenance = replica =>
+        !stopping.ContainsKey(replica.WorkerId) && CanRelyOn(replica) && !replica.Worker!.MayBeStoppedForMaintenance;
 
     /// <summary>The shards that have no majority even before the stop.</summary>
     public List<ulong> AlreadyWithoutQuorum { get; } = [];
@@ -44,6 +41,9 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     /// </summary>
     public List<ulong> LosingQuorumWithMaintenance { get; } = [];
 
+    /// <summary>Whether a shard can rely on a replica while other workers are stopped.</summary>
+    public static bool CanRelyOn(in Replica replica) => replica.KeepsUp || IsExpectedToStart(replica);
+
     public void Add(Shard shard)
     {
         // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no
@@ -61,31 +61,34 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             Starting.Add(shard.Id);
         }
 
-        if (!hasMajorityNow && CanFinishStarting(shard))
-        {
-            LosingRedundancy.Add(shard.Id);
-            return;
-        }
-
-        if (!GroupMajority.IsCertain(snapshot, shard, keepsUpAfterStop))
+        if (!GroupMajority.IsCertain(snapshot, shard, countsAfterStop))
         {
             LosingQuorum.Add(shard.Id);
         }
-        else if (snapshot.GetReplicas(shard).Any(isLiveAndStopping))
+        else if (snapshot.GetReplicas(shard).Any(runsAndIsStopping))
         {
             LosingRedundancy.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, keepsUpDespiteMaintenance))
+        if (!GroupMajority.IsCertain(snapshot, shard, countsDespiteMaintenance))
         {
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
     }
 
-    // Whether a replica that is known to run would remain, and form a majority with those that are starting.
-    private bool CanFinishStarting(Shard shard) =>
-        snapshot.GetReplicas(shard).Any(keepsUpAfterStop)
-        && GroupMajority.IsCertain(snapshot, shard, keepsUpOrStartsAfterStop);
+    // A new shard's replicas count before they report. Otherwise every creation would interrupt a rolling restart.
+    private static bool IsExpectedToStart(in Replica replica)
+    {
+        // A suspect worker has probably crashed, and a restarted one may need a long time to open its other shards.
+        if (replica is not { Worker.IsSuspect: false, HasWorkerRunSinceCreation: true })
+        {
+            return false;
+        }
+
+        return replica.Shard.Bootstrapped
+            ? replica.IsStarting
+            : replica.ExpectedHealth == ReplicaHealth.Live && replica.State.IsNew(replica.Shard);
+    }
 
     // A new shard's replicas are reported as stopped until their workers' next heartbeats, even after an election.
     private bool IsStarting(Shard shard)
@@ -110,7 +113,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
 
         // A worker whose maintenance has just ended is usually back soon, so here it counts towards the majority.
         Func<Replica, bool> countsTowardsMajority = replica =>
-            keepsUpAfterStop(replica) && !replica.Worker!.IsInMaintenance;
+            countsAfterStop(replica) && !replica.Worker!.IsInMaintenance;
 
         var workerIds = LosingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])

@@ -13,25 +13,20 @@ public sealed record StopForecast
 
     /// <summary>
     /// Shards that have a live majority now and would lose it, sorted by id. After the stop, only the replicas that
-    /// <see cref="Health.Replica.TakesPart">take part</see> and are not behind count.
+    /// <see cref="Health.Replica.TakesPart">take part</see> and are not behind count, and those that are expected to
+    /// start a new shard.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
-    /// <summary>
-    /// The shards that are new and still starting, sorted by id. They may be in <see cref="ShardsLosingQuorum"/> only
-    /// because their replicas do not take part yet.
-    /// </summary>
+    /// <summary>The shards that are new and still starting, sorted by id.</summary>
     internal ImmutableArray<ulong> StartingShards { get; init; } = [];
-
-    /// <summary>The other shards in <see cref="ShardsLosingQuorum"/>.</summary>
-    internal ImmutableArray<ulong> RunningShardsLosingQuorum => [.. ShardsLosingQuorum.Except(StartingShards)];
 
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
     /// <summary>
     /// Shards that would lose their last live and complete copy, sorted by id. A copy on another worker counts only if
-    /// its replica takes part and is not behind.
+    /// its replica counts for <see cref="ShardsLosingQuorum"/>.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 

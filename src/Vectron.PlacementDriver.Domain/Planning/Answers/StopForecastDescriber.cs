@@ -39,17 +39,16 @@ internal static class StopForecastDescriber
         {
             yield return "No shard would lose its quorum.";
         }
-
-        if (forecast.RunningShardsLosingQuorum is { IsEmpty: false } running)
+        else
         {
-            var wouldLose = Wording.FormatShards(running, "would lose its", "would lose their");
+            var wouldLose = Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their");
             yield return Wording.ToSentence($"{wouldLose} majority and stop serving until one of the workers is back");
         }
 
         if (!forecast.StartingShards.IsEmpty)
         {
             var shardsAre = Wording.FormatShards(forecast.StartingShards, "is", "are");
-            yield return Wording.ToSentence($"{shardsAre} new and still starting, so some replicas do not count yet");
+            yield return Wording.ToSentence($"{shardsAre} new and still starting, so not all replicas have reported");
         }
     }
 
@@ -88,9 +87,9 @@ internal static class StopForecastDescriber
     private static ulong[] FindUncountedWorkers(
         PlacementSnapshot snapshot, StopForecast forecast, Func<Replica, bool> isUncounted) =>
     [
-        .. forecast.RunningShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
+        .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
             .SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
-            .Where(isUncounted)
+            .Where(replica => isUncounted(replica) && !QuorumTally.CanRelyOn(replica))
             .Select(replica => replica.WorkerId)
             .Except(forecast.WorkerIds)
             .Order(),
@@ -128,7 +127,7 @@ internal static class StopForecastDescriber
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
         var isOneWorker = forecast.WorkerIds.Length == 1;
-        if (!forecast.RunningShardsLosingQuorum.IsEmpty)
+        if (!forecast.ShardsLosingQuorum.IsEmpty)
         {
             var advice = isOneWorker
                 ? "Do not stop this worker: wait until the missing replicas are back"
@@ -143,12 +142,6 @@ internal static class StopForecastDescriber
             var disks = isOneWorker ? "its disk" : "their disks";
             return $"Do not stop {workers}, except to refill the incomplete replicas, and do not empty {disks}. "
                 + $"{EnglishMessages.EmptyReplicaAdvice}.";
-        }
-
-        // Only starting shards can still forbid the stop.
-        if (!forecast.CanStop)
-        {
-            return $"Do not stop {(isOneWorker ? "this worker" : "them")} yet: wait a few seconds, and ask again.";
         }
 
         return GetAdviceForSafeStop(snapshot, forecast);

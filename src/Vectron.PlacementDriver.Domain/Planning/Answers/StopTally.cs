@@ -46,24 +46,23 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         replacements.Add(shard);
     }
 
-    // The count errs on the safe side: any live, complete copy can be lost, but only one that keeps up is relied on.
+    // The count errs on the safe side: any live, complete copy can be lost, but not every one is relied on.
     private void CheckCopies(Shard shard)
     {
         var losesCompleteCopy = false;
         var copiesLeft = 0;
         foreach (var replica in snapshot.GetReplicas(shard))
         {
-            var isLiveAndComplete = replica.IsLive && replica.Copy.Allows(Permission.Redundancy);
-            if (!isLiveAndComplete)
+            if (!replica.Copy.Allows(Permission.Redundancy))
             {
                 continue;
             }
 
             if (stopping.ContainsKey(replica.WorkerId))
             {
-                losesCompleteCopy = true;
+                losesCompleteCopy |= replica.IsLive;
             }
-            else if (replica.KeepsUp)
+            else if (QuorumTally.CanRelyOn(replica))
             {
                 copiesLeft++;
             }
@@ -91,7 +90,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         ShardsLosingQuorum = [.. quorums.LosingQuorum],
         StartingShards = [.. quorums.Starting],
         ShardsLosingLastCopy = [.. losingLastCopy.Except(quorums.Starting.Intersect(quorums.LosingQuorum))],
-        ShardsKeepingOneCopy = [.. keepingOneCopy.Except(quorums.LosingQuorum).Except(quorums.Starting)],
+        ShardsKeepingOneCopy = [.. keepingOneCopy.Except(quorums.LosingQuorum)],
         CanDrain = replacements.CanDrain,
         ShardsLosingRedundancy = [.. quorums.LosingRedundancy],
         ShardsWithoutQuorum = [.. quorums.AlreadyWithoutQuorum],
