@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
@@ -115,14 +116,55 @@ public sealed class ChangeWarningsTests
         .ApplyAndGetWarnings(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).Should().BeEmpty();
 
     [Theory]
-    [InlineData("a b c a", null)]
+    [InlineData(FleetKind.Today, FleetKind.Today)]
+    [InlineData(FleetKind.Today, FleetKind.FullSnapshots)]
+    [InlineData(FleetKind.FullSnapshots, FleetKind.Today)]
+    public void HigherFactor_WithoutFullSnapshotsOnBothSides_WarnsOfEmptyReplicas(FleetKind senders, FleetKind targets)
+    {
+        var fleet = new Fleet("a a a", kind: senders).CreateCollection();
+        fleet.Workers.Capabilities = targets == FleetKind.FullSnapshots ? [WorkerCapability.FullSnapshots] : [];
+        fleet.AddWorkers("a a a");
+
+        SetFactor(fleet, 5).Should().ContainSingle().Which.Should().Match("8 shards * might be empty*refill*");
+    }
+
+    [Fact]
+    public void HigherFactor_BeforeTheFirstWriteIsReported_WarnsOfEmptyReplicas()
+    {
+        var fleet = new Fleet("a a a a a a", kind: FleetKind.Today);
+        fleet.Workers.HasWriteTraffic = false;
+        fleet.CreateCollection();
+
+        SetFactor(fleet, 5).Should().ContainMatch("*If the collection holds vectors*might be empty*");
+    }
+
+    [Theory]
+    [InlineData(FleetKind.FullSnapshots, 5)]
+    [InlineData(FleetKind.Basic, 5)]
+    [InlineData(FleetKind.Today, 3)]
+    [InlineData(FleetKind.Today, 1)]
+    public void Factor_ThatAddsNoEmptyReplica_DoesNotWarnOfOne(FleetKind kind, int factor)
+    {
+        var fleet = new Fleet("a a a a a a", kind: kind).CreateCollection();
+
+        SetFactor(fleet, factor).Should().NotContainMatch("*will get new replicas*");
+    }
+
+    [Fact]
+    public void CreateCollection_WithEnoughWorkersAndZones_HasNoWarning() =>
+        new Fleet("a b c a").ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine)).Should().BeEmpty();
+
+    [Theory]
     [InlineData("a a a", "8 shards * will have no spare worker*")]
     [InlineData("a a", "8 shards * will have only 2 replicas.")]
     [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
-    public void CreateCollection_WarnsOnlyIfThereAreTooFewWorkersOrZones(string locations, string? expected)
+    public void CreateCollection_WithTooFewWorkersOrZones_Warns(string locations, string expected)
     {
         var warnings = new Fleet(locations).ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine));
 
-        _ = expected is null ? warnings.Should().BeEmpty() : (object)warnings.Should().ContainMatch(expected);
+        warnings.Should().ContainMatch(expected);
     }
+
+    private static string[] SetFactor(Fleet fleet, int factor) => fleet.ApplyAndGetWarnings(
+        new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false));
 }

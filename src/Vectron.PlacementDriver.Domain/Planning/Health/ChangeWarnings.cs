@@ -115,7 +115,25 @@ public static class ChangeWarnings
         var forecast = new ChangeForecast(before, after, collection.Routes.ShardIds, cancellationToken);
         var moveWarnings = forecast.GetWarnings(
             kindOfMoves, planning => FindShardProblemsAfterMoves(planning, collection), cancellationToken);
-        return [.. ruleWarnings, .. moveWarnings];
+        return [.. ruleWarnings, .. WarnAboutEmptyReplicas(after, collection), .. moveWarnings];
+    }
+
+    // A move that replaces a replica waits if the new one might be empty. A move that adds a missing replica does not.
+    private static IEnumerable<string> WarnAboutEmptyReplicas(PlacementSnapshot snapshot, Collection collection)
+    {
+        var context = new HealthContext(snapshot);
+        var targets = context.GetMatchingWorkers(collection.Placement).EligibleWorkers;
+        var shards = context.Advice.FindGettingEmptyReplicas(collection.Routes.ShardIds, targets);
+        var shardIds = shards.Select(shard => shard.Id).Order().ToArray();
+        if (shardIds.Length == 0)
+        {
+            yield break;
+        }
+
+        yield return Wording.ToSentence(
+            $"{Wording.FormatShards(shardIds)} will get new replicas, but not all workers announce full_snapshots. "
+            + "If the collection holds vectors, those replicas might be empty, "
+            + "and add no redundancy until you refill them; see docs/vectron-workers.md");
     }
 
     private static List<Finding> FindShardProblemsAfterMoves(MovePlanning planning, Collection collection)

@@ -89,6 +89,21 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) =>
         GetActiveShards(shardIds).Where(shard => IsBlockedByBasicWorker(shard) || MayGetEmptyReplicaNow(shard));
 
+    /// <summary>Finds the shards that lack replicas, and might get empty ones on the given workers.</summary>
+    /// <remarks>A shard counts even if it seems unwritten, because writes reach the state many seconds late.</remarks>
+    internal IEnumerable<Shard> FindGettingEmptyReplicas(IEnumerable<ulong> shardIds, IEnumerable<Worker> targets)
+    {
+        if (!newReplicasMayStartEmpty)
+        {
+            return [];
+        }
+
+        var hasUnsafeTarget = targets.Any(TakesReplicasWithoutFullSnapshots);
+        return GetActiveShards(shardIds)
+            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && !IsBlockedByBasicWorker(shard))
+            .Where(shard => hasUnsafeTarget || shard.Replicas.Any(id => !snapshot.Workers[id].HasFullSnapshots));
+    }
+
     /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
     internal bool IsAnyBlockedByBasicWorker(IEnumerable<ulong> shardIds) =>
         hasBasicWorkers && GetActiveShards(shardIds).Any(IsBlockedByBasicWorker);
