@@ -246,6 +246,9 @@ internal sealed record ChangeCommand
         /// <summary>Asks the driver why the change is not making progress; may be null.</summary>
         public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
 
+        /// <summary>Whether the change needs many moves, so that the wait shows the driver's estimate.</summary>
+        public bool ShowsEstimate { get; init; }
+
         /// <summary>
         /// Polls the driver until the change is complete. Its first argument receives the number of remaining items.
         /// </summary>

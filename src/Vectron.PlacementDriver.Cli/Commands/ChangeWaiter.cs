@@ -74,6 +74,7 @@ internal static class ChangeWaiter
         var stallReporter = change.ExplainStall is null
             ? null
             : new StallReporter(change.ExplainStall, TimeProvider.System);
+        var estimateReporter = change.ShowsEstimate ? CreateEstimateReporter(session) : null;
         await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
             var remaining = change.CountRemaining!(update.Picture);
@@ -98,10 +99,20 @@ internal static class ChangeWaiter
                     StallReporter.Write(note);
                 }
             }
+
+            if (estimateReporter is not null && await estimateReporter.UpdateAsync(cancellationToken) is { } estimate)
+            {
+                StallReporter.Write(estimate);
+            }
         }
 
         throw new OperationCanceledException(cancellationToken);
     }
+
+    private static EstimateReporter CreateEstimateReporter(Session session) => new(
+        async token => (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, token)).Value,
+        hasProgressBar: Terminal.IsInteractive,
+        TimeProvider.System);
 
     private static async Task<bool> IsMoreWorkPlannedAsync(
         ChangeCommand.Result change, CancellationToken cancellationToken) =>

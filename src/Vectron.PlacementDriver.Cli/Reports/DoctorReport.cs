@@ -19,7 +19,7 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var shown = RepeatedPauses.Join(Findings);
+        var shown = RepeatedPauses.Join([.. Findings.Where(finding => !finding.HasCommonCause)]);
         foreach (var finding in shown)
         {
             finding.Render(console);

@@ -25,6 +25,8 @@ public sealed partial class AdviceTests
         new("shards-under-replicated", "explain SHARD", () => Stop(Running("a a a"), 1), StartWorkersThatExplainCallsSilent),
         new("last-copy", "explain SHARD", () => Stop(Running("a a a"), 1, 2),
             StartWorkersThatExplainCallsSilent, Extended),
+        new("common-cause", "bring the workers back", () => Stop(Running("a a a"), 1, 2, 3),
+            fleet => fleet.StartWorkers(1, 2, 3)),
         new("worker-down", "start it again", () => Stop(Running(), 1), fleet => fleet.StartWorkers(1)),
         new("worker-down", "worker disk-lost 1", () => Stop(Running(), 1), fleet => Apply(fleet, new DeclareDiskLost(1))),
         new("worker-down", "remove it", () => Stop(Start("a a a a"), 1), fleet => Apply(fleet, new RemoveWorker(1))),

@@ -39,13 +39,15 @@ public sealed class DeadWorkerAdviceTests
     }
 
     [Fact]
-    public void Findings_WithEveryWorkerDead_BeginWithFailingReadsAndNameTheAddressesOfTheTables()
+    public void Findings_WithEveryWorkerDead_BeginWithTheCauseAndItsEffectAndNameTheAddressesOfTheTables()
     {
         var fleet = new Fleet("a a a").CreateCollection();
 
         fleet.Cluster.MarkUnhealthy(1, 2, 3);
 
-        HealthReport.Of(fleet.State).Findings[0].Problem.Should().EndWith("have no live replica, so reads and writes fail");
+        var findings = HealthReport.Of(fleet.State).Findings;
+        findings[0].Problem.Should().Be("all 3 workers have stopped sending heartbeats");
+        findings[1].Problem.Should().EndWith("have no live replica, so reads and writes fail");
         HealthReport.Of(fleet.State).Findings.Select(finding => finding.Problem).Should().ContainMatch($"worker 1 at {fleet.State.Workers[1].GrpcAddress} is silent*");
         fleet.State.History.Entries.Last().Text.ToString().Should().StartWith("worker 3 is silent");
     }

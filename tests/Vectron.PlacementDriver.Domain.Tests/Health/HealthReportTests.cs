@@ -42,7 +42,8 @@ public sealed class HealthReportTests
         fleet.Cluster.Apply(new DeclareDiskLost(3));
         fleet.RunMinutes(1);
         GetStatuses().Should().Be((WorkerHealth.Retired, ReplicaHealth.Dead, CopyHealth.Incomplete, ShardHealth.None));
-        HealthReport.Of(fleet.State).Findings[0].Problem.Should().Match("8 shards * have no live replica, so reads and writes fail");
+        fleet.State.GetFinding("shards-no-majority")!.Problem
+            .Should().Match("8 shards * have no live replica, so reads and writes fail");
 
         (WorkerHealth, ReplicaHealth, CopyHealth, ShardHealth) GetStatuses() => (
             HealthOf.Worker(fleet.Cluster.Worker(3)),

@@ -35,6 +35,7 @@ internal static class RebalanceCommand
             CountRemaining: CountBalancingMoves,
             FinalMessage: $"{roundDescription}, and nothing is left to balance{driverNote}")
         {
+            ShowsEstimate = true,
             HasMoreWork = async token =>
             {
                 var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, token);

@@ -52,7 +52,10 @@ internal static class DiskLostCommand
             ProgressLabel: $"replicas on worker {worker}",
             CountRemaining: picture =>
                 DrainCommand.CountReplicasToMove(picture, ulong.Parse(worker, CultureInfo.InvariantCulture)),
-            FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
+            FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}")
+        {
+            ShowsEstimate = true,
+        };
     }
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the

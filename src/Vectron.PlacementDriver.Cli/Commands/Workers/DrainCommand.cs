@@ -59,6 +59,7 @@ internal static class DrainCommand
         {
             FindAbortReason = CreateUndrainDetector(workerId),
             ExplainStall = new DrainStallExplainer(session, workerId).PollAsync,
+            ShowsEstimate = true,
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -36,6 +37,9 @@ public sealed record MoveProgress(
     /// </summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>How long repairs and drains will take, and what limits them; empty if none is under way.</summary>
+    public string Outlook { get; private init; } = "";
+
     /// <summary>Computes the progress from a snapshot.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
@@ -43,15 +47,17 @@ public sealed record MoveProgress(
         var shardsWithMove = snapshot.MovingShards.Select(id => snapshot.Shards[id]);
         var moving = shardsWithMove.Where(shard => shard.IsMoving).ToImmutableArray();
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
+        var backlog = MoveBacklog.Find(new HealthContext(snapshot));
         return new MoveProgress(
             snapshot.Revision,
             moving,
             PlannedCount: plan.Moves.Length,
             CountRecentlyCompleted(snapshot),
             EstimateRemainingBytes(snapshot, moving, plan),
-            EstimateRemainingMs(snapshot, moving, plan))
+            EstimateRemainingMs(snapshot, moving, plan, backlog))
         {
             IsPartial = plan.IsPartial,
+            Outlook = backlog?.Describe() ?? "",
         };
     }
 
@@ -90,7 +96,8 @@ public sealed record MoveProgress(
         return 0;
     }
 
-    private static long EstimateRemainingMs(PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan)
+    private static long EstimateRemainingMs(
+        PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan, MoveBacklog? backlog)
     {
         if (moving.IsEmpty && plan.Moves.IsEmpty)
         {
@@ -103,7 +110,7 @@ public sealed record MoveProgress(
             return MoveTimeEstimator.Unknown;
         }
 
-        return MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
+        return backlog?.EstimateMs(plan.Moves.Length) ?? MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
     }
 
     /// <summary>Describes the progress in sentences.</summary>
@@ -121,13 +128,18 @@ public sealed record MoveProgress(
         }
 
         var isTimeUnknown = RemainingMs < 0;
-        if (isTimeUnknown)
+        if (isTimeUnknown && Outlook.Length == 0)
         {
             sentences.Add("The remaining time cannot be estimated yet.");
         }
         else if (RemainingMs > 0)
         {
-            sentences.Add($"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
+            sentences.Add($"About {MoveTimeEstimator.Format(RemainingMs)} left at the current pace.");
+        }
+
+        if (Outlook.Length > 0)
+        {
+            sentences.Add(Outlook);
         }
 
         sentences.AddRange(snapshot.Reshapes.Values.Select(reshape => DescribeReshape(snapshot, reshape)));

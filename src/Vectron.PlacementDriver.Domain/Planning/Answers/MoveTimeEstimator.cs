@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -24,10 +25,14 @@ internal static class MoveTimeEstimator
     // A move is "held up" once it has taken twice the typical duration plus this time.
     private const long HeldUpSlackMs = 15_000;
 
+    // Even a tiny replica can need this long, so a first wave that was no slower has not been held up.
+    private const long MaxQuickMoveMs = 90_000;
+
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="plannedCount">The number of moves that have not started yet.</param>
-    public static long EstimateMs(PlacementSnapshot snapshot, int plannedCount)
+    /// <param name="waveCount">How many of them must run one after the other; 0 if that is not known.</param>
+    public static long EstimateMs(PlacementSnapshot snapshot, int plannedCount, int waveCount = 0)
     {
         var completed = FindCompletedMoves(snapshot);
         if (completed.Count < SampleSize)
@@ -45,15 +50,27 @@ internal static class MoveTimeEstimator
         }
 
         var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
-        if (!IsWellPastFirstWave(series))
+        if (!HasOnlyQuickMoves(series) && !IsWellPastFirstWave(series))
         {
             return Unknown;
         }
 
         var atCurrentPaceMs = EstimateAtCurrentPaceMs(snapshot, plannedCount, series, activeAgesMs, typicalMs);
 
-        // A single move does not get faster when fewer moves run beside it, so the last move sets a lower bound.
-        return Math.Max(atCurrentPaceMs, EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs));
+        // A move does not get faster when fewer moves run beside it, so the last move and the waves set lower bounds.
+        var lastMoveMs = EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs);
+
+        // A slow first wave inflates the mean, and a few large shards inflate the typical duration.
+        var meanMs = series.TotalDurationMs / series.MovesNewestFirst.Count;
+        var wavesMs = waveCount * Math.Min(meanMs, typicalMs);
+        return Math.Max(atCurrentPaceMs, Math.Max(lastMoveMs, wavesMs));
+    }
+
+    /// <summary>Formats an estimate. Hours come with their minutes, so that 179 minutes do not read as "2 h".</summary>
+    public static string Format(long estimateMs)
+    {
+        var (hours, minutes) = Math.DivRem(estimateMs / TimeSpan.MillisecondsPerMinute, TimeSpan.MinutesPerHour);
+        return hours < 2 ? Wording.FormatDuration(estimateMs) : InvariantText.Of($"{hours} h {minutes} min");
     }
 
     // Returns the completed moves in the history, oldest first. A move is timed from the last entry about its shard
@@ -122,6 +139,10 @@ internal static class MoveTimeEstimator
         return new Series(earliestStartSoFarUnixMs, movesNewestFirst);
     }
 
+    private static bool HasOnlyQuickMoves(Series series) =>
+        series.MovesNewestFirst.Count >= SampleSize
+        && series.MovesNewestFirst.TrueForAll(move => move.DurationMs <= MaxQuickMoveMs);
+
     // The first wave consists of the moves that started before any move of the series had ended. They may be unusually
     // slow, so most of the moves in the median must have started after them.
     private static bool IsWellPastFirstWave(Series series)
@@ -148,6 +169,13 @@ internal static class MoveTimeEstimator
 
         // Moves run in parallel. If 100 s of work were done in 20 s, then a remaining 50 s of work take 10 s.
         var elapsedMs = snapshot.ClockUnixMs - series.StartUnixMs;
+        if (activeAgesMs.Length > 0)
+        {
+            // After an operator has raised a limit, more moves run at once, so the same work takes less time.
+            var busyMs = series.TotalDurationMs + activeAgesMs.Sum();
+            elapsedMs = Math.Min(elapsedMs, busyMs / activeAgesMs.Length);
+        }
+
         return (long)((Int128)remainingWorkMs * elapsedMs / doneWorkMs);
     }
 
@@ -168,5 +196,8 @@ internal static class MoveTimeEstimator
         public long DurationMs => EndUnixMs - StartUnixMs;
     }
 
-    private readonly record struct Series(long StartUnixMs, List<CompletedMove> MovesNewestFirst);
+    private readonly record struct Series(long StartUnixMs, List<CompletedMove> MovesNewestFirst)
+    {
+        public long TotalDurationMs => MovesNewestFirst.Sum(move => move.DurationMs);
+    }
 }

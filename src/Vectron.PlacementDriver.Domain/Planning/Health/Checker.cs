@@ -18,6 +18,9 @@ internal abstract class Checker
     /// <summary>The kind of scheduling that fixes these violations; null if moves cannot fix them.</summary>
     public virtual SchedulingKind? FixedBy => null;
 
+    /// <summary>Whether the fixes are part of the <see cref="Answers.MoveBacklog"/>, whose estimate applies.</summary>
+    public virtual bool HasBacklog => false;
+
     /// <summary>Whether these violations can block moves. If so, they appear in plans and progress reports.</summary>
     public virtual bool CanBlockMoves => false;
 

@@ -13,6 +13,7 @@ internal static class CheckerList
     public static ImmutableArray<Checker> All { get; } =
     [
         new FreezeChecker(),
+        new CommonCauseChecker(),
         new MajorityChecker(),
         new LeaderChecker(),
         new StartingShardChecker(),

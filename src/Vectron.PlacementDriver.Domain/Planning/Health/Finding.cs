@@ -25,6 +25,9 @@ public sealed record Finding(
     string Outlook,
     string Advice)
 {
+    /// <summary>Whether a finding of the check <c>common-cause</c> covers this one completely.</summary>
+    public bool HasCommonCause { get; init; }
+
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";
 }

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// the problem, <see cref="MoveOutlook"/> supplies the outlook.
 /// </summary>
 /// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
-internal sealed class FindingBuilder(MovePlanning planning)
+/// <param name="estimate">Says how long repairs and drains will take; null to leave that out.</param>
+internal sealed class FindingBuilder(MovePlanning planning, string? estimate = null)
 {
     private const int MaxFindingsPerChecker = 20;
     private const int MaxListedIds = 100;
@@ -73,8 +74,11 @@ internal sealed class FindingBuilder(MovePlanning planning)
 
         var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
         var shards = sortedShardIds.Select(id => planning.Snapshot.Shards[id]);
-        return MoveOutlook.Plan(planning, kind, movingCount, shards, shard => checker.PlanFix(planning, shard));
+        return MoveOutlook.Plan(
+            planning, kind, movingCount, shards, shard => checker.PlanFix(planning, shard), GetEstimate(checker));
     }
+
+    private string? GetEstimate(Checker checker) => checker.HasBacklog ? estimate : null;
 
     private static Finding ToFinding(Checker checker, Violation violation)
     {
@@ -84,15 +88,16 @@ internal sealed class FindingBuilder(MovePlanning planning)
             checker.Name,
             violation.Severity,
             degradesCluster,
-            Count: 1,
+            Count: Math.Max(violation.WorkerIds.Length, 1),
             ShardIds: [],
-            WorkerIds: [],
+            WorkerIds: [.. violation.WorkerIds.Take(MaxListedIds)],
             violation.Problem,
             violation.Outlook,
             violation.Advice)
         {
             // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
+            HasCommonCause = violation.HasCommonCause,
         };
     }
 
@@ -103,7 +108,11 @@ internal sealed class FindingBuilder(MovePlanning planning)
             Problem: $"the check {checker.Name} also fails for {Plural.Of(omitted.Length, "more " + noun)}",
             Advice: "fix the ones above, then check again",
             DegradesCluster: omitted.Any(violation => violation.DegradesCluster));
-        return ToFinding(checker, summary) with { Count = omitted.Length };
+        return ToFinding(checker, summary) with
+        {
+            Count = omitted.Length,
+            HasCommonCause = omitted.All(violation => violation.HasCommonCause),
+        };
     }
 
     private IEnumerable<(Worker Worker, Violation Violation)> FindViolations(
@@ -130,7 +139,8 @@ internal sealed class FindingBuilder(MovePlanning planning)
         var leavingCount = worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id);
         var shards = checker.FindShardsToMove(planning, worker);
         var outlook = MoveOutlook.Plan(
-            planning, kind, leavingCount, shards, shard => checker.PlanFix(planning, worker, shard));
+            planning, kind, leavingCount, shards,
+            shard => checker.PlanFix(planning, worker, shard), GetEstimate(checker));
         return finding with { Outlook = outlook.Text, Obstacles = outlook.Obstacles };
     }
 }

@@ -25,6 +25,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>Adapts advice for operators to the capabilities of the cluster's workers.</summary>
     public ReplicaAdvice Advice => field ??= new ReplicaAdvice(snapshot);
 
+    /// <summary>The groups of workers whose silence probably has a common cause.</summary>
+    public SilentGroups SilentGroups => field ??= new SilentGroups(snapshot);
+
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 

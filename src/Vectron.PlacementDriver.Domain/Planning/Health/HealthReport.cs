@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -14,7 +15,7 @@ public sealed class HealthReport
     // Each shard checker has an entry. CheckShard adds the shards that violate its rule, in ascending order of id.
     private readonly (ShardChecker Checker, List<ulong> ShardIds)[] violatingShardsByChecker;
 
-    private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers)
+    private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers, bool estimatesTime)
     {
         this.snapshot = snapshot;
         violatingShardsByChecker =
@@ -36,7 +37,8 @@ public sealed class HealthReport
             CheckShard(context, tally);
         }
 
-        var builder = new FindingBuilder(planning);
+        var backlog = estimatesTime ? MoveBacklog.Find(context) : null;
+        var builder = new FindingBuilder(planning, backlog?.Describe());
         var findings = checkers.SelectMany(checker => BuildFindings(builder, checker));
         Findings = [.. findings.OrderByDescending(finding => finding.Severity)];
     }
@@ -72,7 +74,7 @@ public sealed class HealthReport
     public long LongestUnscrubbedMs { get; private set; }
 
     /// <summary>Runs all checkers, in a single pass over the shards.</summary>
-    public static HealthReport Of(PlacementSnapshot snapshot) => new(snapshot, CheckerList.All);
+    public static HealthReport Of(PlacementSnapshot snapshot) => new(snapshot, CheckerList.All, estimatesTime: true);
 
     /// <summary>The number of workers with the given health.</summary>
     public int CountOf(WorkerHealth health) => workerCountsByHealth[(int)health];
@@ -102,9 +104,9 @@ public sealed class HealthReport
         return problems;
     }
 
-    /// <summary>Runs only the selected checkers.</summary>
+    /// <summary>Runs only the selected checkers, and leaves out how long moves will take.</summary>
     internal static HealthReport Of(PlacementSnapshot snapshot, Func<Checker, bool> shouldRun) =>
-        new(snapshot, [.. CheckerList.All.Where(shouldRun)]);
+        new(snapshot, [.. CheckerList.All.Where(shouldRun)], estimatesTime: false);
 
     private void AddToStatistics(in ShardTally tally)
     {

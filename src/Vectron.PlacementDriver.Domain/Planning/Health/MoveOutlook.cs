@@ -21,9 +21,10 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles)
     /// <param name="movingCount">How many moves are already in progress.</param>
     /// <param name="shards">The shards that have the problem.</param>
     /// <param name="planFix">Adds a shard's move to the scratch plan, or returns why the shard has to wait.</param>
+    /// <param name="estimate">Says how long the moves will take; null if there is nothing to say.</param>
     public static MoveOutlook Plan(
         MovePlanning planning, SchedulingKind kind, int movingCount,
-        IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
+        IEnumerable<Shard> shards, Func<Shard, Wait?> planFix, string? estimate)
     {
         var fixes = PlanFixes(shards, planFix);
         var progress = new List<string>();
@@ -42,8 +43,12 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles)
             }
             else
             {
-                progress.Add(DescribeNextMoves(planning));
+                progress.Add(estimate ?? DescribeNextMoves(planning));
             }
+        }
+        else if (movingCount > 0 && estimate is not null)
+        {
+            progress.Add(estimate);
         }
 
         if (fixes.Waits.Count > 0)

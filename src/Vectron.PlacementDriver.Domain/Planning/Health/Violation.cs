@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>A violation. One instance may cover several shards that have the same problem.</summary>
@@ -9,4 +11,10 @@ internal sealed record Violation(Severity Severity, string Problem, string Advic
 {
     /// <summary>What the driver will do, if no planning is needed to find that out; otherwise empty.</summary>
     public string Outlook { get; init; } = "";
+
+    /// <summary>The workers that a violation of the whole cluster concerns, in ascending order.</summary>
+    public ImmutableArray<ulong> WorkerIds { get; init; } = [];
+
+    /// <inheritdoc cref="Finding.HasCommonCause"/>
+    public bool HasCommonCause { get; init; }
 }

@@ -69,5 +69,6 @@ internal static class HealthDescription
         Problem = finding.Problem,
         Outlook = finding.Outlook,
         Advice = finding.Advice,
+        HasCommonCause = finding.HasCommonCause,
     };
 }

@@ -107,6 +107,7 @@ internal static class OperationsResponses
             BytesLeft = progress.RemainingBytes,
             MsLeft = progress.RemainingMs,
             Partial = progress.IsPartial,
+            Outlook = progress.Outlook,
         };
         response.Sentences.AddRange(progress.Describe(snapshot));
         var listedShards = progress.MovingShards.Take(MaxListedItems);

@@ -18,6 +18,8 @@ internal sealed class DrainChecker : WorkerChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 
+    public override bool HasBacklog => true;
+
     public override Violation? Check(HealthContext context, Worker worker)
     {
         var replicaCount = worker.Shards.Count - worker.RetiringShards.Count;

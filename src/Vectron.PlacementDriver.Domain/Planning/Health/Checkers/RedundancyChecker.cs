@@ -20,6 +20,8 @@ internal sealed class RedundancyChecker : ShardChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 
+    public override bool HasBacklog => true;
+
     public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Health != ShardHealth.Full;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)

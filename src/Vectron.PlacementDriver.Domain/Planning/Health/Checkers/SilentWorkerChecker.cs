@@ -20,6 +20,11 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             return null;
         }
 
+        return Describe(context, worker, health) with { HasCommonCause = context.SilentGroups.Contains(worker) };
+    }
+
+    private static Violation Describe(HealthContext context, Worker worker, WorkerHealth health)
+    {
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
         var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: "
             + $"it has sent no heartbeat for {silenceDuration} and holds ";

@@ -1,0 +1,29 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
+
+public sealed class CommonCauseReportTests
+{
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Doctor_WhenAllWorkersAreSilent_BeginsWithThatAndListsThemOnlyInJson()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await Task.WhenAll(fixture.Workers.All.Select(worker => worker.StopSilentlyAsync()));
+        fixture.Replication.Apply(new UpdateSettings([new SettingValue("unhealthy_after_ms", 1_000)]));
+        await Eventually.ResultAsync(
+            () => Task.FromResult(fixture.Replication.Current.Workers.Values),
+            workers => workers.All(worker => !worker.Healthy));
+
+        var text = await fixture.RunAsync("doctor");
+        var json = await fixture.RunAsync("doctor", "-o", "json");
+
+        text.ExitCode.Should().Be(7);
+        text.Output.Should().StartWith("error   all 3 workers have stopped").And.NotContain("disk-lost");
+        JsonElement.Parse(json.Output).GetProperty("findings").EnumerateArray()
+            .Count(finding => finding.GetProperty("check").GetString() == "worker-down").Should().Be(3);
+    }
+}
