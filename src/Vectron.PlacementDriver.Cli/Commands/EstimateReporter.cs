@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
@@ -54,8 +54,7 @@ internal sealed class EstimateReporter(
         }
 
         // Balancing has no outlook, and earlier versions of the driver never send one.
-        return progress.MsLeft > 0
-            ? $"About {Display.FormatAge(TimeSpan.FromMilliseconds(progress.MsLeft))} left at the current pace."
-            : null;
+        var minutes = (int)Math.Ceiling(TimeSpan.FromMilliseconds(progress.MsLeft).TotalMinutes);
+        return minutes > 0 ? $"About {Plural.Of(minutes, "minute")} left at the current pace." : null;
     }
 }

@@ -26,7 +26,7 @@ public sealed class EstimateReporterTests
     }
 
     [Theory]
-    [InlineData(600_000, "About 10m left at the current pace.")]
+    [InlineData(600_000, "About 10 minutes left at the current pace.")]
     [InlineData(0, null)]
     [InlineData(-1, null)]
     public async Task UpdateAsync_WithoutAnOutlook_ReturnsTheTimeIfItIsKnown(long msLeft, string? expected)

@@ -32,6 +32,9 @@ internal sealed class MoveBacklog
         }
     }
 
+    /// <summary>The number of moves that have not started.</summary>
+    public int WaitingCount => bottleneck.WaitingCount;
+
     /// <summary>Counts the moves; null if no repair or drain is under way.</summary>
     public static MoveBacklog? Find(HealthContext context)
     {
@@ -44,12 +47,12 @@ internal sealed class MoveBacklog
     /// <summary>Estimates the time left in milliseconds, or returns <see cref="MoveTimeEstimator.Unknown"/>.</summary>
     /// <param name="plannedCount">The size of a plan that may also have other kinds of moves; 0 for none.</param>
     public long EstimateMs(int plannedCount = 0) => MoveTimeEstimator.EstimateMs(
-        snapshot, Math.Max(plannedCount, bottleneck.WaitingCount), bottleneck.CountWaves());
+        snapshot, Math.Max(plannedCount, WaitingCount), bottleneck.CountWaves());
 
     /// <summary>Says how much work is left, how long it will take, and which settings limit it.</summary>
     public string Describe()
     {
-        var moves = Plural.Of(runningCount + bottleneck.WaitingCount, "move");
+        var moves = Plural.Of(runningCount + WaitingCount, "move");
         var remainingMs = EstimateMs();
         var time = remainingMs == MoveTimeEstimator.Unknown
             ? "but the time cannot be estimated yet"

@@ -40,6 +40,9 @@ public sealed record MoveProgress(
     /// <summary>How long repairs and drains will take, and what limits them; empty if none is under way.</summary>
     public string Outlook { get; private init; } = "";
 
+    // Whether the outlook's time is that of all moves, because only repairs and drains are planned.
+    private bool DoesOutlookCoverPlan { get; init; }
+
     /// <summary>Computes the progress from a snapshot.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
@@ -58,6 +61,7 @@ public sealed record MoveProgress(
         {
             IsPartial = plan.IsPartial,
             Outlook = backlog?.Describe() ?? "",
+            DoesOutlookCoverPlan = backlog?.WaitingCount >= plan.Moves.Length,
         };
     }
 
@@ -132,7 +136,7 @@ public sealed record MoveProgress(
         {
             sentences.Add("The remaining time cannot be estimated yet.");
         }
-        else if (RemainingMs > 0)
+        else if (RemainingMs > 0 && !DoesOutlookCoverPlan)
         {
             sentences.Add($"About {MoveTimeEstimator.Format(RemainingMs)} left at the current pace.");
         }
