@@ -3,12 +3,13 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// The first step of a graceful stop: refuses new calls and waits for the calls in flight. Replication keeps running
+/// The first step of a graceful stop: sends clients away and waits for the calls in flight. Replication keeps running
 /// meanwhile, and the other nodes can still reach this node. This step takes at most half of the shutdown timeout. The
 /// rest is for handing over leadership.
 /// </summary>
 internal sealed partial class CallDrain(
-    CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger) : LifecycleService
+    ClientPort port, CallGate gate, PlacementDriverOptions options, TimeProvider time, ILogger<CallDrain> logger)
+    : LifecycleService
 {
     /// <inheritdoc/>
     /// <exception cref="TimeoutException">Calls were still in flight; the remaining shutdown steps run anyway.</exception>
@@ -16,6 +17,9 @@ internal sealed partial class CallDrain(
     {
         Log.Draining(logger, gate.InFlightCount);
         var timeout = Task.Delay(options.ShutdownTimeout / 2, time, cancellationToken);
+
+        // A gateway repeats a refused call only once, and at once. Its proxy picks another node if this port is closed.
+        port.Close();
         var drained = gate.CloseAsync();
         if (await Task.WhenAny(timeout, drained) == timeout)
         {

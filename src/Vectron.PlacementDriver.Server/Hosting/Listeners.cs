@@ -78,6 +78,7 @@ internal static class Listeners
                 listener.Use(next => connection => guard.ServeAsync(connection, next));
                 var closedConnections = kestrel.ApplicationServices.GetRequiredService<ClosedConnectionMonitor>();
                 listener.Use(next => connection => closedConnections.ServeAsync(connection, next));
+                kestrel.ApplicationServices.GetRequiredService<ClientPort>().AddListener(listener);
             }
         }
     }
@@ -86,7 +87,7 @@ internal static class Listeners
     /// Configures the sockets. If binding fails, the error names the command-line flag for that address.
     /// </summary>
     public static void ConfigureSockets(
-        SocketTransportOptions transport, PlacementDriverOptions options, HttpPort httpPort)
+        SocketTransportOptions transport, PlacementDriverOptions options, HttpPort httpPort, ClientPort clientPort)
     {
         // By default, even a connection that is about to be refused fills a buffer of 1 MB.
         transport.MaxReadBufferSize = MaxUnreadBytes;
@@ -95,7 +96,9 @@ internal static class Listeners
             try
             {
                 // The sockets of all listeners are opened here, but only an HTTP socket can have been reserved.
-                return httpPort.TakeReservedOrOpenSocket(endpoint);
+                var socket = httpPort.TakeReservedOrOpenSocket(endpoint);
+                clientPort.AddSocket(socket);
+                return socket;
             }
             catch (SocketException exception) when (IsFatalBindError(endpoint, exception.SocketErrorCode))
             {

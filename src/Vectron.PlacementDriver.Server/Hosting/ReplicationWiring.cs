@@ -15,7 +15,7 @@ internal static class ReplicationWiring
     /// <remarks>
     /// Call this before <see cref="CallDrain"/> is registered, because hosted services stop in reverse order. A stop
     /// then has three steps: <see cref="CallDrain"/> waits for the calls in flight,
-    /// <see cref="ReplicationHostedService"/> hands over leadership, and the web server closes the listeners.
+    /// <see cref="ReplicationHostedService"/> hands over leadership, and the web server closes the other listeners.
     /// </remarks>
     public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services

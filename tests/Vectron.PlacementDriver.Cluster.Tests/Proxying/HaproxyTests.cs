@@ -71,6 +71,33 @@ public sealed class HaproxyTests
     }
 
     [SkippableFact]
+    public async Task Gateway_WhileTheNodesRestartInTurn_LosesNoRead()
+    {
+        Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
+        await using var cluster = await ProcessCluster.StartAsync(3, "-stale-routes", "10m");
+
+        // No node is marked down, so only the stopping node can send the gateway on.
+        await using var proxy = await HaproxyProcess.StartAsync(
+            cluster.Nodes, edit: config => config.Replace("fall 5", "fall 1000", StringComparison.Ordinal));
+        using var gateway = ProbingClient.ForGateway([proxy.Address], TimeProvider.System);
+        foreach (var node in cluster.Nodes.Take(2))
+        {
+            await WaitForAnswerAsync(gateway, isStale: false);
+            node.SendSignal(Signals.Terminate);
+            var stop = node.WaitForExitAsync();
+            while (!stop.IsCompleted)
+            {
+                await gateway.CallAsync<ListCollectionsResponse>(
+                    "ListCollections", new ListCollectionsRequest(), CancellationToken.None);
+            }
+
+            (await stop).Should().Be(0);
+            await node.StartAndWaitUntilRespondingAsync();
+            await node.WaitUntilReadyAsync();
+        }
+    }
+
+    [SkippableFact]
     public async Task Tls_PassesThrough_AndTheChecksCauseNoLogLines()
     {
         Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
