@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
 using Contract = Vectron.PlacementDriver.Protocol.V1;
 
@@ -12,6 +13,15 @@ internal static class HealthSetup
 
     /// <summary>The answer of <c>/readyz</c> if the node is ready.</summary>
     public const string ReadyText = "ready";
+
+    /// <summary>
+    /// The query parameter that makes <c>/healthz</c> fail unless the node could serve stale routes. It is not a path,
+    /// so that older nodes pass the check.
+    /// </summary>
+    public const string StaleRoutesParameter = "stale-routes";
+
+    /// <summary>The answer of <c>/healthz</c> if stale routes are asked for, and the node has none.</summary>
+    public const string NoStaleRoutesText = "no stale routes";
 
     // How often the gRPC health service publishes the status to its watchers.
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(1);
@@ -43,11 +53,22 @@ internal static class HealthSetup
     public static IEndpointRouteBuilder MapNodeHealth(this IEndpointRouteBuilder endpoints)
     {
         var readiness = endpoints.ServiceProvider.GetRequiredService<ReadinessChecker>();
-
-        // A node exits when its Raft log fails, so any node that responds is alive.
-        endpoints.MapMethods("/healthz", ProbeMethods, context => context.Response.WriteAsync(AliveText + "\n"));
+        var staleReads = endpoints.ServiceProvider.GetRequiredService<StaleReads>();
+        endpoints.MapMethods("/healthz", ProbeMethods, context => ServeHealthAsync(context, staleReads));
         endpoints.MapMethods("/readyz", ProbeMethods, context => ServeReadinessAsync(context, readiness));
         return endpoints;
+    }
+
+    private static Task ServeHealthAsync(HttpContext context, StaleReads staleReads)
+    {
+        if (context.Request.Query.ContainsKey(StaleRoutesParameter) && !staleReads.CanAnswer)
+        {
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return context.Response.WriteAsync(NoStaleRoutesText + "\n");
+        }
+
+        // A node exits when its Raft log fails, so any node that responds is alive.
+        return context.Response.WriteAsync(AliveText + "\n");
     }
 
     private static async Task ServeReadinessAsync(HttpContext context, ReadinessChecker readiness)

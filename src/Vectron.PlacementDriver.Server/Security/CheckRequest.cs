@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
+using Microsoft.AspNetCore.WebUtilities;
+using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -11,6 +13,9 @@ internal readonly record struct CheckRequest(bool AsksForReadiness, bool WantsBo
 {
     private const int MaxLineBytes = 16 * 1024;
     private const int MaxHeaders = 64;
+
+    /// <summary>Whether the request is for <c>/healthz?stale-routes</c>.</summary>
+    public bool AsksForStaleRoutes { get; private init; }
 
     /// <summary>Reads a request; null if it asks for anything else, is too large or ends early.</summary>
     public static async ValueTask<CheckRequest?> ReadAsync(PipeReader input, CancellationToken cancellationToken)
@@ -42,11 +47,15 @@ internal readonly record struct CheckRequest(bool AsksForReadiness, bool WantsBo
             return null;
         }
 
-        // As in the routes that serve TLS, the query, letter case and a final slash make no difference.
+        // As in the routes that serve TLS, letter case and a final slash make no difference.
         var path = target.Split('?')[0];
+        var query = target[path.Length..];
         return path.ToUpperInvariant() switch
         {
-            "/HEALTHZ" or "/HEALTHZ/" => new CheckRequest(AsksForReadiness: false, WantsBody: method == "GET"),
+            "/HEALTHZ" or "/HEALTHZ/" => new CheckRequest(AsksForReadiness: false, WantsBody: method == "GET")
+            {
+                AsksForStaleRoutes = QueryHelpers.ParseQuery(query).ContainsKey(HealthSetup.StaleRoutesParameter),
+            },
             "/READYZ" or "/READYZ/" => new CheckRequest(AsksForReadiness: true, WantsBody: method == "GET"),
             _ => null,
         };

@@ -3,6 +3,7 @@ using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -14,7 +15,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// A plain-text connection must never reach the HTTP server: the code behind it takes a missing handshake to mean that
 /// TLS is off, and would accept a token. So this class reads the request and composes the response itself.
 /// </remarks>
-internal sealed class PlainTextChecks(ReadinessChecker readiness, CallerRateLimiter rateLimits, SecurityMetrics metrics)
+internal sealed class PlainTextChecks(
+    ReadinessChecker readiness, StaleReads staleReads, CallerRateLimiter rateLimits, SecurityMetrics metrics)
 {
     /// <summary>Reads one HTTP/1 request and returns the response; null if the request is not a health check.</summary>
     public async ValueTask<byte[]?> FindResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
@@ -29,6 +31,11 @@ internal sealed class PlainTextChecks(ReadinessChecker readiness, CallerRateLimi
         {
             metrics.RecordRefusal(StatusCode.ResourceExhausted);
             return FormatResponse(request, "429 Too Many Requests", CallerRateLimiter.DescribeRefusal(identity: null));
+        }
+
+        if (request.AsksForStaleRoutes && !staleReads.CanAnswer)
+        {
+            return FormatResponse(request, "503 Service Unavailable", HealthSetup.NoStaleRoutesText);
         }
 
         if (!request.AsksForReadiness)

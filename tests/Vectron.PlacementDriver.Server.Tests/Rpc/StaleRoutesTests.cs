@@ -53,6 +53,36 @@ public sealed class StaleRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task CheckForStaleRoutes_WithoutAMajority_PassesUntilTheLimit()
+    {
+        LoseMajority();
+
+        time.Advance(MaxAge);
+        (await CheckAsync("/healthz?stale-routes")).Should().Be("200 ok\n");
+
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        (await CheckAsync("/healthz?stale-routes")).Should().Be("503 no stale routes\n");
+    }
+
+    [Fact]
+    public async Task CheckForStaleRoutes_AfterARestartWithoutAMajority_Fails_ButThePlainCheckPasses()
+    {
+        LoseMajority();
+        await RestartAsync(MaxAge);
+
+        (await CheckAsync("/healthz?stale-routes")).Should().Be("503 no stale routes\n");
+        (await CheckAsync("/healthz")).Should().Be("200 ok\n");
+    }
+
+    [Fact]
+    public async Task CheckForStaleRoutes_OfARemovedNode_Fails()
+    {
+        LoseMajority(RaftRole.Stopped);
+
+        (await CheckAsync("/healthz?stale-routes")).Should().Be("503 no stale routes\n");
+    }
+
+    [Fact]
     public async Task IdleNode_ConfirmsThatItIsUpToDate()
     {
         // A new node, which gets no calls. Only its periodic read can confirm its state.
@@ -150,6 +180,13 @@ public sealed class StaleRoutesTests : IAsyncLifetime
         DescribeAsync(Client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = collection }, headers)),
         DescribeAsync(Client.ListCollectionsAsync(new ListCollectionsRequest(), headers)),
         DescribeAsync(Client.ListRerankersAsync(new ListRerankersRequest(), headers)));
+
+    private async Task<string> CheckAsync(string path)
+    {
+        using var http = new HttpClient();
+        using var response = await http.GetAsync(new Uri(server.Http, path));
+        return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+    }
 
     private void LoseMajority(RaftRole role = RaftRole.Candidate)
     {

@@ -45,6 +45,18 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
         response.Should().Be(("HTTP/1.1 400 Bad Request", Hint));
     }
 
+    [Theory]
+    [InlineData("/healthz?stale-routes", "503 Service Unavailable", "no stale routes\n")]
+    [InlineData("/HealthZ/?a=b&Stale-Routes=1", "503 Service Unavailable", "no stale routes\n")]
+    [InlineData("/healthz?from=stale-routes", "200 OK", "ok\n")]
+    [InlineData("/readyz?stale-routes", "200 OK", "ready\n")]
+    public async Task Check_OfANodeWithoutStaleRoutes_FailsOnlyIfItAsksForThem(string path, string status, string body)
+    {
+        var response = await ExchangeAsync(secure.Server.Http, $"GET {path} HTTP/1.0\r\n\r\n");
+
+        response.Should().Be(($"HTTP/1.1 {status}", body));
+    }
+
     // The end of the input races with the answer, so one try would prove little.
     [Fact]
     public async Task Check_OfAClientThatClosesItsSendingSide_IsAnswered()

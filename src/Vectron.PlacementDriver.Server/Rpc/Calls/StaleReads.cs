@@ -42,6 +42,9 @@ internal sealed class StaleReads : BackgroundService
     /// <summary>Whether stale answers are turned on.</summary>
     public bool IsEnabled => maxAge > TimeSpan.Zero;
 
+    /// <summary>Whether this node's own state may be used for stale answers now.</summary>
+    public bool CanAnswer => IsEnabled && Age <= maxAge && replication.Role != RaftRole.Stopped;
+
     /// <summary>The time since the state was last known to be up to date; the maximum if it never was.</summary>
     public TimeSpan Age => Volatile.Read(ref confirmedTimestamp) switch
     {
@@ -81,13 +84,12 @@ internal sealed class StaleReads : BackgroundService
     public TResponse? TryAnswer<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
         where TResponse : class
     {
-        var age = Age;
-        var isStateUsable = age <= maxAge && replication.Role != RaftRole.Stopped;
-        if (!isStateUsable)
+        if (!CanAnswer)
         {
             return null;
         }
 
+        var age = Age;
         var snapshot = replication.Current;
         var response = answer(snapshot);
         var hasAnswerRefusedCall = call.Status.StatusCode != StatusCode.OK;
