@@ -10,6 +10,7 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           # Each sidecar sees only its own pod's certificate, and the worker sees none. The file is named after the
           # worker's -raft-addr, so replace "workers" and "default" with your Service and namespace.
+          # Nothing reloads the sidecar after a renewal, and Kubernetes updates these files only when it restarts.
           volumeMounts:
             - name: pd-tls
               mountPath: /tls/proxy.pem

@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Proxying;
 /// <list type="bullet">
 /// <item>Ready: <c>pd1</c> may get clients while its <c>/readyz</c> succeeds. Where that check needs other settings
 /// than the clients' connections, <c>ready/pd1</c> makes it.</item>
-/// <item>Running: <c>running/pd1</c> gets no clients, and only checks <c>/healthz</c>.</item>
+/// <item>Running: <c>running/pd1</c> gets no clients, and only checks <c>/healthz</c>. A gateway's proxy also asks
+/// there whether the node has stale routes.</item>
 /// <item>Stale: <c>pd1-stale</c> may get clients while no node is ready and <c>running/pd1</c> is up.</item>
 /// </list>
 /// A worker's proxy has only the first role, because workers get no stale answers.
@@ -27,6 +28,14 @@ internal sealed class HaproxyConfig
 
         """;
 
+    private const string BothAddressFamilies = """
+
+            # Otherwise HAProxy looks up IPv6 addresses only if this machine has a default route for them.
+            .if version_atleast(3.3)
+                dns-accept-family ipv4,ipv6
+            .endif
+        """;
+
     private readonly IReadOnlyList<ProxyTarget> targets;
     private readonly ProxyOptions options;
     private readonly List<HaproxyServer> servers;
@@ -37,6 +46,12 @@ internal sealed class HaproxyConfig
         this.options = options;
         servers = HaproxyServer.List(targets, options);
     }
+
+    // An abstract socket needs no writable folder. Its name must be unique on the host, and fit into 107 bytes.
+    private string InternalAddress => $"abns@vectron-pd-{string.Concat(options.ListenAddress.TakeLast(90))}";
+
+    // A node that has restarted without a majority is running, but has no stale routes.
+    private string RunningCheckPath => options.Client == ProxyClient.Gateway ? "/healthz?stale-routes" : "/healthz";
 
     /// <summary>Returns the text of the configuration file.</summary>
     /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
@@ -74,7 +89,7 @@ internal sealed class HaproxyConfig
 
         listen vectron-pd
             bind {options.ListenAddress}
-            balance first{WriteTlsDefaults(protocol: "alpn h2")}
+            balance first{WriteTlsSettings()}
             # When a node is no longer ready, its connections are closed, because a heartbeat has no deadline.
         {WriteServers(DescribeTrackingServer)}
 
@@ -99,25 +114,41 @@ internal sealed class HaproxyConfig
             hard-stop-after 15s
         {WriteResolvers()}
         defaults
-            # All calls share a few connections. After a fault a gateway opens hundreds, and handshakes are costly.
-            mode http
-            http-reuse always
             timeout connect 1s
-            retries 3
-            option redispatch 1
             timeout client 5m
             timeout server 5m
             # Start even if a name does not resolve.
             default-server init-addr libc,none inter 500ms rise 2
 
-        listen vectron-pd
+        # All calls share a few connections. After a fault a gateway opens hundreds, and handshakes are costly.
+        listen calls
             bind {options.ListenAddress} proto h2
-            balance first{WriteTlsDefaults(protocol: "alpn h2 proto h2")}
+            mode http
+            http-reuse always
+            retries 0
+            # Leaves room for the shared connections.
+            maxconn 3900
             # Lets a node limit the waiting calls of each client connection, and not those of the shared one.
             http-request set-header vectron-client-connection %[src]:%[src_port]
+            server shared {InternalAddress} proto h2
+
+        # Finds a node for each shared connection. In HTTP mode, HAProxy 3.2 and 3.4 would not try a second node.
+        listen vectron-pd
+            bind {InternalAddress}
+            mode tcp
+            retries 3
+            option redispatch 1
+            option allbackups
+            timeout client-fin 5s
+            timeout server-fin 5s
+            # The gateway's pings end at this proxy. These probes find a lost connection while all calls are waiting.
+            option srvtcpka
+            srvtcpka-idle 2s
+            srvtcpka-intvl 1s
+            balance first{WriteTlsSettings()}
             # When a node is no longer ready, its calls are ended, because the gateway would wait for them.
-        {WriteServers(DescribeTrackingServer)}
-            # While no node is ready, a running one can serve -stale-routes.
+        {WriteServers(server => $"{DescribeTrackingServer(server)} on-marked-up shutdown-backup-sessions")}
+            # Until a node is ready again, a running one can serve -stale-routes.
         {WriteServers(DescribeStaleServer)}
 
         backend ready
@@ -135,10 +166,11 @@ internal sealed class HaproxyConfig
         var keyFile = options.TlsFiles is { MayHaveKeyFile: true }
             ? "\n    # The key of NAME.crt may be in NAME.key.\n    ssl-load-extra-del-ext"
             : "";
+        var families = options.TlsFiles is null ? "" : BothAddressFamilies;
         return $"""
             # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
             global{account}
-                maxconn 4000{keyFile}
+                maxconn 4000{keyFile}{families}
             """;
     }
 
@@ -172,7 +204,7 @@ internal sealed class HaproxyConfig
 
     private string WriteResolvers() => targets.Any(target => target.HasDnsName) ? Resolvers : "";
 
-    private string WriteTlsDefaults(string protocol)
+    private string WriteTlsSettings()
     {
         if (options.TlsFiles is not { } files)
         {
@@ -183,13 +215,27 @@ internal sealed class HaproxyConfig
         return $"""
 
                 # Every client gets this certificate's identity. HAProxy verifies a node's name, but not its role.
-                default-server ssl crt {certificate} ca-file {ca} verify required {protocol}
+                default-server ssl crt {certificate} ca-file {ca} verify required alpn h2
+                # A server name (SNI) would override verifyhost, and keep a mismatch from being retried on another node.
+                .if version_atleast(3.3)
+                    default-server no-sni-auto
+                .endif
+                # Logs why a connection reached no node, about five times in 30 s at most.
+                log stderr format raw daemon
+                log-format "%t connection to %s failed (%ts): %[bc_err_str] %[ssl_bc_err_str]"
+                stick-table type integer size 1 store gpc0,gpc0_rate(30s)
+                acl may_log sc0_gpc0_rate lt 5
+                tcp-request content track-sc0 int(1)
+                tcp-request content set-log-level silent unless may_log
+                tcp-request content sc-inc-gpc0(0) if may_log
+                tcp-response content set-log-level silent
+                # tcp-ut ends a lost connection. It is ignored on default-server, and for a name without ipv4@ or ipv6@.
             """;
     }
 
     private string WriteRunningBackend() => $"""
         backend running
-            option httpchk GET /healthz
+            option httpchk GET {RunningCheckPath}
         {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 3")}
         """;
 
@@ -197,10 +243,10 @@ internal sealed class HaproxyConfig
         string.Join('\n', servers.Select(server => $"    server {describe(server)}"));
 
     private static string DescribeTrackingServer(HaproxyServer server) =>
-        $"{server.Name} {server.Address}{server.Verification} track ready/{server.Name} "
+        $"{server.Name} {server.Address}{server.ConnectionOptions} track ready/{server.Name} "
         + "on-marked-down shutdown-sessions";
 
     private static string DescribeStaleServer(HaproxyServer server) =>
-        $"{server.Name}-stale {server.Address}{server.Verification} backup track running/{server.Name} "
+        $"{server.Name}-stale {server.Address}{server.ConnectionOptions} backup track running/{server.Name} "
         + "on-marked-down shutdown-sessions";
 }

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Cli.Proxying;
 /// <param name="Name">The server's name.</param>
 /// <param name="Address">The address, and the options that keep it up to date.</param>
 /// <param name="HealthCheck">The options of the health check.</param>
-/// <param name="Verification">The options that verify the node's name, after a space; empty without TLS.</param>
-internal sealed record HaproxyServer(string Name, string Address, string HealthCheck, string Verification)
+/// <param name="ConnectionOptions">The options of the clients' connections, after a space; empty without TLS.</param>
+internal sealed record HaproxyServer(string Name, string Address, string HealthCheck, string ConnectionOptions)
 {
     // allow-dup-ip is needed because a node's ready and stale roles have the same address in one backend.
     private const string ResolverOptions = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
@@ -36,12 +36,22 @@ internal sealed record HaproxyServer(string Name, string Address, string HealthC
         // Health checks do not verify the nodes' certificates; the clients' connections do. Otherwise a new certificate
         // authority would make the checks fail, and HAProxy would close every connection.
         var checkTls = options.ChecksUseTls ? " check-ssl verify none" : "";
+        var healthCheck = $"check port {target.HttpPort}{checkTls}";
+        var address = $"{target.Host}:{target.GrpcPort}{dns}";
+        if (options.TlsFiles is null)
+        {
+            return new HaproxyServer(name, address, healthCheck, ConnectionOptions: "");
+        }
 
-        // A server name (SNI) overrides verifyhost. Without "sni", newer versions take it from the client's request.
-        var verification = options.TlsFiles is null
-            ? ""
-            : $" sni str({target.CertificateName}) verifyhost {target.CertificateName}";
         return new HaproxyServer(
-            name, $"{target.Host}:{target.GrpcPort}{dns}", $"check port {target.HttpPort}{checkTls}", verification);
+            name, GetFamilyPrefix(target) + address, healthCheck, $" verifyhost {target.CertificateName} tcp-ut 5s");
     }
+
+    // tcp-ut needs the prefix. It restricts only the lookup at HAProxy's start; later ones accept either family.
+    private static string GetFamilyPrefix(ProxyTarget target) => target switch
+    {
+        { HasDnsName: false } => "",
+        { HasOnlyIPv6: true } => "ipv6@",
+        _ => "ipv4@",
+    };
 }

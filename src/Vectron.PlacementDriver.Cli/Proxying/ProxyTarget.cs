@@ -16,6 +16,9 @@ internal sealed record ProxyTarget(ulong NodeId, string Host, int GrpcPort, int 
     /// <summary>Whether the name resolves only through a hosts file or a search domain, which HAProxy uses only at its start.</summary>
     public bool IsUnknownToDns { get; init; }
 
+    /// <summary>Whether the name resolves, but not to an IPv4 address.</summary>
+    public bool HasOnlyIPv6 { get; init; }
+
     /// <summary>The name that a proxy with TLS requires in the node's certificate; by default the host.</summary>
     public string CertificateName { get; init; } =
         IPAddress.TryParse(Host, out var address) ? address.ToString() : Host.TrimEnd('.');

@@ -10,7 +10,7 @@ internal static class ProxyTargetCheck
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// Returns the target with <see cref="ProxyTarget.IsUnknownToDns"/> filled in, and a warning for each problem.
+    /// Returns the target with what was learned about its name, and a warning for each problem.
     /// </summary>
     public static async Task<(ProxyTarget Target, List<string> Warnings)> RunAsync(ProxyTarget target, CancellationToken cancellationToken)
     {
@@ -23,7 +23,14 @@ internal static class ProxyTargetCheck
                 + "it can check it there: if the node is running, see --http-port and the node's -http-addr");
         }
 
-        if (target.HasDnsName && await ResolvesOnlyLocallyAsync(target.Host, cancellationToken))
+        var addresses = target.HasDnsName ? await ResolveAsync(target.Host, cancellationToken) : [];
+        if (addresses.Length == 0)
+        {
+            return (target, warnings);
+        }
+
+        target = target with { HasOnlyIPv6 = addresses.All(ip => ip.AddressFamily == AddressFamily.InterNetworkV6) };
+        if (await IsUnknownToDnsAsync(target.Host, cancellationToken))
         {
             target = target with { IsUnknownToDns = true };
             warnings.Add(
@@ -40,20 +47,21 @@ internal static class ProxyTargetCheck
         await using var connection = await Dialer.DialAsync(address, cancellationToken);
     }
 
-    private static async Task<bool> ResolvesOnlyLocallyAsync(string host, CancellationToken cancellationToken)
+    private static async Task<bool> IsUnknownToDnsAsync(string host, CancellationToken cancellationToken)
     {
-        if (!await ResolvesAsync(host, cancellationToken))
-        {
-            return false;
-        }
-
         // A final dot makes the system ask DNS for exactly this name, as HAProxy does.
         var absoluteName = host.TrimEnd('.') + ".";
-        return !await ResolvesAsync(absoluteName, cancellationToken);
+        return await ResolveAsync(absoluteName, cancellationToken) is [];
     }
 
-    private static Task<bool> ResolvesAsync(string name, CancellationToken cancellationToken) =>
-        SucceedsAsync(token => Dns.GetHostAddressesAsync(name, token), cancellationToken);
+    // Returns no address if the name does not resolve in time.
+    private static async Task<IPAddress[]> ResolveAsync(string name, CancellationToken cancellationToken)
+    {
+        IPAddress[] addresses = [];
+        var isResolved = await SucceedsAsync(
+            async token => addresses = await Dns.GetHostAddressesAsync(name, token), cancellationToken);
+        return isResolved ? addresses : [];
+    }
 
     private static async Task<bool> SucceedsAsync(Func<CancellationToken, Task> attempt, CancellationToken cancellationToken)
     {

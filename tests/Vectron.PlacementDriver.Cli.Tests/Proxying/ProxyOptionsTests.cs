@@ -37,11 +37,12 @@ public sealed class ProxyOptionsTests
     }
 
     [Fact]
-    public async Task Gateway_WithoutACertificate_GetsTheSameFileAsBothKinds()
+    public async Task Gateway_WithoutACertificate_DiffersFromBothKindsOnlyInAskingForStaleRoutes()
     {
         var (forGateway, forBoth) = (await RunAsync("--for GATEWAY"), await RunAsync("--listen 127.0.0.1:6000"));
 
-        forGateway.Output.Should().Contain("mode tcp").And.Be(forBoth.Output);
+        forGateway.Output.Should().Contain("mode tcp")
+            .And.Be(forBoth.Output.Replace("/healthz", "/healthz?stale-routes", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -107,6 +108,18 @@ public sealed class ProxyOptionsTests
         {
             await HaproxyProcess.AssertValidAsync(HaproxyConfig.Write(Targets, new(":::6000") { Client = client }));
         }
+    }
+
+    [Theory]
+    [InlineData("pd1", false, "ipv4@pd1")]
+    [InlineData("pd1", true, "ipv6@pd1")]
+    [InlineData("fd00::1", false, "fd00::1")]
+    public void Host_OfAProxyThatAddsTls_HasItsAddressFamily(string host, bool hasOnlyIPv6, string expected)
+    {
+        var options = new ProxyOptions("127.0.0.1:6000") { Client = ProxyClient.Gateway, TlsFiles = new("/a", "/b") };
+
+        HaproxyConfig.Write([new(1, host, 6001, 8001) { HasOnlyIPv6 = hasOnlyIPv6 }], options)
+            .Should().Contain($"server pd1 {expected}:6001 ");
     }
 
     [Fact]

@@ -20,7 +20,10 @@ public sealed class TlsProxyTests : IAsyncLifetime
 
     private readonly List<GrpcChannel> channels = [];
     private readonly SecureCluster cluster = SecureCluster.Start(
-        flags: ["-first-routes-wait", "60s", "-replication-factor", "1", "-unhealthy-after", "1h"]);
+        flags:
+        [
+            "-first-routes-wait", "60s", "-replication-factor", "1", "-unhealthy-after", "1h", "-stale-routes", "10m",
+        ]);
 
     private static DateTime Deadline => DateTime.UtcNow + Eventually.Limit;
 
@@ -80,13 +83,13 @@ public sealed class TlsProxyTests : IAsyncLifetime
 
         // The client dials "localhost", which the certificates have. That name must not replace the expected one.
         await using var proxy = await StartProxyAsync(
-            identity, config => Regex.Replace(config, @"(?<=sni str\(|verifyhost )localhost", "pd.test"));
+            identity, config => Regex.Replace(config, @"(?<=verifyhost )localhost", "pd.test"));
 
         await FluentActions.Awaiting(() => ConnectAsync(proxy)).Should().ThrowAsync<RpcException>();
     }
 
     private static async Task WaitForCallsAsync(HaproxyProcess proxy, int count) =>
-        await Eventually.ResultAsync(proxy.ReadServersAsync, servers => servers.Sum(row => row.Connections) == count);
+        await Eventually.ResultAsync(() => proxy.ReadSectionAsync("calls"), rows => rows[0].Connections == count);
 
     private static Task<ListCollectionsResponse> ListAsync(PlacementClient client) =>
         client.ListCollectionsAsync(new ListCollectionsRequest(), deadline: Deadline).ResponseAsync;

@@ -115,7 +115,10 @@ public sealed class HaproxyProcess : IAsyncDisposable
         async () => !servers.Except((await ReadServersAsync()).Where(server => server.Status == "UP").Select(server => server.Name)).Any(), () => Output);
 
     /// <summary>Returns the servers that clients may be sent to, with their states and open connections.</summary>
-    public async Task<(string Name, string Status, int Connections)[]> ReadServersAsync()
+    public Task<(string Name, string Status, int Connections)[]> ReadServersAsync() => ReadSectionAsync("vectron-pd");
+
+    /// <summary>Returns the servers of a section. In HTTP mode, each call counts as a connection.</summary>
+    public async Task<(string Name, string Status, int Connections)[]> ReadSectionAsync(string section)
     {
         process.HasExited.Should().BeFalse(Output);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -126,7 +129,7 @@ public sealed class HaproxyProcess : IAsyncDisposable
         var (status, connections) = (Array.IndexOf(rows[0], "status"), Array.IndexOf(rows[0], "scur"));
         return
         [
-            .. rows.Where(row => row is ["vectron-pd", not ("FRONTEND" or "BACKEND"), ..])
+            .. rows.Where(row => row[0] == section && row[1] is not ("FRONTEND" or "BACKEND"))
                 .Select(row => (row[1], row[status], int.Parse(row[connections], System.Globalization.CultureInfo.InvariantCulture))),
         ];
     }
