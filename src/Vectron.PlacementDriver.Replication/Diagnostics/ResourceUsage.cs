@@ -22,6 +22,7 @@ internal sealed record ResourceUsage(
     private const double LongWaitShare = 0.5;
     private const double LongPauseShare = 0.2;
     private const double FullHeapShare = 0.75;
+    private const double LongPauseShareWithFullHeap = 0.1;
     private const int Mebibyte = 1 << 20;
 
     /// <summary>Measures this process.</summary>
@@ -48,7 +49,8 @@ internal sealed record ResourceUsage(
 
         var usesAllCores = usedCores >= ProcessorCount * BusyProcessorShare;
         var waitsLong = waitSeconds >= seconds * LongWaitShare;
-        var pausesLong = pauseSeconds >= seconds * LongPauseShare;
+        var isHeapFull = HeapBytes >= HeapLimitBytes * FullHeapShare;
+        var pausesLong = pauseSeconds >= seconds * (isHeapFull ? LongPauseShareWithFullHeap : LongPauseShare);
         if (!usesAllCores && !waitsLong && !pausesLong)
         {
             return null;
@@ -61,7 +63,7 @@ internal sealed record ResourceUsage(
         return new NodeOverload
         {
             // While the heap has room, more memory would not shorten the collector's work.
-            LacksMemory = pausesLong && HeapBytes >= HeapLimitBytes * FullHeapShare,
+            LacksMemory = pausesLong && isHeapFull,
             Measurements = string.Create(
                 culture,
                 $"in {seconds:F0} s, it used {usedCores:F2} cores{waits}, " +

@@ -24,7 +24,8 @@ public sealed class OverloadMonitorTests : IDisposable
     [InlineData(0.2, 0.8, 0, 10, false)] // A quota or another program keeps it waiting.
     [InlineData(0.2, 0.8, 0.01, 90, false)] // The full heap is not what delays it.
     [InlineData(1, 0, 0.5, 10, false)] // The collector is busy, but has room.
-    [InlineData(1, 0, 0.5, 90, true)]
+    [InlineData(1, 0, 0.15, 10, null)]
+    [InlineData(1, 0, 0.15, 90, true)]
     [InlineData(1.9, 1, 0.5, 90, true)]
     [InlineData(0.5, 0.1, 0.05, 90, null)] // The delays have another cause, such as the disk.
     public void RepeatedDelays_AreExplainedByTheMeasurements(
