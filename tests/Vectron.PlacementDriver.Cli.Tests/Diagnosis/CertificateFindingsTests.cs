@@ -78,8 +78,10 @@ public sealed class CertificateFindingsTests
         using var handler = tls.CreateHandler(Worker, DateTimeOffset.UtcNow.AddDays(daysLeft));
         var options = new GrpcChannelOptions { HttpHandler = handler };
         using var channel = GrpcChannel.ForAddress($"https://{node.Addresses.Grpc}", options);
-        await new PlacementService.PlacementServiceClient(channel).RegisterWorkerAsync(
+        var client = new PlacementService.PlacementServiceClient(channel);
+        var registration = await client.RegisterWorkerAsync(
             new RegisterWorkerRequest { GrpcAddress = "w1.test:9090", RaftAddress = "w1.test:9191" });
+        await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
     }
 
     private static async Task<string> WaitForDoctorAsync(DriverProcess node, string[] arguments, string text)
