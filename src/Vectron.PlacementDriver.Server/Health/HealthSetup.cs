@@ -15,8 +15,8 @@ internal static class HealthSetup
     public const string ReadyText = "ready";
 
     /// <summary>
-    /// The query parameter that makes <c>/healthz</c> fail unless the node could serve stale routes. It is not a path,
-    /// so that older nodes pass the check.
+    /// The query parameter that makes <c>/healthz</c> fail if stale routes are turned on, but the node has none.
+    /// It is not a path, so that older nodes pass the check.
     /// </summary>
     public const string StaleRoutesParameter = "stale-routes";
 
@@ -61,7 +61,7 @@ internal static class HealthSetup
 
     private static Task ServeHealthAsync(HttpContext context, StaleReads staleReads)
     {
-        if (context.Request.Query.ContainsKey(StaleRoutesParameter) && !staleReads.CanAnswer)
+        if (context.Request.Query.ContainsKey(StaleRoutesParameter) && staleReads.IsUnavailable)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return context.Response.WriteAsync(NoStaleRoutesText + "\n");

@@ -33,7 +33,7 @@ internal sealed class PlainTextChecks(
             return FormatResponse(request, "429 Too Many Requests", CallerRateLimiter.DescribeRefusal(identity: null));
         }
 
-        if (request.AsksForStaleRoutes && !staleReads.CanAnswer)
+        if (request.AsksForStaleRoutes && staleReads.IsUnavailable)
         {
             return FormatResponse(request, "503 Service Unavailable", HealthSetup.NoStaleRoutesText);
         }

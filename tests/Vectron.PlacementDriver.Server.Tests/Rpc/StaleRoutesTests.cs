@@ -53,6 +53,15 @@ public sealed class StaleRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task CheckForStaleRoutes_WhenTheyAreTurnedOff_Passes()
+    {
+        LoseMajority();
+        await RestartAsync(TimeSpan.Zero);
+
+        (await CheckAsync("/healthz?stale-routes")).Should().Be("200 ok\n");
+    }
+
+    [Fact]
     public async Task CheckForStaleRoutes_WithoutAMajority_PassesUntilTheLimit()
     {
         LoseMajority();

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Testing;
 
@@ -17,6 +18,7 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
 
     [Theory]
     [InlineData("GET /healthz HTTP/1.0\r\n\r\n", "ok\n")]
+    [InlineData("GET /healthz?stale-routes HTTP/1.0\r\n\r\n", "ok\n")]
     [InlineData("GET /readyz HTTP/1.0\r\n\r\n", "ready\n")]
     [InlineData("GET /readyz HTTP/1.1\nHost: node\n\n", "ready\n")]
     [InlineData("GET /ReadyZ/?from=/metrics HTTP/1.1\r\nHost: node\r\n\r\n", "ready\n")]
@@ -49,10 +51,16 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
     [InlineData("/healthz?stale-routes", "503 Service Unavailable", "no stale routes\n")]
     [InlineData("/HealthZ/?a=b&Stale-Routes=1", "503 Service Unavailable", "no stale routes\n")]
     [InlineData("/healthz?from=stale-routes", "200 OK", "ok\n")]
-    [InlineData("/readyz?stale-routes", "200 OK", "ready\n")]
+    [InlineData("/readyz?stale-routes", "503 Service Unavailable", "this node is not serving\n")]
     public async Task Check_OfANodeWithoutStaleRoutes_FailsOnlyIfItAsksForThem(string path, string status, string body)
     {
-        var response = await ExchangeAsync(secure.Server.Http, $"GET {path} HTTP/1.0\r\n\r\n");
+        var replication = new InMemoryReplicationHost(TimeProvider.System);
+        await using var authority = TestAuthority.Create();
+        await using var server = await SecureServer.StartAsync(
+            authority, replication, options => options with { StaleRoutes = TimeSpan.FromMinutes(10) });
+        replication.UpdateStatus(node => node with { Role = RaftRole.Stopped, WaitingFor = "was removed" });
+
+        var response = await ExchangeAsync(server.Http, $"GET {path} HTTP/1.0\r\n\r\n");
 
         response.Should().Be(($"HTTP/1.1 {status}", body));
     }

@@ -45,6 +45,9 @@ internal sealed class StaleReads : BackgroundService
     /// <summary>Whether this node's own state may be used for stale answers now.</summary>
     public bool CanAnswer => IsEnabled && Age <= maxAge && replication.Role != RaftRole.Stopped;
 
+    /// <summary>Whether stale answers are turned on, but this node cannot give any now.</summary>
+    public bool IsUnavailable => IsEnabled && !CanAnswer;
+
     /// <summary>The time since the state was last known to be up to date; the maximum if it never was.</summary>
     public TimeSpan Age => Volatile.Read(ref confirmedTimestamp) switch
     {
