@@ -94,6 +94,21 @@ public sealed class StopOfStartingShardsTests
     }
 
     [Fact]
+    public void Forecast_WhenTwoReplicasReportedBeforeTheElection_AllowsOnlyOneStop()
+    {
+        Deliver(3);
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [1] });
+        cluster.Apply(TestCluster.Heartbeat(3) with { RunningShards = [1] });
+        ReportRunning(1);
+
+        foreach (var (first, second) in GetWorkerPairs())
+        {
+            StopForecaster.Forecast(cluster.Current, [first]).CanStop.Should().BeTrue();
+            StopForecaster.Forecast(cluster.Current, [first, second]).CanStop.Should().BeFalse();
+        }
+    }
+
+    [Fact]
     public void Forecast_BesideAReplicaThatNeverStarts_ForbidsTheStop()
     {
         Deliver(3);

@@ -86,9 +86,14 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         }
 
         return replica.Shard.Bootstrapped
-            ? replica.IsStarting
+            ? replica.IsStarting || HasYetToNameFirstLeader(replica)
             : replica.ExpectedHealth == ReplicaHealth.Live && replica.State.IsNew(replica.Shard);
     }
+
+    // A replica that reported just before the first election names the leader only in its next heartbeat.
+    private static bool HasYetToNameFirstLeader(in Replica replica) =>
+        replica is { IsLive: true, IsInitialMember: true, LeaderView: 0, StaysOutside: false, HighestAppliedIndex: 0 }
+        && replica.State.IsNew(replica.Shard);
 
     // A new shard's replicas are reported as stopped until their workers' next heartbeats, even after an election.
     private bool IsStarting(Shard shard)
