@@ -11,8 +11,8 @@ internal static class ClientCertificateChecker
 
     private const int MaxNamed = 10;
 
-    // A client that still has the old certificate normally tries again within this time.
-    private const long RetryIntervalMs = 30_000;
+    // After a proxy's reload, its old process ends within this time.
+    private const long ReloadTimeMs = 30_000;
 
     private const string Advice =
         "renew each certificate, for example with 'vectron-pd certs renew', copy it to its client, "
@@ -71,7 +71,9 @@ internal static class ClientCertificateChecker
         }
 
         // While a proxy reloads, its old process may make a last call after the new one has connected.
-        var hasOutlastedOld = renewal.Connected && old.AgeMs > RetryIntervalMs;
+        // A later call comes from another host, which may wait for minutes before it tries again.
+        var wasLastUsedInReload = renewal.AgeMs - old.AgeMs <= ReloadTimeMs;
+        var hasOutlastedOld = wasLastUsedInReload && renewal.Connected && old.AgeMs > ReloadTimeMs;
         return renewal.AgeMs <= old.AgeMs || hasOutlastedOld;
     }
 

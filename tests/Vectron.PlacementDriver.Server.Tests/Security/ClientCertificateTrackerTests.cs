@@ -28,6 +28,21 @@ public sealed class ClientCertificateTrackerTests
     }
 
     [Fact]
+    public void Refusal_LongAfterAnotherHostsRenewal_IsReportedUntilItsOwnRenewal()
+    {
+        var renewal = Issue(HoursPerYear);
+        using var firstHost = nodes[1].TrackConnection(renewal);
+        time.Advance(TimeSpan.FromMinutes(5));
+        nodes[0].RecordRefusal(Issue(hoursLeft: -1));
+        time.Advance(TimeSpan.FromMinutes(5));
+        Check().Should().ContainSingle();
+
+        using var secondHost = nodes[0].TrackConnection(renewal);
+
+        Check().Should().BeEmpty();
+    }
+
+    [Fact]
     public void Certificate_ThatAgesOnOpenConnections_IsOneRiskUntilItIsRefused()
     {
         var certificate = Issue(hoursLeft: 240);

@@ -52,8 +52,8 @@ internal static class ClusterDescription
         return response;
     }
 
-    // The state shows only that a worker is silent. If the nodes refuse it, a restart or a new disk would not help.
-    private static void CorrectAdviceForRefusedWorkers(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    /// <summary>Advises a renewal for workers that the nodes refuse. The state shows only their silence.</summary>
+    internal static void CorrectAdviceForRefusedWorkers(GetClusterStatusResponse status, PlacementSnapshot snapshot)
     {
         var refused = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused)
             .Select(client => client.Identity)
@@ -67,6 +67,18 @@ internal static class ClusterDescription
             if (finding.WorkerIds is [var workerId] && IsRefused(workerId))
             {
                 finding.Advice = "its certificate has expired: renew that, and reload its proxy";
+            }
+        }
+
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "common-cause"))
+        {
+            // A large group lists only its first workers, so any refused worker may belong to it.
+            var mayOmitRefusedWorker = finding.Count > finding.WorkerIds.Count
+                && refused.Any(identity => identity.StartsWith("worker/", StringComparison.Ordinal));
+            if (mayOmitRefusedWorker || finding.WorkerIds.Any(IsRefused))
+            {
+                finding.Advice = "renew the expired certificates of the refused workers, and reload their proxies. "
+                    + $"If workers stay silent, {finding.Advice}";
             }
         }
     }
