@@ -14,7 +14,4 @@ public enum MemberProblem
 
     /// <summary>The member's certificate was not accepted.</summary>
     Certificate,
-
-    /// <summary>Either the member or this node uses TLS, but not both.</summary>
-    TlsMismatch,
 }

@@ -15,6 +15,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>The category of <see cref="Problem"/>.</summary>
     public MemberProblem ProblemKind { get; init; }
 
+    /// <summary>Whether either the member or this node uses TLS, but not both.</summary>
+    public bool HasTlsMismatch { get; init; }
+
     /// <summary>The member's program version.</summary>
     public string Version { get; init; } = "";
 

@@ -42,7 +42,7 @@ internal static class AvailabilityCheckers
         {
             if (!node.HasAnswered() && GetProblemKind(node) == kind)
             {
-                yield return Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(kind), node.NodeId);
+                yield return Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(node), node.NodeId);
             }
         }
     }
@@ -101,11 +101,12 @@ internal static class AvailabilityCheckers
         }
     }
 
-    private static string GetAdvice(NodeProblem kind) => kind switch
+    private static string GetAdvice(NodeStatus node) => GetProblemKind(node) switch
     {
+        _ when node.TlsMismatch => "set -tls-cert, -tls-key and -tls-ca on all nodes or on none",
         NodeProblem.OtherDirectory => "mount the old data directory again, or readmit the node as the message describes",
         NodeProblem.Certificate => CertificateExpiry.NodeAdvice,
-        NodeProblem.TlsMismatch => "set -tls-cert, -tls-key and -tls-ca on all nodes or on none",
+        _ when node.Overload is not null => "relieve its overload, which probably makes it answer too late",
         _ => "start it, and check that the other nodes can reach this address",
     };
 

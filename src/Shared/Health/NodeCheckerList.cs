@@ -36,7 +36,6 @@ internal static class NodeCheckerList
 
     private static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) =>
     [
-        .. AvailabilityCheckers.CheckAnswers(status, NodeProblem.TlsMismatch),
         .. AvailabilityCheckers.CheckAnswers(status, NodeProblem.Certificate),
         .. MachineCheckers.CheckCertificates(status),
         .. MachineCheckers.CheckCertificateHosts(status),

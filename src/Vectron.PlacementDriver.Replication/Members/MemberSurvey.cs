@@ -67,6 +67,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             {
                 Problem = ExplainFailure(failure),
                 ProblemKind = GetProblemKind(failure),
+                HasTlsMismatch = IsTlsMismatch(failure),
                 Overload = failure.StatusCode == StatusCode.DeadlineExceeded ? FindRecentOverload(member.NodeId) : null,
             };
         }
@@ -106,14 +107,13 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
         return isSilent ? "does not answer" : failure.Status.Detail;
     }
 
+    /// <summary>Whether a call failed because only one of the two nodes uses TLS.</summary>
+    internal static bool IsTlsMismatch(RpcException failure) =>
+        ConnectionErrors.IsServerPlainText(failure) || ConnectionErrors.IsServerTlsOnly(failure);
+
     /// <summary>Classifies why a member did not answer.</summary>
     internal static MemberProblem GetProblemKind(RpcException failure)
     {
-        if (ConnectionErrors.IsServerPlainText(failure) || ConnectionErrors.IsServerTlsOnly(failure))
-        {
-            return MemberProblem.TlsMismatch;
-        }
-
         if (PeerCallFailure.FindCertificateRejection(failure) is not null)
         {
             return MemberProblem.Certificate;

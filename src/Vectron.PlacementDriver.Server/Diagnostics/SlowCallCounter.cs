@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Counts the calls that were answered slowly. They make the node check for overload.</summary>
+/// <summary>Counts the slow calls, including failed ones. They make the node check for overload.</summary>
 internal sealed class SlowCallCounter
 {
     private long count;

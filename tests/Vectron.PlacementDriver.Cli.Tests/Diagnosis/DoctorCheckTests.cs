@@ -35,6 +35,7 @@ public sealed class DoctorCheckTests
     [InlineData("cut-off", "leader", nameof(DoctorSeverity.Error), "node 3 does not hear from the leader, node 1", "the leader can connect")]
     [InlineData("disk-slow", "disk-slow", nameof(DoctorSeverity.Warning), "the disk of node 3 at n3:7001 is slow: writes took 260 ms", "a faster disk")]
     [InlineData("busy", "node-overloaded", nameof(DoctorSeverity.Warning), "processor time: it used 2", "CPU limit")]
+    [InlineData("full-heap", "node-down", nameof(DoctorSeverity.Error), "silent", "relieve its overload")]
     [InlineData("full-heap", "node-overloaded", nameof(DoctorSeverity.Warning), "lacks memory", "more memory")]
     [InlineData("clock-ahead", "clock", nameof(DoctorSeverity.Error), "2.1 s off", "chrony")]
     [InlineData("clock-behind", "clock", nameof(DoctorSeverity.Error), "-2.1 s off", "chrony")]

@@ -61,11 +61,15 @@ public sealed class MemberSurveyTests
     }
 
     [Theory]
-    [InlineData("Cannot determine the frame size or a corrupted frame was received.", MemberProblem.TlsMismatch)]
-    [InlineData("node 3 was refused: the certificate 'CN=mainframe' has expired", MemberProblem.Certificate)]
-    public void GetProblemKind_FailedHandshake_TellsPlainTextFromABadCertificate(string text, MemberProblem expected) =>
-        MemberSurvey.GetProblemKind(CreateRpcException(StatusCode.Internal, new AuthenticationException(text)))
-            .Should().Be(expected);
+    [InlineData("Cannot determine the frame size or a corrupted frame was received.", true)]
+    [InlineData("node 3 was refused: the certificate 'CN=mainframe' has expired", false)]
+    public void FailedHandshake_IsACertificateProblem_AndAMismatchOnlyForPlainText(string text, bool isMismatch)
+    {
+        var failure = CreateRpcException(StatusCode.Internal, new AuthenticationException(text));
+
+        MemberSurvey.GetProblemKind(failure).Should().Be(MemberProblem.Certificate);
+        MemberSurvey.IsTlsMismatch(failure).Should().Be(isMismatch);
+    }
 
     [Fact]
     public void ExplainFailure_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()

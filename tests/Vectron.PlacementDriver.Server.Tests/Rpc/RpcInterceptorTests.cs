@@ -1,13 +1,30 @@
 using System.Globalization;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 public sealed class RpcInterceptorTests : ServiceFixture
 {
+    [Fact]
+    public async Task SlowCall_ThatFails_CountsTowardsOverload()
+    {
+        var slowCalls = Server.Services.GetRequiredService<SlowCallCounter>();
+        Replication.Pause();
+        using var call = Client.GetWorkerAsync(new GetWorkerRequest { Collection = "missing" });
+
+        await Eventually.TrueAsync(() => Replication.PendingReadCount > 0);
+        Time.Advance(TimeSpan.FromSeconds(2));
+        Replication.Resume();
+
+        await FluentActions.Awaiting(() => call.ResponseAsync).Should().ThrowAsync<RpcException>();
+        slowCalls.Count.Should().Be(1);
+    }
+
     [Fact]
     public async Task Trailers_OfAResponse_CarryIndexAndRole()
     {

@@ -140,6 +140,7 @@ internal static class ClusterDescription
             HostMissingFromCertificate = member.HostMissingFromCertificate,
             ClientCertificates = { member.ClientCertificates },
             Overload = member.Overload,
+            TlsMismatch = member.HasTlsMismatch,
             MaxFeatureLevel = (uint)member.MaxFeatureLevel,
             ProblemKind = member.ProblemKind switch
             {
@@ -147,7 +148,6 @@ internal static class ClusterDescription
                 // The node is running with a different data directory than the one that was admitted.
                 MemberProblem.OtherDirectory => NodeProblem.OtherDirectory,
                 MemberProblem.Certificate => NodeProblem.Certificate,
-                MemberProblem.TlsMismatch => NodeProblem.TlsMismatch,
                 _ => NodeProblem.Unspecified,
             },
             Notices = { member.Notices },
