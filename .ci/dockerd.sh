@@ -35,7 +35,8 @@ copy_dotnet() { # CONTEXT FOLDERS_OF_DOTNET...
 }
 
 missing=()
-for tool in dockerd:docker.io docker-compose:docker-compose debootstrap:debootstrap prometheus:prometheus haproxy:haproxy iptables:iptables ip:iproute2 curl:curl; do
+for tool in dockerd:docker.io docker-compose:docker-compose debootstrap:debootstrap prometheus:prometheus \
+  haproxy:haproxy iptables:iptables ip:iproute2 curl:curl openssl:openssl; do
   command -v "${tool%:*}" >/dev/null || missing+=("${tool#*:}")
 done
 [ ${#missing[@]} = 0 ] || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null; } \

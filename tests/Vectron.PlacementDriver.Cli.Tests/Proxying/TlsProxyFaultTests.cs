@@ -174,6 +174,7 @@ public sealed class TlsProxyFaultTests : IAsyncLifetime, IDisposable
 
     private async Task<HaproxyProcess> StartProxyAsync(string kind)
     {
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs Linux, because it uses abstract sockets and TCP user timeouts");
         Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
         var (certificate, _) = authority.IssueCertificateFiles("proxy", uri: null);
         var files = new ProxyTlsFiles(
