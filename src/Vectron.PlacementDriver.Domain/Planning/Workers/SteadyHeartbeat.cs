@@ -79,7 +79,7 @@ public static class SteadyHeartbeat
 
     private static bool AreShardsSettled(PlacementSnapshot state, Worker worker)
     {
-        foreach (var id in worker.Shards)
+        foreach (var id in worker.ShardIds)
         {
             if (state.FindShard(id) is not { } shard)
             {
@@ -146,7 +146,7 @@ public static class SteadyHeartbeat
             return false;
         }
 
-        foreach (var id in sender.Shards)
+        foreach (var id in sender.ShardIds)
         {
             foreach (var member in before.GetReplicas(before.Shards[id]))
             {

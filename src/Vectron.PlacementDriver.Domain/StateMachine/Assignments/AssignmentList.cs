@@ -1,8 +1,7 @@
 using System.Buffers;
-using System.Globalization;
-using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -22,48 +21,54 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 /// </remarks>
 public static class AssignmentList
 {
-    private const int MaxIdDigits = 20;
-
     /// <summary>Writes the list of one worker.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="worker">A worker as it is in that state.</param>
     /// <param name="output">Receives UTF-8 without a byte order mark.</param>
     public static void Write(PlacementSnapshot snapshot, Worker worker, IBufferWriter<byte> output)
     {
-        using var json = new Utf8JsonWriter(output);
-        json.WriteStartArray();
-        WriteEntries(json, snapshot, worker);
-        json.WriteEndArray();
+        var json = new CanonicalJsonWriter(output);
+        json.Write("["u8);
+        var separator = ""u8;
+        foreach (var shard in FindListedShards(snapshot, worker))
+        {
+            json.Write(separator);
+            separator = ","u8;
+            if (worker.IsSearchOnly)
+            {
+                WriteSearchOnlyCopy(ref json, snapshot, shard);
+            }
+            else
+            {
+                WriteReplica(ref json, snapshot, shard, worker.Id);
+            }
+        }
+
+        json.Write("]"u8);
+        json.Flush();
     }
 
-    private static void WriteEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
+    private static IEnumerable<Shard> FindListedShards(PlacementSnapshot snapshot, Worker worker)
     {
         // The list stays empty, so that the worker deletes no shard that this cluster does not know.
         if (worker.AreAssignmentsWithheld || snapshot.Freeze is not null)
         {
-            return;
+            return [];
         }
 
         if (worker.IsSearchOnly)
         {
-            WriteSearchOnlyEntries(json, snapshot, worker);
-            return;
+            return FindShardsForSearches(snapshot, worker);
         }
 
         if (FindFillerShard(snapshot, worker) is { } filler)
         {
-            WriteReplica(json, snapshot, filler, worker.Id);
-            return;
+            return [filler];
         }
 
-        foreach (var id in worker.Shards)
-        {
-            var shard = snapshot.Shards[id];
-            if (ShardRetirement.IsListed(snapshot, shard, worker.Id))
-            {
-                WriteReplica(json, snapshot, shard, worker.Id);
-            }
-        }
+        return worker.ShardIds
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => ShardRetirement.IsListed(snapshot, shard, worker.Id));
     }
 
     // A worker ignores an empty list, and keeps all the shards of its previous list. So if the worker has no shard to
@@ -71,21 +76,15 @@ public static class AssignmentList
     private static Shard? FindFillerShard(PlacementSnapshot snapshot, Worker worker) =>
         worker.LastShard is { } filler && !ShardRetirement.HasListedShard(snapshot, worker) ? filler : null;
 
-    private static void WriteSearchOnlyEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
+    private static IEnumerable<Shard> FindShardsForSearches(PlacementSnapshot snapshot, Worker worker)
     {
         // A search-only worker gets the shards of the whole cluster, so it needs the filler when the cluster has none.
         if (snapshot.Shards.Count == 0 && worker.LastShard is { } filler)
         {
-            WriteSearchOnlyCopy(json, snapshot, filler);
+            return [filler];
         }
 
-        foreach (var shard in snapshot.Shards.Values)
-        {
-            if (IsListedForSearches(snapshot, shard))
-            {
-                WriteSearchOnlyCopy(json, snapshot, shard);
-            }
-        }
+        return snapshot.Shards.Values.Where(shard => IsListedForSearches(snapshot, shard));
     }
 
     private static bool IsListedForSearches(PlacementSnapshot snapshot, Shard shard)
@@ -107,31 +106,32 @@ public static class AssignmentList
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 
-    private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    private static void WriteReplica(
+        ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        json.WriteStartObject();
-        WriteShardInfo(json, shard, shard.LeaderId);
-        WriteMemberAddresses(json, snapshot, shard);
+        WriteShardInfo(ref json, shard, shard.LeaderId);
+        WriteMemberAddresses(ref json, snapshot, shard);
         var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
-        json.WriteBoolean("bootstrap"u8, mustBootstrap);
-        json.WriteEndObject();
+        json.WriteBoolean(",\"bootstrap\":"u8, mustBootstrap);
+        json.Write("}"u8);
     }
 
     // Despite its name, initial_members maps the ids of the current replicas to their Raft addresses.
-    private static void WriteMemberAddresses(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    private static void WriteMemberAddresses(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        json.WriteStartObject("initial_members"u8);
-        Span<char> digits = stackalloc char[MaxIdDigits];
+        json.Write(",\"initial_members\":{"u8);
+        var prefix = "\""u8;
         foreach (var memberId in shard.Replicas.Sort())
         {
             if (FindMember(snapshot, memberId) is { } worker)
             {
-                memberId.TryFormat(digits, out var length, format: default, CultureInfo.InvariantCulture);
-                json.WriteString(digits[..length], worker.RaftAddress);
+                json.WriteNumber(prefix, memberId);
+                json.WriteString("\":"u8, worker.RaftAddress);
+                prefix = ",\""u8;
             }
         }
 
-        json.WriteEndObject();
+        json.Write("}"u8);
     }
 
     // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still list it.
@@ -140,56 +140,41 @@ public static class AssignmentList
 
     // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
     // the leader_id field names.
-    private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    private static void WriteSearchOnlyCopy(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        json.WriteStartObject();
-        WriteShardInfo(json, shard, leaderId: SearchCopies.FindCopySource(snapshot, shard));
-        json.WriteStartObject("initial_members"u8);
-        json.WriteEndObject();
-        json.WriteBoolean("bootstrap"u8, false);
-        json.WriteEndObject();
+        WriteShardInfo(ref json, shard, leaderId: SearchCopies.FindCopySource(snapshot, shard));
+        json.Write(",\"initial_members\":{},\"bootstrap\":false}"u8);
     }
 
-    private static void WriteShardInfo(Utf8JsonWriter json, Shard shard, ulong leaderId)
+    // Opens a shard's entry, and writes its first member.
+    private static void WriteShardInfo(ref CanonicalJsonWriter json, Shard shard, ulong leaderId)
     {
-        json.WriteStartObject("shard_info"u8);
-        json.WriteNumber("shard_id"u8, shard.Id);
-        json.WriteString("collection"u8, shard.Collection);
-        json.WriteNumber("key_range_start"u8, shard.Range.Start);
-        json.WriteNumber("key_range_end"u8, shard.Range.End);
-        WriteIds(json, "replicas"u8, shard.Replicas.AsSpan());
-        json.WriteNumber("leader_id"u8, leaderId);
+        json.WriteNumber("{\"shard_info\":{\"shard_id\":"u8, shard.Id);
+        json.WriteString(",\"collection\":"u8, shard.Collection);
+        json.WriteNumber(",\"key_range_start\":"u8, shard.Range.Start);
+        json.WriteNumber(",\"key_range_end\":"u8, shard.Range.End);
+        json.WriteIds(",\"replicas\":"u8, shard.Replicas.AsSpan());
+        json.WriteNumber(",\"leader_id\":"u8, leaderId);
         if (shard.PreferredLeaderId != 0)
         {
-            json.WriteNumber("preferred_leader"u8, shard.PreferredLeaderId);
+            json.WriteNumber(",\"preferred_leader\":"u8, shard.PreferredLeaderId);
         }
 
         if (shard.IsForming)
         {
-            WriteIds(json, "origins"u8, shard.Origins.AsSpan());
+            json.WriteIds(",\"origins\":"u8, shard.Origins.AsSpan());
         }
 
         if (shard.Sealed)
         {
-            json.WriteBoolean("sealed"u8, true);
+            json.Write(",\"sealed\":true"u8);
         }
 
-        json.WriteNumber("epoch"u8, shard.Epoch);
-        json.WriteNumber("dimension"u8, shard.Dimension);
-        json.WriteString("distance"u8, DistanceName.Of(shard.Distance));
-        json.WriteBoolean("bootstrapped"u8, shard.Bootstrapped);
-        WriteIds(json, "bootstrap_members"u8, shard.BootstrapMembers.AsSpan());
-        json.WriteEndObject();
-    }
-
-    private static void WriteIds(Utf8JsonWriter json, ReadOnlySpan<byte> name, ReadOnlySpan<ulong> ids)
-    {
-        json.WriteStartArray(name);
-        foreach (var id in ids)
-        {
-            json.WriteNumberValue(id);
-        }
-
-        json.WriteEndArray();
+        json.WriteNumber(",\"epoch\":"u8, shard.Epoch);
+        json.WriteNumber(",\"dimension\":"u8, shard.Dimension);
+        json.WriteString(",\"distance\":"u8, DistanceName.Of(shard.Distance));
+        json.WriteBoolean(",\"bootstrapped\":"u8, shard.Bootstrapped);
+        json.WriteIds(",\"bootstrap_members\":"u8, shard.BootstrapMembers.AsSpan());
+        json.Write("}"u8);
     }
 }

@@ -24,7 +24,8 @@ internal static class LaggingCopy
     public static Shard DistrustIfFarBehind(
         PlacementDraft draft, in Replica replica, ulong index, CopyReason proposedReason)
     {
-        var isLossPossible = CopyEvidence.IsFarBehind(replica, index) && MayGetSnapshotLackingVectors(replica);
+        // The lag comes last, because looking up the other workers' indexes is the slower test.
+        var isLossPossible = MayGetSnapshotLackingVectors(replica) && CopyEvidence.IsFarBehind(replica, index);
         if (!isLossPossible)
         {
             return replica.Shard;

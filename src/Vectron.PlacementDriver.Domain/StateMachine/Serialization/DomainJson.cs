@@ -29,6 +29,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(KeyRangeConverter),
         typeof(LeaderReportConverter),
         typeof(ProgressReportConverter),
+        typeof(ReplicaIndexConverter),
         typeof(PersistedEnumConverter<Distance>),
         typeof(PersistedEnumConverter<WorkerState>),
         typeof(PersistedEnumConverter<WorkerProtocol>),

@@ -53,6 +53,7 @@ internal sealed class ShardLineReader
 
         // The remaining members are optional: the writer omits those that have their initial values.
         var bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8);
+        var startedBy = scanner.TrySkip(",\"startedBy\":"u8) ? scanner.ReadIds(reusableIds: []) : [];
         var leaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0;
         var leaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds(reusableIds: []) : [];
         var reason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner) : CodedMessage.Empty;
@@ -76,6 +77,7 @@ internal sealed class ShardLineReader
             Replicas = replicas,
             BootstrapMembers = bootstrapMembers,
             Bootstrapped = bootstrapped,
+            StartedBy = startedBy,
             LeaderId = leaderId,
             LeaderViews = leaderViews,
             PlacementReason = reason!,

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
@@ -67,13 +66,8 @@ public static class SnapshotCodec
 
     private static string ComputeHash(PlacementSnapshot snapshot, bool includeMessages)
     {
-        using var sha = SHA256.Create();
-        using (var hashStream = new CryptoStream(Stream.Null, sha, CryptoStreamMode.Write))
-        using (var writer = new SnapshotWriter(hashStream, snapshot.FeatureLevel, includeMessages))
-        {
-            writer.Write(snapshot);
-        }
-
-        return Convert.ToHexStringLower(sha.Hash!);
+        using var writer = new SnapshotWriter(Stream.Null, snapshot.FeatureLevel, includeMessages);
+        writer.Write(snapshot);
+        return writer.GetHash();
     }
 }

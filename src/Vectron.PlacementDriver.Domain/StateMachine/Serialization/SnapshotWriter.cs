@@ -65,6 +65,9 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         WriteFooter();
     }
 
+    /// <summary>The SHA-256 hash of the bytes written so far, in lower-case hex.</summary>
+    public string GetHash() => Convert.ToHexStringLower(hash.GetCurrentHash());
+
     public void Dispose()
     {
         jsonWriter.Dispose();
@@ -110,8 +113,15 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         var stateHasCopyRecords = snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
         var formatHasCopyRecords = level >= FeatureLevels.CopyReasons;
         var needsLists = stateHasCopyRecords && !formatHasCopyRecords;
+        using var fastWriter = new ShardLineWriter(buffer, lineTypeInfo.Options, includeMessages);
         foreach (var shard in snapshot.Shards.Values)
         {
+            if (level == FeatureLevels.Newest && fastWriter.TryWrite(shard))
+            {
+                EndLine();
+                continue;
+            }
+
             var storedShard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard;
             WriteLine(new SnapshotLine { Shard = storedShard });
         }
@@ -133,8 +143,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
     {
         // Flushing adds the buffered lines to the hash.
         FlushBuffer();
-        var sha256 = Convert.ToHexStringLower(hash.GetCurrentHash());
-        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, sha256) });
+        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, GetHash()) });
         FlushBuffer();
     }
 
@@ -153,6 +162,11 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         jsonWriter.Reset(buffer);
         JsonSerializer.Serialize(jsonWriter, line, type);
         jsonWriter.Flush();
+        EndLine();
+    }
+
+    private void EndLine()
+    {
         buffer.Write("\n"u8);
         lineCount++;
         if (buffer.WrittenCount >= FlushThresholdBytes)

@@ -37,13 +37,18 @@ internal static class LeaderAbsence
 
         var reporter = draft.GetReplica(shard, reporterId);
         var reporterNamesLeader = NamesLeader(reporter);
-        var updated = shard with { Outsiders = ComputeOutsiders(reporter, reporterNamesLeader) };
+        var outsiders = ComputeOutsiders(reporter, reporterNamesLeader);
+        var updated = Nullable.Equals(outsiders, shard.Outsiders) ? shard : shard with { Outsiders = outsiders };
 
         // Leaderless is stored in the shard instead of being computed from the clock, because cached routes are rebuilt
         // only when the shard changes. False is stored as null, which snapshots leave out.
         var isLeaderless = !reporterNamesLeader && HasLongBeenWithoutLeader(draft, updated);
-        updated = updated with { Leaderless = isLeaderless ? true : null };
-        if (updated != shard)
+        bool? leaderless = isLeaderless ? true : null;
+        if (leaderless != shard.Leaderless)
+        {
+            draft.Put(updated with { Leaderless = leaderless });
+        }
+        else if (!ReferenceEquals(updated, shard))
         {
             draft.Put(updated);
         }

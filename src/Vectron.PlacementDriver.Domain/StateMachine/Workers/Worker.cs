@@ -14,6 +14,12 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// </remarks>
 public sealed partial record Worker
 {
+    private readonly ShardIdSet shards = ShardIdSet.Empty;
+
+    // Scans ask for these two capabilities once per replica, so they are looked up only when they are set.
+    private readonly bool isSearchOnly;
+    private readonly bool hasFullSnapshots;
+
     /// <summary>
     /// The worker's id, starting at 1. The id is permanently bound to the worker's Raft address, and is also the
     /// worker's node id in every shard's Raft group.
@@ -27,7 +33,16 @@ public sealed partial record Worker
     public required string RaftAddress { get; init; }
 
     /// <summary>The capabilities that the worker announced, sorted ordinally without duplicates.</summary>
-    public ImmutableArray<string> Capabilities { get; init; } = [];
+    public ImmutableArray<string> Capabilities
+    {
+        get;
+        init
+        {
+            field = value;
+            isSearchOnly = value.AsSpan().Contains(WorkerCapability.SearchOnly);
+            hasFullSnapshots = value.AsSpan().Contains(WorkerCapability.FullSnapshots);
+        }
+    } = [];
 
     /// <summary>The resources of the worker's machine.</summary>
     public WorkerResources Resources { get; init; } = new(CpuCores: 0, MemoryBytes: 0, DiskBytes: 0);
@@ -112,7 +127,11 @@ public sealed partial record Worker
     public Shard? LastShard { get; init; }
 
     /// <summary>The shards for which the worker must host a replica, ascending.</summary>
-    public ImmutableSortedSet<ulong> Shards { get; init; } = [];
+    public ImmutableSortedSet<ulong> Shards
+    {
+        get => shards.Tree;
+        init => shards = ReferenceEquals(value, shards.Tree) ? shards : new ShardIdSet(value);
+    }
 
     /// <summary>The <see cref="Shards"/> whose collection was deleted, ascending.</summary>
     public ImmutableSortedSet<ulong> RetiringShards { get; init; } = [];
@@ -272,11 +291,11 @@ public sealed partial record Worker
 
     /// <summary>Whether the worker only serves searches: it copies every shard and never becomes a replica.</summary>
     [JsonIgnore]
-    public bool IsSearchOnly => Capabilities.Contains(WorkerCapability.SearchOnly);
+    public bool IsSearchOnly => isSearchOnly;
 
     /// <summary>Whether the worker sends and accepts snapshots that contain all vectors.</summary>
     [JsonIgnore]
-    public bool HasFullSnapshots => Capabilities.Contains(WorkerCapability.FullSnapshots);
+    public bool HasFullSnapshots => hasFullSnapshots;
 
     /// <summary>Whether some of the worker's replicas do not respond, although it sends heartbeats.</summary>
     [JsonIgnore]
@@ -288,6 +307,12 @@ public sealed partial record Worker
     /// </summary>
     [JsonIgnore]
     public bool HasJustRestarted => EarlierIndexes is not null;
+
+    /// <summary>The <see cref="Shards"/> as an array, for code that reads all of them.</summary>
+    internal ImmutableArray<ulong> ShardIds => shards.Ascending;
+
+    /// <summary>Whether a shard is among the <see cref="ShardIds"/>.</summary>
+    internal bool Hosts(ulong shardId) => ShardIds.AsSpan().BinarySearch(shardId) >= 0;
 
     /// <summary>Whether, at the given time, the worker gets no new replicas because it keeps restarting.</summary>
     public bool IsUnstableAt(long unixMs) => LastReturn is not null && unixMs < LastReturn.UnsteadyUntilUnixMs;

@@ -231,7 +231,7 @@ public sealed record RecordHeartbeat(
 
         // The views and the worker's shards are both sorted by shard id.
         var viewIndex = 0;
-        foreach (var id in worker.Shards)
+        foreach (var id in worker.ShardIds)
         {
             while (viewIndex < views.Count && views[viewIndex].ShardId < id)
             {

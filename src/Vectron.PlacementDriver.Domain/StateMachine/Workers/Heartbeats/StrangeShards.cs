@@ -29,7 +29,7 @@ internal static class StrangeShards
 
     private static bool MayRun(PlacementDraft draft, Worker worker, ulong shardId)
     {
-        if (worker.Shards.Contains(shardId))
+        if (worker.Hosts(shardId))
         {
             return true;
         }

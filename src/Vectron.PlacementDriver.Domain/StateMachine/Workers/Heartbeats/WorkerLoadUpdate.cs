@@ -73,8 +73,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     /// <summary>Returns the worker with these loads applied. Skips shards that the worker no longer hosts.</summary>
     internal Worker ApplyTo(Worker worker)
     {
-        var hostedLoads = ShardLoads?.RemoveAll(load => !worker.Shards.Contains(load.ShardId));
-        var hostedIndexes = Indexes?.RemoveAll(index => !worker.Shards.Contains(index.ShardId));
+        var hostedLoads = ShardLoads?.RemoveAll(load => !worker.Hosts(load.ShardId));
+        var hostedIndexes = Indexes?.RemoveAll(index => !worker.Hosts(index.ShardId));
         return worker with
         {
             Load = Load ?? worker.Load,

@@ -26,7 +26,7 @@ internal static class ReplicaIndexes
         // The worker's shards, the known indexes and the reports are all sorted by shard id, so one pass is enough.
         var knownPosition = 0;
         var reportPosition = 0;
-        foreach (var id in worker.Shards)
+        foreach (var id in worker.ShardIds)
         {
             var knownIndex = SeekKnownIndex(known, id, ref knownPosition);
             var reportedIndex = SeekReportedIndex(reports, id, ref reportPosition);
@@ -38,10 +38,9 @@ internal static class ReplicaIndexes
         }
 
         // Even an empty result replaces null, because null means that the indexes are not tracked yet.
-        var isUnchanged = worker.Indexes is not null
-            && merged.Count == known.Length
-            && known.AsSpan().SequenceEqual(merged.ToArray());
-        return isUnchanged ? known : merged.ToImmutable();
+        var indexes = merged.DrainToImmutable();
+        var isUnchanged = worker.Indexes is not null && known.AsSpan().SequenceEqual(indexes.AsSpan());
+        return isUnchanged ? known : indexes;
     }
 
     /// <summary>Whether the worker has sent a heartbeat at a feature level that stores indexes.</summary>

@@ -34,7 +34,7 @@ internal static class ReplicaLoads
         {
             var shardId = reports[i].ShardId;
             var isLastReportOfShard = i == reports.Length - 1 || reports[i + 1].ShardId != shardId;
-            if (isLastReportOfShard && worker.Shards.Contains(shardId))
+            if (isLastReportOfShard && worker.Hosts(shardId))
             {
                 var load = reports[i].Clamp();
                 var storedLoad = SeekStoredLoad(stored, shardId, ref storedPosition);
@@ -42,8 +42,8 @@ internal static class ReplicaLoads
             }
         }
 
-        var isUnchanged = updated.Count == stored.Length && stored.SequenceEqual(updated.ToArray());
-        return isUnchanged ? worker.ShardLoads : updated.ToImmutable();
+        var loads = updated.DrainToImmutable();
+        return stored.SequenceEqual(loads.AsSpan()) ? worker.ShardLoads : loads;
     }
 
     private static bool IsSortedByShard(ImmutableArray<ShardLoad> loads)

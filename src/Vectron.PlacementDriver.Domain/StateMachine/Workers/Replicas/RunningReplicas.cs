@@ -66,11 +66,11 @@ internal static class RunningReplicas
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }
 
-        var runningIds = new SortedSet<ulong>(running);
+        var runningIds = running.Sort();
         var stopped = ImmutableArray.CreateBuilder<StoppedShard>();
-        foreach (var id in worker.Shards)
+        foreach (var id in worker.ShardIds)
         {
-            if (!runningIds.Contains(id))
+            if (runningIds.AsSpan().BinarySearch(id) < 0)
             {
                 var storedSinceUnixMs = worker.GetStoppedSinceUnixMs(id);
                 var wasAlreadyStopped = storedSinceUnixMs != 0;
@@ -89,7 +89,7 @@ internal static class RunningReplicas
         var count = 0;
         foreach (var id in shardIds)
         {
-            if (worker.Shards.Contains(id))
+            if (worker.Hosts(id))
             {
                 count++;
             }
