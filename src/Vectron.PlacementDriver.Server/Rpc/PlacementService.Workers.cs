@@ -75,12 +75,7 @@ internal sealed partial class PlacementService
             return RefuseHeartbeat(reason, snapshot);
         }
 
-        return new HeartbeatResponse
-        {
-            Ok = true,
-            Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
-            AssignmentsEpoch = snapshot.AssignmentsEpoch,
-        };
+        return assignmentCache.CreateResponse(snapshot, worker);
     }
 
     // The Message field normally holds the assignment list, but here it holds the reason for the refusal. This is safe:

@@ -205,7 +205,7 @@ public sealed class VirtualDriver : IDisposable
         var context = new InProcessCallContext(request.Descriptor.Name);
         IMessage response = request switch
         {
-            HeartbeatRequest heartbeat => GetCompletedResult(service.Heartbeat(heartbeat, context)),
+            HeartbeatRequest heartbeat => Parse(GetCompletedResult(service.Heartbeat(heartbeat, context))),
             RegisterWorkerRequest register => GetCompletedResult(service.RegisterWorker(register, context)),
             ListWorkersRequest list => GetCompletedResult(service.ListWorkers(list, context)),
             DrainWorkerRequest drain => GetCompletedResult(service.DrainWorker(drain, context)),
@@ -241,6 +241,10 @@ public sealed class VirtualDriver : IDisposable
         var rebuilt = CollectionDescription.Of(Current, Current.Collections[cached.Name]);
         return cached.Equals(rebuilt) ? cached : throw new InvalidOperationException($"the cached status is {cached}, but the current one is {rebuilt}");
     }
+
+    // The list in a server's response can be read only after it has been sent.
+    private static HeartbeatResponse Parse(HeartbeatResponse response) =>
+        HeartbeatResponse.Parser.ParseFrom(response.ToByteArray());
 
     // The service only ever awaits the replication host, which completes synchronously here.
     private static T GetCompletedResult<T>(Task<T> task) => task.IsCompleted

@@ -1,52 +1,122 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using System.Text;
+using Google.Protobuf;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
 /// <summary>
-/// Caches the last assignment list sent to each worker, so that a heartbeat need not rebuild it while the worker's
-/// assignments are unchanged. The cache is cleared when it outgrows its limit.
+/// Keeps each worker's assignment list in UTF-8, so that a heartbeat need not rebuild it while it is unchanged. A full
+/// cache keeps the lists that it has: workers ask in turn, so any list that it evicted would be needed next.
 /// </summary>
-internal sealed class AssignmentCache
+/// <param name="maxBytes">The limit of <see cref="Bytes"/>.</param>
+internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
 {
-    private const long MaxCharacters = 64 * 1024 * 1024;
+    // Lists that nobody has asked for during this time are dropped. Their workers are gone, or call another node.
+    private const long MaxIdleMs = 60_000;
+
+    // A thread does not keep a larger buffer.
+    private const int MaxReusedBufferBytes = 2 * 1024 * 1024;
+
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? reusedBuffer;
 
     private readonly ConcurrentDictionary<ulong, Entry> entries = new();
-    private long cachedCharacters;
 
-    /// <summary>Returns a worker's assignment list as JSON.</summary>
+    // Guards all changes of entries, nextPruningUnixMs and Bytes. Lookups take no lock.
+    private readonly Lock sync = new();
+    private long nextPruningUnixMs;
+
+    /// <summary>The total size of the cached lists.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Accepts a heartbeat. See <see cref="HeartbeatResponse.WithUtf8Message"/> for the result.</summary>
     /// <param name="snapshot">The state that the list is built from.</param>
     /// <param name="worker">The worker as it is in <paramref name="snapshot"/>.</param>
-    public string GetAssignmentsJson(PlacementSnapshot snapshot, Worker worker)
+    public HeartbeatResponse CreateResponse(PlacementSnapshot snapshot, Worker worker)
     {
-        if (entries.TryGetValue(worker.Id, out var cached) && cached.Revision == worker.AssignmentsRevision)
-        {
-            return cached.Json;
-        }
+        var response = GetList(snapshot, worker).Clone();
+        response.Ok = true;
+        response.AssignmentsEpoch = snapshot.AssignmentsEpoch;
+        return response;
+    }
 
-        var buffer = new ArrayBufferWriter<byte>();
+    /// <summary>Returns a worker's assignment list as JSON.</summary>
+    /// <inheritdoc cref="CreateResponse"/>
+    public string GetAssignmentsJson(PlacementSnapshot snapshot, Worker worker) =>
+        HeartbeatResponse.Parser.ParseFrom(GetList(snapshot, worker).ToByteArray()).Message;
+
+    private static HeartbeatResponse BuildList(PlacementSnapshot snapshot, Worker worker)
+    {
+        var buffer = reusedBuffer ?? new ArrayBufferWriter<byte>();
+        buffer.ResetWrittenCount();
         AssignmentList.Write(snapshot, worker, buffer);
-        var assignmentsJson = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        Store(worker.Id, new Entry(worker.AssignmentsRevision, assignmentsJson));
-        return assignmentsJson;
+        reusedBuffer = buffer.Capacity <= MaxReusedBufferBytes ? buffer : null;
+        return HeartbeatResponse.WithUtf8Message(buffer.WrittenMemory);
     }
 
-    private void Store(ulong workerId, Entry entry)
+    private HeartbeatResponse GetList(PlacementSnapshot snapshot, Worker worker)
     {
-        var replacedCharacters = entries.TryGetValue(workerId, out var replaced) ? replaced.Json.Length : 0;
-        var totalCharacters = Interlocked.Add(ref cachedCharacters, entry.Json.Length - replacedCharacters);
-        if (totalCharacters > MaxCharacters)
+        var known = entries.GetValueOrDefault(worker.Id);
+        var isUnchanged = known?.Revision == worker.AssignmentsRevision;
+        if (isUnchanged && known!.List is { } cached)
         {
-            entries.Clear();
-            Interlocked.Exchange(ref cachedCharacters, entry.Json.Length);
+            known.UsedUnixMs = snapshot.ClockUnixMs;
+            return cached;
         }
 
-        entries[workerId] = entry;
+        // A list is kept only when it is needed for the second time. While many shards start, each heartbeat gets a
+        // new list, and keeping those would only burden the garbage collector.
+        var list = BuildList(snapshot, worker);
+        Store(worker, isUnchanged ? list : null, snapshot.ClockUnixMs);
+        return list;
     }
 
-    private sealed record Entry(long Revision, string Json);
+    private void Store(Worker worker, HeartbeatResponse? list, long nowUnixMs)
+    {
+        lock (sync)
+        {
+            PruneIfDue(nowUnixMs);
+            Remove(worker.Id);
+            var fits = list is not null && Bytes + list.CalculateSize() <= maxBytes;
+            var entry = new Entry(worker.AssignmentsRevision, fits ? list : null) { UsedUnixMs = nowUnixMs };
+            entries[worker.Id] = entry;
+            Bytes += entry.Bytes;
+        }
+    }
+
+    private void PruneIfDue(long nowUnixMs)
+    {
+        if (nowUnixMs < nextPruningUnixMs)
+        {
+            return;
+        }
+
+        nextPruningUnixMs = nowUnixMs + MaxIdleMs;
+        foreach (var (workerId, entry) in entries)
+        {
+            if (nowUnixMs - entry.UsedUnixMs >= MaxIdleMs)
+            {
+                Remove(workerId);
+            }
+        }
+    }
+
+    private void Remove(ulong workerId)
+    {
+        if (entries.TryRemove(workerId, out var removed))
+        {
+            Bytes -= removed.Bytes;
+        }
+    }
+
+    private sealed record Entry(long Revision, HeartbeatResponse? List)
+    {
+        public int Bytes => List?.CalculateSize() ?? 0;
+
+        public long UsedUnixMs { get; set; }
+    }
 }
