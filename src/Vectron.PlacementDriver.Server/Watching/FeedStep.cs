@@ -12,28 +12,56 @@ internal sealed class FeedStep
 {
     private const long BytesPerRoute = 256;
 
+    // The routes of a step with at least this many are compared only when they are needed.
+    private const int MinDeferredRouteCount = 64;
+
+    private readonly Lazy<ImmutableArray<EntityChange<ShardStatus>>> changedRoutes;
     private readonly Lazy<StateView?> fullViewChanges;
     private readonly Lazy<StateView?> routeViewChanges;
 
+    /// <param name="before">The state before the entry.</param>
+    /// <param name="after">The state after the entry.</param>
     /// <param name="changes">What the entry changed.</param>
-    /// <param name="changedRoutes">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
-    public FeedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
+    public FeedStep(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         Changes = changes;
-        ChangedRoutes = changedRoutes;
+        UnixMs = after.ClockUnixMs;
+        changedRoutes = DeferComparison(before, after, changes);
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
-        Bytes = RetainedMemory.Estimate(changes) + EstimateRouteBytes(changedRoutes);
+
+        var routeCount = RouteChanges.EstimateCount(changes);
+        if (routeCount < MinDeferredRouteCount)
+        {
+            CompareRoutes();
+            return;
+        }
+
+        IsDeferred = true;
+        Bytes = RetainedMemory.Estimate(changes) + (BytesPerRoute * routeCount);
     }
 
     /// <summary>What the entry changed.</summary>
     public StateChanges Changes { get; }
 
-    /// <summary>The shards whose routes this entry changed.</summary>
-    public ImmutableArray<EntityChange<ShardStatus>> ChangedRoutes { get; }
+    /// <summary>The entry's time, by the cluster clock.</summary>
+    public long UnixMs { get; }
 
-    /// <summary>The approximate memory that this step keeps alive.</summary>
-    public long Bytes { get; }
+    /// <summary>The shards whose routes this entry changed. The first reader of a deferred step finds them.</summary>
+    public ImmutableArray<EntityChange<ShardStatus>> ChangedRoutes => changedRoutes.Value;
+
+    /// <summary>Whether the step may still keep two whole states alive, in order to compare their routes.</summary>
+    public bool IsDeferred { get; private set; }
+
+    /// <summary>The approximate memory that this step keeps alive, without those states.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Finds the changed routes, which releases both states, and updates <see cref="Bytes"/>.</summary>
+    public void CompareRoutes()
+    {
+        Bytes = RetainedMemory.Estimate(Changes) + EstimateRouteBytes(ChangedRoutes);
+        IsDeferred = false;
+    }
 
     /// <summary>Returns the changes that are visible in a view; null if there are none.</summary>
     public StateView? GetChangesFor(WatchView view) => view switch
@@ -42,6 +70,11 @@ internal sealed class FeedStep
         { Kind: WatchKind.Routes } => routeViewChanges.Value,
         _ => fullViewChanges.Value,
     };
+
+    // In the constructor, this lambda would share a closure with the others, and they would keep the states alive.
+    private static Lazy<ImmutableArray<EntityChange<ShardStatus>>> DeferComparison(
+        PlacementSnapshot before, PlacementSnapshot after, StateChanges changes) =>
+        new(() => RouteChanges.Find(before, after, changes));
 
     private static long EstimateRouteBytes(ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Watching;
@@ -14,7 +13,14 @@ internal sealed class WatchFeed
 {
     private const int MaxStepsPerLookup = 256;
 
+    // A deferred step keeps old states alive, which cost more memory as they age. So it stays deferred only this long.
+    // When many workers restart, the budget drops most steps sooner, and their routes are never compared.
+    private const long MaxDeferralMs = 5_000;
+
     private readonly long? maxBytes;
+
+    // The steps that are still deferred, oldest first. Only Record and its helpers use this queue.
+    private readonly Queue<FeedStep> deferredSteps = [];
 
     // Guards the fields below. Watchers read them, and only Record and its helpers change them.
     private readonly Lock sync = new();
@@ -124,17 +130,36 @@ internal sealed class WatchFeed
             return;
         }
 
-        var changedRoutes = RouteChanges.Find(latestState, snapshot, stateChanges);
-        var isVisibleToWatchers = stateChanges.Count > 0 || !changedRoutes.IsEmpty;
+        var step = new FeedStep(latestState, snapshot, stateChanges);
+        var isVisibleToWatchers = stateChanges.Count > 0 || !step.ChangedRoutes.IsEmpty;
         if (isVisibleToWatchers)
         {
-            AppendStep(new FeedStep(stateChanges, changedRoutes), snapshot);
-            return;
+            AppendStep(step, snapshot);
+        }
+        else
+        {
+            lock (sync)
+            {
+                latestState = snapshot;
+            }
         }
 
-        lock (sync)
+        CompareOverdueRoutes(snapshot);
+    }
+
+    private void CompareOverdueRoutes(PlacementSnapshot snapshot)
+    {
+        // One step may stay deferred, because that keeps only one old version of each worker's loads alive.
+        while (deferredSteps.Count > 1 && snapshot.ClockUnixMs - deferredSteps.Peek().UnixMs >= MaxDeferralMs)
         {
-            latestState = snapshot;
+            var step = deferredSteps.Dequeue();
+            var estimatedBytes = step.Bytes;
+            step.CompareRoutes();
+            lock (sync)
+            {
+                totalStepBytes += step.Bytes - estimatedBytes;
+                DropStepsBeyondBudget(snapshot);
+            }
         }
     }
 
@@ -144,6 +169,7 @@ internal sealed class WatchFeed
         lock (sync)
         {
             steps.Clear();
+            deferredSteps.Clear();
             totalStepBytes = 0;
             oldestRevision = snapshot.Revision;
             awaitedSignal = changeSignal;
@@ -156,6 +182,11 @@ internal sealed class WatchFeed
 
     private void AppendStep(FeedStep step, PlacementSnapshot snapshot)
     {
+        if (step.IsDeferred)
+        {
+            deferredSteps.Enqueue(step);
+        }
+
         TaskCompletionSource awaitedSignal;
         lock (sync)
         {
@@ -179,6 +210,10 @@ internal sealed class WatchFeed
             totalStepBytes -= oldest.Bytes;
             oldestRevision = oldest.Changes.Revision;
             steps.RemoveFirst();
+            if (oldest.IsDeferred)
+            {
+                _ = deferredSteps.Dequeue();
+            }
         }
     }
 }

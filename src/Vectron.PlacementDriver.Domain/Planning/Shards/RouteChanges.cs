@@ -54,7 +54,7 @@ public static class RouteChanges
             return [];
         }
 
-        var affectedIds = new SortedSet<ulong>();
+        var affectedIds = new List<ulong>(changes.Shards.Length);
 
         // The changed shards include every shard that a worker has gained or lost.
         foreach (var (previous, current) in changes.Shards)
@@ -68,11 +68,11 @@ public static class RouteChanges
             if (MayAffectRoutes(previous, current))
             {
                 var worker = current ?? previous;
-                affectedIds.UnionWith(worker!.Shards);
+                affectedIds.AddRange(worker!.ShardIds.AsSpan());
 
                 // A search-only worker can start or stop copying a shard without any change to that shard.
-                affectedIds.UnionWith(previous?.Copies ?? []);
-                affectedIds.UnionWith(current?.Copies ?? []);
+                affectedIds.AddRange(previous?.Copies ?? []);
+                affectedIds.AddRange(current?.Copies ?? []);
             }
         }
 
@@ -86,7 +86,24 @@ public static class RouteChanges
             }
         }
 
-        return affectedIds;
+        affectedIds.Sort();
+        return affectedIds.Where((id, position) => position == 0 || id != affectedIds[position - 1]);
+    }
+
+    /// <summary>Quickly estimates how many routes an entry's changes of shards and workers affect.</summary>
+    public static int EstimateCount(StateChanges changes)
+    {
+        var replicaCount = 0;
+        foreach (var (previous, current) in changes.Workers)
+        {
+            if (current is { Shards.IsEmpty: false } && MayAffectRoutes(previous, current))
+            {
+                replicaCount += current.Shards.Count;
+            }
+        }
+
+        // The changed shards are mostly those of the changed workers.
+        return Math.Max(replicaCount, changes.Shards.Length);
     }
 
     // Any change of a worker may affect routes, unless it is known to be irrelevant.
