@@ -82,7 +82,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         var readIndexHandler = new ReadIndexHandler(node);
         var forwarder = new ProposalForwarder(node, leaderMonitor, GetFeatureLevel);
         var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.MessageForFailedCall);
-        queue = new ProposalQueue(options.MaxQueue, time);
+        queue = new ProposalQueue(options.MaxQueue, time, command => ApplyCost.Of(command, placement.Current));
         batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
         barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.MessageForFailedCall, time);
 

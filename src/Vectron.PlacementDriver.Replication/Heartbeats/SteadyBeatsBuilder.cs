@@ -19,10 +19,10 @@ internal sealed class SteadyBeatsBuilder
     private const int MaxWorkersPerCommand = 4_096;
 
     /// <summary>
-    /// The approximate limit on the total size of the workers' load updates in one command. The command must reach each
-    /// follower in one piece, well within an election timeout.
+    /// The approximate limit on the total size of the workers' load updates in one command. That is about 7,000
+    /// replicas. Reads wait while the command is applied, so it must take only a few milliseconds.
     /// </summary>
-    private const int MaxBytesPerCommand = 3 << 20;
+    private const int MaxBytesPerCommand = 512 << 10;
 
     /// <summary>
     /// Minor changes in a worker's load are written only once in this many write intervals.
@@ -47,7 +47,7 @@ internal sealed class SteadyBeatsBuilder
     /// <summary>Forgets a worker that the state no longer has.</summary>
     public void Forget(ulong workerId) => minorWaitStartUnixMs.TryRemove(workerId, out _);
 
-    /// <summary>Builds a command with all data of all the workers, however large it gets.</summary>
+    /// <summary>Builds a command with all data of all the workers. The caller limits their number.</summary>
     public RecordSteadyBeats BuildWithAllData(IEnumerable<StoredAndBufferedWorker> workers, long unixMs) =>
         Build(workers, unixMs, maxBytes: long.MaxValue, shouldIncludeMinorChanges: _ => true);
 

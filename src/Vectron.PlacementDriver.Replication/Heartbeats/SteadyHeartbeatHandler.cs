@@ -18,7 +18,10 @@ internal sealed class SteadyHeartbeatHandler
     // It does not pause after a check that had at least this many callers.
     private const int BusyCallerCount = 64;
 
-    private static readonly TimeSpan BatchingPause = TimeSpan.FromMilliseconds(5);
+    // The pause grows with the number of workers. With few of them, a longer pause would gather no more heartbeats.
+    private const int MinPauseMs = 5;
+    private const int MaxPauseMs = 25;
+    private const int WorkersPerMsOfPause = 40;
 
     private readonly IConsensus node;
     private readonly Func<PlacementSnapshot> getState;
@@ -132,9 +135,9 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
-        // other proposal gets its own check immediately.
+        // other proposal gets its own check immediately, and so does one that is large enough already.
         var hasOtherProposals = steadyProposals.Count < proposals.Length;
-        var confirmedState = hasOtherProposals
+        var confirmedState = hasOtherProposals || proposals.Length >= BusyCallerCount
             ? await GetConfirmedStateAsync()
             : await leadershipChecks.JoinAsync(cancellationToken);
         if (confirmedState is null)
@@ -163,10 +166,16 @@ internal sealed class SteadyHeartbeatHandler
         return new HeartbeatAnswers(outcomes, confirmedState.AppliedIndex);
     }
 
-    private static TimeSpan GetPauseAfterCheck(int callerCount)
+    private TimeSpan GetPauseAfterCheck(int callerCount)
     {
-        var isBusy = callerCount >= BusyCallerCount;
-        return isBusy ? TimeSpan.Zero : BatchingPause;
+        if (callerCount >= BusyCallerCount)
+        {
+            return TimeSpan.Zero;
+        }
+
+        // A single node sends no message for a check, so a longer pause would save nothing.
+        var pauseMs = node.HasOneMember ? MinPauseMs : getState().Workers.Count / WorkersPerMsOfPause;
+        return TimeSpan.FromMilliseconds(Math.Clamp(pauseMs, MinPauseMs, MaxPauseMs));
     }
 
     private Worker? GetUpdatedWorkerIfSteady(PlacementSnapshot state, Command command, IdempotencyKey? key) =>

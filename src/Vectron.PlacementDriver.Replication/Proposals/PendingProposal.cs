@@ -27,6 +27,9 @@ internal sealed class PendingProposal : IDisposable
     /// <summary>The proposal's approximate size in a log entry.</summary>
     public int EstimatedBytes { get; }
 
+    /// <summary>The proposal's <see cref="ApplyCost"/>.</summary>
+    public long Cost { get; init; }
+
     /// <summary>
     /// Whether the proposal is a worker's heartbeat. Only a heartbeat may be held back, because its worker keeps
     /// serving in the meantime.

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
 /// <remarks>
-/// A follower forwards its batches to the leader. It keeps only one batch of workers' heartbeats in flight, because
-/// each batch costs the leader as much as several heartbeats.
+/// A follower forwards its batches to the leader. It keeps only one small batch of workers' heartbeats in flight,
+/// because each batch costs the leader as much as several heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -36,7 +36,7 @@ internal sealed partial class ProposalBatcher(
     private readonly CancellationTokenSource stopSource = new();
     private Task sendLoop = Task.CompletedTask;
 
-    // The sending of the latest batch that held only workers' heartbeats. Only the send loop uses this field.
+    // The sending of the latest small batch that held only workers' heartbeats. Only the send loop uses this field.
     private Task heartbeatSendTask = Task.CompletedTask;
 
     public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
@@ -120,7 +120,7 @@ internal sealed partial class ProposalBatcher(
     // The send loop has already taken a slot for this batch.
     private void StartNextBatch(CancellationToken cancellationToken)
     {
-        var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch);
+        var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch, ApplyCost.MaxPerEntry);
         if (batch.Count == 0)
         {
             slots.Release();
@@ -128,8 +128,9 @@ internal sealed partial class ProposalBatcher(
         }
 
         var hasOnlyHeartbeats = batch.TrueForAll(static pending => pending.IsWorkerHeartbeat);
+        var isSmall = batch.Sum(static pending => pending.Cost) <= ApplyCost.MaxPerEntry / 2;
         var sendTask = SendAndReleaseSlotAsync(batch, cancellationToken);
-        if (hasOnlyHeartbeats)
+        if (hasOnlyHeartbeats && isSmall)
         {
             heartbeatSendTask = sendTask;
         }

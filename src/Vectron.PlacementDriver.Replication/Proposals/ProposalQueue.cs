@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>A bounded first-in, first-out queue of proposals that are waiting to be sent.</summary>
-internal sealed class ProposalQueue(int capacity, TimeProvider time)
+/// <param name="capacity">The maximum number of proposals.</param>
+/// <param name="time">The clock.</param>
+/// <param name="getCost">Returns a command's <see cref="ApplyCost"/>; null if all commands are free.</param>
+internal sealed class ProposalQueue(int capacity, TimeProvider time, Func<Command, long>? getCost = null)
 {
     // Synchronous continuations let an idle batcher send a proposal on the caller's thread. Switching threads would
     // take longer than encoding the proposal.
@@ -51,6 +54,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         {
             TraceSpan = traceSpan,
             Deadline = deadline,
+            Cost = getCost?.Invoke(proposal.Command) ?? 0,
         };
 
         var totalBytes = AddToTotals(pending);
@@ -134,16 +138,20 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <summary>Dequeues proposals in order, skipping those whose callers have stopped waiting.</summary>
     /// <param name="maxCount">The maximum number of proposals to take.</param>
     /// <param name="maxBytes">The maximum total size in bytes; the first proposal alone may exceed this.</param>
-    public List<PendingProposal> Dequeue(int maxCount, long maxBytes = long.MaxValue)
+    /// <param name="maxCost">The maximum total cost; the first proposal alone may exceed this too.</param>
+    public List<PendingProposal> Dequeue(int maxCount, long maxBytes = long.MaxValue, long maxCost = long.MaxValue)
     {
         var batch = new List<PendingProposal>(Math.Min(maxCount, Count));
         var bytes = 0L;
+        var cost = 0L;
         while (batch.Count < maxCount && channel.Reader.TryPeek(out var next))
         {
             if (!IsCancelled(next))
             {
                 bytes += next.EstimatedBytes;
-                if (bytes > maxBytes && batch.Count > 0)
+                cost += next.Cost;
+                var exceedsLimit = bytes > maxBytes || cost > maxCost;
+                if (exceedsLimit && batch.Count > 0)
                 {
                     break;
                 }

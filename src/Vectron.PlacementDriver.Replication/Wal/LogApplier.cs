@@ -53,12 +53,13 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     /// <summary>
     /// Applies the committed entries. If another thread is already applying, that thread applies the new entries too.
     /// </summary>
-    public void Signal()
+    /// <param name="mustReturnSoon">Whether the caller applies only one entry, and the thread pool the rest.</param>
+    public void Signal(bool mustReturnSoon = false)
     {
         _ = Interlocked.Increment(ref signalCount);
         if (TryTakeApplyLock())
         {
-            _ = RunApplyLoopAsync();
+            _ = RunApplyLoopAsync(mustReturnSoon);
         }
     }
 
@@ -125,8 +126,9 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     private bool TryTakeApplyLock() => applyLock.Wait(millisecondsTimeout: 0);
 
     // The caller must have taken applyLock, which this method releases.
-    private async Task RunApplyLoopAsync()
+    private async Task RunApplyLoopAsync(bool mustReturnSoon)
     {
+        var firstIndex = AppliedIndex + 1;
         while (true)
         {
             var handledSignalCount = Volatile.Read(ref signalCount);
@@ -134,7 +136,15 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
             {
                 while (FindNextEntryToApply() is { } entry)
                 {
+                    // A backlog can last for seconds, so callers do not wait for its end.
+                    CompleteWaitersOnThreadPool();
                     var index = AppliedIndex + 1;
+                    if (mustReturnSoon && index > firstIndex)
+                    {
+                        mustReturnSoon = false;
+                        await Task.Yield();
+                    }
+
                     var payload = new ReadOnlySequence<byte>(entry.Payload);
                     await stateMachine.ApplyAsync(entry, index, payload, entry.Context, CancellationToken.None);
                     entry.Context = null; // The entry stays in the log, but what its proposer attached can be freed.
@@ -172,6 +182,22 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
 
     private void CompleteWaiters()
     {
+        if (TakeReadyWaiters() is { } readyWaiters)
+        {
+            Complete(readyWaiters);
+        }
+    }
+
+    private void CompleteWaitersOnThreadPool()
+    {
+        if (TakeReadyWaiters() is { } readyWaiters)
+        {
+            _ = ThreadPool.UnsafeQueueUserWorkItem(Complete, readyWaiters, preferLocal: false);
+        }
+    }
+
+    private List<Waiter>? TakeReadyWaiters()
+    {
         List<Waiter>? readyWaiters = null;
         lock (waiters)
         {
@@ -186,11 +212,11 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
             }
         }
 
-        if (readyWaiters is null)
-        {
-            return;
-        }
+        return readyWaiters;
+    }
 
+    private static void Complete(List<Waiter> readyWaiters)
+    {
         foreach (var waiter in readyWaiters)
         {
             _ = waiter.TrySetResult();

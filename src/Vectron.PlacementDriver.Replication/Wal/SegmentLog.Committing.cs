@@ -41,10 +41,11 @@ internal sealed partial class SegmentLog
             Volatile.Write(ref commitIndex, endIndex);
         }
 
-        // Signal applies the entries on the thread that calls it.
+        // Signal applies the entries on the thread that calls it. This thread may be reading a follower's answers, and
+        // the leader steps down if those seem late.
         if (shouldApplyInline)
         {
-            applier.Signal();
+            applier.Signal(mustReturnSoon: true);
         }
         else
         {

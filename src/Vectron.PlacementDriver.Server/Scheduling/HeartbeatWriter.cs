@@ -16,6 +16,12 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
     private long? lastCheckTimestamp;
 
     /// <inheritdoc/>
+    public bool RunsInBackground => true;
+
+    /// <inheritdoc/>
+    public bool HasMoreWork => lastCheckTimestamp is null;
+
+    /// <inheritdoc/>
     public Command? GetNextCommand()
     {
         var state = replication.Current;

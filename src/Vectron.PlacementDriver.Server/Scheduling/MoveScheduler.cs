@@ -18,6 +18,11 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </remarks>
 internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
+    // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
+    // number of shards. Repairs, drains and other urgent moves are still planned at each check.
+    private const int ShardsPerSecondOfRest = 2_000;
+    private const int MaxRestSeconds = 60;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     // Loads change slowly, and computing them scans every replica. So only one plan per interval considers loads.
@@ -29,6 +34,10 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     private long lastCheckTimestamp;
     private long? lastPlannedRevision;
     private long? lastLoadPlanTimestamp;
+    private long? restStartTimestamp;
+
+    /// <inheritdoc/>
+    public bool RunsInBackground => true;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -98,7 +107,29 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return null;
         }
 
+        if (IsBalancingResting(snapshot))
+        {
+            var moves = MovePlanner.PlanUrgentMoves(snapshot);
+            return moves.IsEmpty ? null : new StartMoves(moves);
+        }
+
         lastPlannedRevision = snapshot.Revision;
+        var command = PlanEverything(snapshot);
+
+        // Moves in progress may be all that holds back further balancing.
+        var isBalanced = command is null && snapshot.MovingShards.IsEmpty;
+        restStartTimestamp = isBalanced ? lastCheckTimestamp : null;
+        return command;
+    }
+
+    private bool IsBalancingResting(PlacementSnapshot snapshot)
+    {
+        var restSeconds = Math.Min(snapshot.Shards.Count / ShardsPerSecondOfRest, MaxRestSeconds);
+        return restStartTimestamp is { } start && time.GetElapsedTime(start).TotalSeconds < restSeconds;
+    }
+
+    private Command? PlanEverything(PlacementSnapshot snapshot)
+    {
         var isLoadPlanDue = lastLoadPlanTimestamp is not { } last || time.GetElapsedTime(last) >= LoadPlanInterval;
         if (isLoadPlanDue)
         {

@@ -22,12 +22,20 @@ internal sealed partial class SchedulerLoop(
 
     private readonly TaskState[] taskStates = [.. tasks.Select(task => new TaskState(task))];
 
-    /// <summary>Runs each task once.</summary>
+    /// <summary>Runs each task once. A background task is only started, unless it is still running.</summary>
     public async Task RunTasksAsync(CancellationToken stoppingToken)
     {
         foreach (var taskState in taskStates)
         {
-            await RunAsync(taskState, stoppingToken);
+            if (!taskState.ScheduledTask.RunsInBackground)
+            {
+                await RunAsync(taskState, stoppingToken);
+            }
+            else if (taskState.BackgroundRun.IsCompleted)
+            {
+                await taskState.BackgroundRun;
+                taskState.BackgroundRun = Task.Run(() => RunAsync(taskState, stoppingToken), stoppingToken);
+            }
         }
     }
 
@@ -48,7 +56,9 @@ internal sealed partial class SchedulerLoop(
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The node is stopping.
+            // The node is stopping. Background tasks log their own failures, so they can only throw a cancellation.
+            await Task.WhenAll(taskStates.Select(taskState => taskState.BackgroundRun))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -61,9 +71,13 @@ internal sealed partial class SchedulerLoop(
 
         try
         {
-            if (taskState.ScheduledTask.GetNextCommand() is { } command)
+            while (taskState.ScheduledTask.GetNextCommand() is { } command)
             {
-                await ProposeAsync(command, stoppingToken);
+                var isAccepted = await ProposeAsync(command, stoppingToken);
+                if (!isAccepted || !taskState.ScheduledTask.HasMoreWork)
+                {
+                    break;
+                }
             }
 
             // A refused command is no failure: the task has run, and the cluster has answered.
@@ -83,7 +97,8 @@ internal sealed partial class SchedulerLoop(
         }
     }
 
-    private async Task ProposeAsync(Command command, CancellationToken stoppingToken)
+    // Returns whether the command was accepted.
+    private async Task<bool> ProposeAsync(Command command, CancellationToken stoppingToken)
     {
         using var timeout = new CancellationTokenSource(ProposalTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
@@ -93,7 +108,7 @@ internal sealed partial class SchedulerLoop(
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
-            return;
+            return false;
         }
 
         var isTooFrequentToLog = command is RecordSteadyBeats or MarkWorkersSuspect;
@@ -101,6 +116,8 @@ internal sealed partial class SchedulerLoop(
         {
             Log.CarriedOut(logger, command.GetType().Name);
         }
+
+        return true;
     }
 
     private void HandleFailure(TaskState taskState)
@@ -127,6 +144,8 @@ internal sealed partial class SchedulerLoop(
         private long failureTimestamp;
 
         public IScheduledTask ScheduledTask => task;
+
+        public Task BackgroundRun { get; set; } = Task.CompletedTask;
 
         public string Name => task.GetType().Name;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 
@@ -21,6 +22,17 @@ public static class MovePlanner
     /// <returns>The moves in order of urgency; empty when nothing has to move or no further move may start.</returns>
     public static ImmutableArray<MoveStart> Plan(PlacementSnapshot snapshot, LoadMap? loads = null) =>
         Plan(new MovePlanning(snapshot, enforcesMoveLimits: true), loads);
+
+    /// <summary>
+    /// Plans the moves that may start now, except those that balance the workers or spread replicas over zones and
+    /// racks. That is much faster, because it does not scan all shards.
+    /// </summary>
+    public static ImmutableArray<MoveStart> PlanUrgentMoves(PlacementSnapshot snapshot)
+    {
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
+        AddFixes(planning, snapshot.MaySchedule, CheckerList.All.Where(checker => checker is not SpreadChecker));
+        return [.. planning.Moves];
+    }
 
     /// <summary>
     /// Makes a forecast: plans the moves that will eventually be needed, regardless of the limits on concurrent moves,
@@ -57,9 +69,10 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    private static void AddFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    private static void AddFixes(
+        MovePlanning planning, Func<SchedulingKind, bool> isAllowed, IEnumerable<Checker>? checkers = null)
     {
-        foreach (var checker in CheckerList.All)
+        foreach (var checker in checkers ?? CheckerList.All)
         {
             if (checker.FixedBy is not { } kind)
             {
