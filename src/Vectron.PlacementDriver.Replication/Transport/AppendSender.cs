@@ -346,13 +346,17 @@ internal sealed class AppendSender(
         }
     }
 
-    // A request needs its own copy, because the log may unmap the entry's pages after the read.
+    // A request needs its own copy from DotNext's log, which may unmap the entry's pages after the read. The payloads
+    // of SegmentLog never change.
     private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
-        var data = entry.TryGetMemory(out var memory)
-            ? ByteString.CopyFrom(memory.Span)
-            : UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(allocator: null, cancellationToken));
+        var data = entry switch
+        {
+            Wal.LogEntry own => UnsafeByteOperations.UnsafeWrap(own.Payload),
+            _ when entry.TryGetMemory(out var memory) => ByteString.CopyFrom(memory.Span),
+            _ => UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(allocator: null, cancellationToken)),
+        };
         var copy = new LogEntry { Term = entry.Term, Data = data, IsConfiguration = entry.IsConfiguration };
         if (entry.CommandId is { } id)
         {
