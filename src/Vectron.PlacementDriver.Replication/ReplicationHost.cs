@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -80,7 +81,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         heartbeats = new SteadyHeartbeatHandler(node, () => placement.Current, clock, BufferedHeartbeats, time);
         var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats);
         var readIndexHandler = new ReadIndexHandler(node);
-        var forwarder = new ProposalForwarder(node, leaderMonitor, GetFeatureLevel);
+        var forwarder = new ProposalForwarder(
+            node, leaderMonitor, GetFeatureLevel, () => BufferedHeartbeats.Delay.GetRecentMs(clock.NowUnixMs));
         var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.MessageForFailedCall);
         queue = new ProposalQueue(options.MaxQueue, time, command => ApplyCost.Of(command, placement.Current));
         batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
@@ -181,10 +183,26 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return heartbeatResult;
         }
 
-        var proposal = new Proposal(Guid.CreateVersion7(), command, key);
-        using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
-        var applied = await pending.Completion;
-        return new CommittedCommand(applied.Outcome, placement.Current);
+        var startTimestamp = time.GetTimestamp();
+        try
+        {
+            var proposal = new Proposal(Guid.CreateVersion7(), command, key);
+            using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
+            var applied = await pending.Completion;
+            return new CommittedCommand(applied.Outcome, placement.Current);
+        }
+        catch (ReplicationException e) when (command is RecordHeartbeat && e.Kind == ReplicationFailure.Overloaded)
+        {
+            BufferedHeartbeats.RecordRefusal(clock.NowUnixMs);
+            throw;
+        }
+        finally
+        {
+            if (command is RecordHeartbeat)
+            {
+                heartbeats.RecordDelay((long)time.GetElapsedTime(startTimestamp).TotalMilliseconds);
+            }
+        }
     }
 
     /// <inheritdoc/>

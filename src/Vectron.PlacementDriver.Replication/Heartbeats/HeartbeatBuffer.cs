@@ -30,6 +30,17 @@ public sealed class HeartbeatBuffer
     /// </summary>
     public event Action<RecordHeartbeat>? Received;
 
+    /// <summary>How long heartbeats wait before they reach this buffer or the log.</summary>
+    internal HeartbeatDelay Delay { get; } = new();
+
+    /// <summary>Records that this node has refused a heartbeat under overload. Its sender is not known.</summary>
+    public void RecordRefusal(long unixMs) => Delay.Record(HeartbeatDelay.MaxMs, unixMs);
+
+    /// <summary>
+    /// The time up to which heartbeats have reached the leader. It is the given time, unless a node is overloaded.
+    /// </summary>
+    public long GetHeardUntilUnixMs(long unixMs) => unixMs - Delay.GetRecentMs(unixMs);
+
     /// <summary>
     /// How far a worker's stored heartbeat time may lag behind its latest heartbeat: a third of the unhealthy timeout,
     /// but at most 10 s.

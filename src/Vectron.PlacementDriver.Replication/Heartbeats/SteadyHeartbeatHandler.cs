@@ -37,7 +37,7 @@ internal sealed class SteadyHeartbeatHandler
         this.clock = clock;
         this.buffer = buffer;
         leadershipChecks = new RequestCoalescer<PlacementSnapshot?>(
-            GetConfirmedStateAsync, GetPauseAfterCheck, time, callersThatEndPause: BusyCallerCount);
+            RunSharedCheckAsync, GetPauseAfterCheck, time, callersThatEndPause: BusyCallerCount);
     }
 
     /// <summary>
@@ -166,6 +166,16 @@ internal sealed class SteadyHeartbeatHandler
         return new HeartbeatAnswers(outcomes, confirmedState.AppliedIndex);
     }
 
+    /// <summary>Records how long a heartbeat has waited, on this node or on a follower.</summary>
+    public void RecordDelay(long delayMs)
+    {
+        // Almost all delays are short, and those need neither the clock nor a lock.
+        if (delayMs >= HeartbeatDelay.MinMs)
+        {
+            buffer.Delay.Record(delayMs, clock.NowUnixMs);
+        }
+    }
+
     private TimeSpan GetPauseAfterCheck(int callerCount)
     {
         if (callerCount >= BusyCallerCount)
@@ -180,6 +190,19 @@ internal sealed class SteadyHeartbeatHandler
 
     private Worker? GetUpdatedWorkerIfSteady(PlacementSnapshot state, Command command, IdempotencyKey? key) =>
         buffer.Evaluate(state, command, key, clock.NowUnixMs);
+
+    private async Task<PlacementSnapshot?> RunSharedCheckAsync()
+    {
+        buffer.Delay.BeginCheck(clock.NowUnixMs);
+        try
+        {
+            return await GetConfirmedStateAsync();
+        }
+        finally
+        {
+            buffer.Delay.EndCheck(clock.NowUnixMs);
+        }
+    }
 
     // Runs one leadership check. Returns null if this node is not the leader.
     private async Task<PlacementSnapshot?> GetConfirmedStateAsync()

@@ -25,6 +25,7 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
     public async Task<ProposeResponse> HandleAsync(ProposeRequest request, CancellationToken cancellationToken)
     {
         var proposals = DecodeProposals(request.Proposals.Memory);
+        heartbeats.RecordDelay(request.HeartbeatDelayMs);
         var heartbeatAnswers = await heartbeats.AnswerBatchAsync(proposals, cancellationToken);
         if (heartbeatAnswers is null)
         {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using DotNext.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
@@ -11,7 +12,8 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
 /// <summary>Forwards a follower's batch to the leader, and waits until this node has applied it.</summary>
-internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMonitor, Func<int> getFeatureLevel)
+internal sealed class ProposalForwarder(
+    IConsensus node, LeaderMonitor leaderMonitor, Func<int> getFeatureLevel, Func<long> getHeartbeatDelayMs)
 {
     /// <summary>
     /// How long to wait for the leader's response. If the leader has no quorum, the call fails long before this
@@ -28,13 +30,11 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
             return (SendResult.NotAppended, null);
         }
 
-        var encoded = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals(proposals, getFeatureLevel(), encoded);
+        var request = new ProposeRequest { Proposals = Encode(proposals), HeartbeatDelayMs = getHeartbeatDelayMs() };
         try
         {
             // Stop waiting when the leader changes, because the old leader may hang.
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaderMonitor.LeaderChangedToken);
-            var request = new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(encoded.WrittenMemory) };
             var response = await leader.ProposeAsync(request, CallTimeout, linked.Token);
             var outcomes = CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(response.Outcomes.Memory));
             await node.WaitForApplyAsync(response.Index, cancellationToken).AsTask().WaitAsync(leaderMonitor.StoppedToken);
@@ -49,6 +49,13 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
             // The leader may have appended the batch, but this node has not seen it applied.
             return (SendResult.Unknown, null);
         }
+    }
+
+    private ByteString Encode(ImmutableArray<Proposal> proposals)
+    {
+        using var buffer = new PoolingArrayBufferWriter<byte>();
+        CommandBatchCodec.WriteProposals(proposals, getFeatureLevel(), buffer);
+        return ByteString.CopyFrom(buffer.WrittenMemory.Span);
     }
 
     /// <summary>Returns true if the leader refused the batch or if the call never left this node.</summary>

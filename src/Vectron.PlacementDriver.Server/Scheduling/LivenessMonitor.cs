@@ -51,24 +51,24 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
 
     private Command? FindCommand(CommandKind kind, PlacementSnapshot snapshot)
     {
-        var nowUnixMs = observationPeriod.NowUnixMs;
+        var untilUnixMs = observationPeriod.HeardUntilUnixMs;
         var observedSinceUnixMs = observationPeriod.SinceUnixMs;
         switch (kind)
         {
             case CommandKind.MarkWorkersUnhealthy:
-                var seeminglySilent = LivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs);
+                var seeminglySilent = LivenessCheck.FindSilent(snapshot, untilUnixMs, observedSinceUnixMs);
                 var silent = replication.BufferedHeartbeats.FilterStillSilent(snapshot, seeminglySilent);
                 return silent.IsEmpty ? null : new MarkWorkersUnhealthy(silent);
             case CommandKind.MarkWorkersDown:
-                var seeminglyDown = LivenessCheck.FindDown(snapshot, nowUnixMs, observedSinceUnixMs);
+                var seeminglyDown = LivenessCheck.FindDown(snapshot, untilUnixMs, observedSinceUnixMs);
                 var down = replication.BufferedHeartbeats.FilterStillSilent(snapshot, seeminglyDown);
                 return down.IsEmpty ? null : new MarkWorkersDown(down);
             case CommandKind.ForgetWorkers:
-                var forgettable = LivenessCheck.FindForgettable(snapshot, nowUnixMs, observedSinceUnixMs);
+                var forgettable = LivenessCheck.FindForgettable(snapshot, untilUnixMs, observedSinceUnixMs);
                 return forgettable.IsEmpty ? null : new ForgetWorkers(forgettable);
             case CommandKind.MarkRerankersSilent:
             default:
-                var silentRerankers = RerankerLivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs);
+                var silentRerankers = RerankerLivenessCheck.FindSilent(snapshot, untilUnixMs, observedSinceUnixMs);
                 return silentRerankers.IsEmpty ? null : new MarkRerankersSilent(silentRerankers);
         }
     }

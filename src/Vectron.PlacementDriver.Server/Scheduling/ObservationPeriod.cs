@@ -19,6 +19,9 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
     /// <summary>The cluster's time at the last check, in Unix milliseconds.</summary>
     public long NowUnixMs { get; private set; }
 
+    /// <summary>The time up to which silence counts: <see cref="NowUnixMs"/>, less the driver's own delay.</summary>
+    public long HeardUntilUnixMs { get; private set; }
+
     /// <summary>When the current period began, in Unix milliseconds.</summary>
     public long SinceUnixMs { get; private set; }
 
@@ -54,6 +57,7 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
         term = status.Term;
         lastCheckTimestamp = time.GetTimestamp();
         NowUnixMs = now;
+        HeardUntilUnixMs = replication.BufferedHeartbeats.GetHeardUntilUnixMs(now);
         return true;
     }
 

@@ -26,11 +26,12 @@ internal sealed class SuspectMonitor(IReplicationHost replication, TimeProvider 
             return null;
         }
 
-        var candidates = LivenessCheck.FindSuspect(state, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs);
+        var untilUnixMs = observationPeriod.HeardUntilUnixMs;
+        var candidates = LivenessCheck.FindSuspect(state, untilUnixMs, observationPeriod.SinceUnixMs);
 
         // Check each candidate again with the time in the leader's heartbeat buffer. Steady heartbeats reach the log
         // late, so the time in the state may be older than the timeout even for a live worker.
-        var cutoffUnixMs = observationPeriod.NowUnixMs - state.Settings.GetSuspectAfterMs();
+        var cutoffUnixMs = untilUnixMs - state.Settings.GetSuspectAfterMs();
         var silent = candidates
             .Select(replication.BufferedHeartbeats.WithLatestHeartbeat)
             .Where(worker => worker.LastHeartbeatUnixMs <= cutoffUnixMs)

@@ -36,14 +36,15 @@ internal sealed class AdmissionLimiters
     public AdmissionRule? FindRule(string path) => rules.GetValueOrDefault(path);
 
     // Bulk calls are those that can safely be retried later. Heartbeats are not bulk calls, because a worker whose
-    // heartbeats are refused would be declared down.
+    // heartbeats are refused would be declared down in the end.
     private AdmissionRule CreateRule(string method) => method switch
     {
         nameof(PlacementService.PlacementServiceBase.CreateCollection)
             or nameof(PlacementService.PlacementServiceBase.DeleteCollection)
             or nameof(PlacementService.PlacementServiceBase.Rebalance) => new AdmissionRule(writes, IsBulk: true),
+        nameof(PlacementService.PlacementServiceBase.Heartbeat) =>
+            new AdmissionRule(writes, IsBulk: false, IsHeartbeat: true),
         nameof(PlacementService.PlacementServiceBase.RegisterWorker)
-            or nameof(PlacementService.PlacementServiceBase.Heartbeat)
             or nameof(PlacementService.PlacementServiceBase.DrainWorker)
             or nameof(PlacementService.PlacementServiceBase.RemoveWorker)
             or nameof(PlacementService.PlacementServiceBase.RegisterReranker)

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Security;
 
@@ -11,10 +12,12 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 internal sealed class LoadSheddingMiddleware
 {
     private readonly AdmissionLimiters limiters;
+    private readonly IReplicationHost replication;
 
-    public LoadSheddingMiddleware(AdmissionLimiters limiters, IMeterFactory meters)
+    public LoadSheddingMiddleware(AdmissionLimiters limiters, IReplicationHost replication, IMeterFactory meters)
     {
         this.limiters = limiters;
+        this.replication = replication;
         meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
             "vectron.pd.rpc.shed",
             () => limiters.All.Select(MeasureRefusals),
@@ -35,6 +38,11 @@ internal sealed class LoadSheddingMiddleware
         if (refusal is null)
         {
             return next(context);
+        }
+
+        if (rule!.IsHeartbeat)
+        {
+            replication.BufferedHeartbeats.RecordRefusal(replication.NowUnixMs);
         }
 
         RefusalResponse.WriteGrpc(context.Response, refusal);

@@ -17,7 +17,7 @@ public sealed class ShardLineReaderTests
         """{"shard":{"id":1,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":3,"replicas":[3,1,2],"bootstrapMembers":[3,1,2],"placementReason":["replicasPlaced",3,3,5,0]}}""";
 
     private const string ShardWithLeaderLine =
-        """{"shard":{"id":2,"collection":"d\u00F6cs","dimension":4,"distance":"cosine","range":{"start":10,"end":18446744073709551615},"epoch":7,"replicationFactor":2,"replicas":[3,4],"bootstrapMembers":[3,1],"bootstrapped":true,"leaderId":4,"leaderViews":[4,4],"placementReason":"as wished"}}""";
+        """{"shard":{"id":2,"collection":"d\u00F6cs","dimension":4,"distance":"cosine","range":{"start":10,"end":18446744073709551615},"epoch":7,"replicationFactor":2,"replicas":[3,4],"bootstrapMembers":[3,1],"bootstrapped":true,"startedBy":[3],"leaderId":4,"leaderViews":[4,4],"placementReason":"as wished"}}""";
 
     private const string UnsupportedShardLine =
         """{"shard":{"id":3,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":1,"replicas":[1],"bootstrapMembers":[1],"preferredLeaderId":1}}""";

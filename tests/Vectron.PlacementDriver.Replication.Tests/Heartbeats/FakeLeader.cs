@@ -13,6 +13,9 @@ internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
     /// <summary>The read index that each leadership check waits for.</summary>
     public Task<long?> Proof { get; init; } = Task.FromResult<long?>(0);
 
+    /// <summary>Completes when the first leadership check begins.</summary>
+    public TaskCompletionSource ProofRequested { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     public bool IsLeader => true;
 
     public bool HasOneMember => false;
@@ -25,8 +28,11 @@ internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 
     public CancellationToken Lifetime => CancellationToken.None;
 
-    public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken) =>
-        new(Proof);
+    public ValueTask<long?> ProveLeadershipAsync(TermWitness witness, CancellationToken cancellationToken)
+    {
+        _ = ProofRequested.TrySetResult();
+        return new(Proof);
+    }
 
     public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 

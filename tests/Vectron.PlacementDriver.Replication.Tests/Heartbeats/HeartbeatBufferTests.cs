@@ -125,7 +125,7 @@ public sealed class HeartbeatBufferTests
     [Fact]
     public void BuildDueCommand_WithLargeLoadReports_SplitsTheReportsAcrossLogEntries()
     {
-        ImmutableArray<ShardLoad> loads = [.. Enumerable.Range(1, 10_000).Select(id => new ShardLoad((ulong)id, 1, 1))];
+        ImmutableArray<ShardLoad> loads = [.. Enumerable.Range(1, 2_000).Select(id => new ShardLoad((ulong)id, 1, 1))];
         var workers = Enumerable.Range(1, 8).Select(id => machine.Current.Workers[WorkerId] with { Id = (ulong)id }).ToArray();
         machine.Restore(machine.Current with { Workers = workers.Aggregate(machine.Current.Workers, (all, worker) => all.SetItem(worker.Id, worker)) });
         unixMs += IntervalMs;
@@ -136,7 +136,7 @@ public sealed class HeartbeatBufferTests
         {
             round.Should().BeLessThan(workers.Length, "each command should write at least one worker");
             HeartbeatBuffer.IsFull(dueCommand).Should().Be(writtenWorkerIds.Count + dueCommand.WorkerIds.Length < 8);
-            dueCommand.EstimateBytes().Should().BeLessThan(5 << 20, "a larger log entry could take so long to replicate that an election starts");
+            dueCommand.EstimateBytes().Should().BeLessThan(1 << 20, "a larger log entry could take so long to replicate that an election starts");
             writtenWorkerIds.AddRange(dueCommand.Loads.Select(load => load.WorkerId));
             Apply(dueCommand);
         }

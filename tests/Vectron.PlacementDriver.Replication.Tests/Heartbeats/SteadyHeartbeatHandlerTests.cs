@@ -10,6 +10,8 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Tests.Proposals;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
@@ -97,6 +99,45 @@ public sealed class SteadyHeartbeatHandlerTests
 
         await FluentActions.Awaiting(() => expiring).Should().ThrowAsync<OperationCanceledException>();
         (await recorded.Task.WaitAsync(Eventually.Limit)).Should().Be(1);
+    }
+
+    [Theory]
+    [InlineData(2_999, 0)]
+    [InlineData(8_000, 8_000)]
+    [InlineData(long.MaxValue, 60_000)]
+    public async Task DelayOnAFollower_ExtendsTheTimeoutsForAWhile(long delayMs, long extensionMs)
+    {
+        const long LaterUnixMs = LastHeartbeatUnixMs + 12_000;
+        var leader = CreateLeader(silentMs: 0);
+        var follower = new ForwardingFollower(request => leader.Forwarded.HandleAsync(request, CancellationToken.None));
+        using var leaderMonitor = new LeaderMonitor();
+        var forwarder = new ProposalForwarder(follower, leaderMonitor, () => FeatureLevels.Newest, () => delayMs);
+
+        _ = await forwarder.ForwardAsync([new Proposal(Guid.NewGuid(), heartbeat)], CancellationToken.None);
+
+        leader.Buffer.GetHeardUntilUnixMs(LastHeartbeatUnixMs).Should().Be(LastHeartbeatUnixMs - extensionMs);
+        leader.Buffer.GetHeardUntilUnixMs(LaterUnixMs).Should().Be(LaterUnixMs);
+    }
+
+    [Fact]
+    public async Task Silence_WhileHeartbeatsWaitForTheLeader_DoesNotCount()
+    {
+        var proof = new TaskCompletionSource<long?>();
+        var node = new FakeLeader(machine) { Proof = proof.Task };
+        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs));
+        var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
+        var buffer = new HeartbeatBuffer();
+        var leader = new SteadyHeartbeatHandler(node, () => machine.Current, clock, buffer, TimeProvider.System);
+        var answer = leader.TryAnswerAsync(heartbeat, key: null).AsTask();
+        await node.ProofRequested.Task.WaitAsync(Eventually.Limit);
+
+        time.Advance(TimeSpan.FromSeconds(20));
+        var heardUntilWhileWaiting = buffer.GetHeardUntilUnixMs(clock.NowUnixMs);
+        proof.SetResult(0);
+        _ = await answer.WaitAsync(Eventually.Limit);
+
+        heardUntilWhileWaiting.Should().Be(LastHeartbeatUnixMs);
+        buffer.GetHeardUntilUnixMs(clock.NowUnixMs).Should().Be(LastHeartbeatUnixMs);
     }
 
     private static Task<ProposeResponse> ForwardAsync(ForwardedProposalHandler leader, params Command[] commands)

@@ -28,7 +28,8 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
     public ProposalBatcher CreateBatcher(ProposalQueue queue, LeaderMonitor leaderMonitor, TimeProvider time)
     {
         var committer = new BatchCommitter(this, new ClusterClock(time, () => 0), () => PlacementSnapshot.Empty, new HeartbeatBuffer());
-        var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => 1), () => "no leader");
+        var forwarder = new ProposalForwarder(this, leaderMonitor, () => 1, () => 0);
+        var router = new ProposalRouter(this, committer, forwarder, () => "no leader");
         return new ProposalBatcher(queue, router, leaderMonitor, time, NullLogger.Instance);
     }
 

@@ -21,11 +21,13 @@ public sealed class HeartbeatForwardingTests : IAsyncDisposable
     private readonly Channel<Batch> unreadBatches = Channel.CreateUnbounded<Batch>();
     private readonly ConcurrentQueue<Batch> allBatches = [];
     private readonly LeaderMonitor leaderMonitor = new();
-    private readonly ProposalQueue queue = new(100, TimeProvider.System);
+    private readonly ProposalQueue queue;
     private readonly ProposalBatcher batcher;
+    private long costPerCommand;
 
     public HeartbeatForwardingTests()
     {
+        queue = new ProposalQueue(100, TimeProvider.System, _ => costPerCommand);
         batcher = new ForwardingFollower(HandleProposeAsync).CreateBatcher(queue, leaderMonitor, TimeProvider.System);
         batcher.Start();
     }
@@ -51,6 +53,23 @@ public sealed class HeartbeatForwardingTests : IAsyncDisposable
         firstBatch.Proposals.Should().ContainSingle();
         secondBatch.Proposals.Select(proposal => ((RecordHeartbeat)proposal.Command).WorkerId).Should().Equal(2, 3, 4);
         await Task.WhenAll(heartbeats.Select(pending => pending.Completion)).WaitAsync(TestWait.Timeout);
+    }
+
+    [Fact]
+    public async Task CostlyHeartbeats_AreSentInSeveralBatchesAtOnce()
+    {
+        using var inFlight = Enqueue(CreateHeartbeat(1));
+        var firstBatch = await ReadNextBatchAsync();
+        costPerCommand = ApplyCost.MaxPerEntry / 2;
+        for (var id = 2UL; id <= 5; id++)
+        {
+            _ = Enqueue(CreateHeartbeat(id));
+        }
+
+        firstBatch.Respond();
+
+        (await ReadNextBatchAsync()).Proposals.Should().HaveCount(2);
+        (await ReadNextBatchAsync()).Proposals.Should().HaveCount(2);
     }
 
     [Fact]

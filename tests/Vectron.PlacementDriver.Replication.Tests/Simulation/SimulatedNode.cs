@@ -42,7 +42,8 @@ internal sealed class SimulatedNode : IConsensus
         Proposals = new ForwardedProposalHandler(committer, new SteadyHeartbeatHandler(this, () => Placement.Current, clock, heartbeats, Time));
         ReadIndex = new ReadIndexHandler(this);
         Queue = new ProposalQueue(QueueCapacity, Time);
-        var router = new ProposalRouter(this, committer, new ProposalForwarder(this, leaderMonitor, () => Placement.Current.FeatureLevel), () => "no leader");
+        var forwarder = new ProposalForwarder(this, leaderMonitor, () => Placement.Current.FeatureLevel, () => 0);
+        var router = new ProposalRouter(this, committer, forwarder, () => "no leader");
         batcher = new ProposalBatcher(Queue, router, leaderMonitor, Time, NullLogger.Instance);
         barrier = new ReadBarrier(this, Placement, leaderMonitor, () => "no leader", Time);
         Raft.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged();

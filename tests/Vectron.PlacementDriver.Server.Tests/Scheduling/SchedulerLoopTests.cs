@@ -37,6 +37,44 @@ public sealed class SchedulerLoopTests
     }
 
     [Fact]
+    public async Task Run_WhilePlanningTakesVeryLong_FindsSilentWorkersInTime()
+    {
+        var replication = CreateHostWithOneWorker();
+        var planningEnds = new TaskCompletionSource();
+        var planner = new BlockedTask(planningEnds.Task);
+        using var loop = CreateLoop(replication, planner, new SuspectMonitor(replication, time));
+
+        await RunForAsync(loop, seconds: 12);
+        planningEnds.SetResult();
+
+        replication.Current.Workers[1].IsSuspect.Should().BeTrue();
+        planner.CallCount.Should().BeLessThan(2, "a task never runs beside itself");
+    }
+
+    [Theory]
+    [InlineData(55, 0, false)]
+    [InlineData(55, 13, true)]
+    [InlineData(92, 0, true)]
+    public async Task Run_WhileHeartbeatsAreRefused_BlamesAWorkerOnlyAfterALongSilence(
+        int overloadedSeconds, int normalSeconds, bool isBlamed)
+    {
+        var replication = CreateHostWithOneWorker();
+        using var loop = CreateLoop(
+            replication, new SuspectMonitor(replication, time), new LivenessMonitor(replication, time));
+
+        for (var second = 0; second < overloadedSeconds; second++)
+        {
+            replication.BufferedHeartbeats.RecordRefusal(replication.NowUnixMs);
+            await RunForAsync(loop, seconds: 1);
+        }
+
+        await RunForAsync(loop, normalSeconds);
+
+        var worker = replication.Current.Workers[1];
+        (worker.Suspected == true, !worker.Healthy).Should().Be((isBlamed, isBlamed));
+    }
+
+    [Fact]
     public async Task Loop_PollsQuicklyOnlyUntilTheClusterIsInitialized()
     {
         var clock = new DelayRecordingClock();
@@ -52,6 +90,39 @@ public sealed class SchedulerLoopTests
 
         delayWhileNew.Should().BeLessThan(PollInterval / 10);
         delayAfterwards.Should().Be(PollInterval);
+    }
+
+    private InMemoryReplicationHost CreateHostWithOneWorker()
+    {
+        var replication = new InMemoryReplicationHost(time);
+        replication.Restore(BusyFleet.Create(workerCount: 1, shardCount: 1, replication.NowUnixMs));
+        return replication;
+    }
+
+    private SchedulerLoop CreateLoop(InMemoryReplicationHost replication, params IScheduledTask[] tasks) =>
+        new(tasks, replication, time, NullLogger<SchedulerLoop>.Instance);
+
+    private async Task RunForAsync(SchedulerLoop loop, int seconds)
+    {
+        for (var elapsed = TimeSpan.Zero; elapsed.TotalSeconds < seconds; elapsed += PollInterval)
+        {
+            await loop.RunTasksAsync(CancellationToken.None);
+            time.Advance(PollInterval);
+        }
+    }
+
+    private sealed class BlockedTask(Task end) : IScheduledTask
+    {
+        public int CallCount { get; private set; }
+
+        public bool RunsInBackground => true;
+
+        public Command? GetNextCommand()
+        {
+            CallCount++;
+            _ = end.Wait(Eventually.Limit);
+            return null;
+        }
     }
 
     private sealed class DelayRecordingClock : FakeTimeProvider

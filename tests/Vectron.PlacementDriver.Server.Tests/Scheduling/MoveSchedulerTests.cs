@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
+
+/// <summary>Tests which moves wait while balancing rests. With 4,000 shards, it rests for two seconds.</summary>
+public sealed class MoveSchedulerTests
+{
+    private const int WorkerCount = 12;
+
+    private static readonly PlacementSnapshot Balanced = BusyFleet.Create(WorkerCount, shardCount: 4_000);
+
+    private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeMilliseconds(Balanced.ClockUnixMs));
+    private readonly InMemoryReplicationHost replication;
+    private readonly MoveScheduler scheduler;
+
+    public MoveSchedulerTests()
+    {
+        replication = new InMemoryReplicationHost(time);
+        replication.Restore(Balanced);
+        scheduler = new MoveScheduler(replication, time);
+        _ = scheduler.GetNextCommand();
+        time.Advance(TimeSpan.FromHours(1));
+        scheduler.GetNextCommand().Should().BeNull();
+    }
+
+    [Fact]
+    public void Repair_StartsAtTheNextCheck()
+    {
+        replication.Apply(new MarkWorkersDown([new SilentWorker(1, Balanced.ClockUnixMs)]));
+
+        PlanAfterOneSecond().Should().NotBeEmpty().And.OnlyContain(move => move.SourceId == 1);
+    }
+
+    [Fact]
+    public void Drain_StartsAtTheNextCheck()
+    {
+        replication.Apply(new DrainWorker(1));
+
+        PlanAfterOneSecond().Should().NotBeEmpty().And.OnlyContain(move => move.Kind == MoveKind.Drain);
+    }
+
+    [Fact]
+    public void Balancing_StartsAfterTheRest_EvenWithoutAnotherChange()
+    {
+        const ulong NewWorkerId = WorkerCount + 1;
+        replication.Apply(BusyFleet.CreateRegistration(NewWorkerId));
+        replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, NewWorkerId));
+
+        PlanAfterOneSecond().Should().BeEmpty();
+        PlanAfterOneSecond().Should().NotBeEmpty().And.OnlyContain(move => move.TargetId == NewWorkerId);
+    }
+
+    private MoveStart[] PlanAfterOneSecond()
+    {
+        time.Advance(TimeSpan.FromSeconds(1));
+        return scheduler.GetNextCommand() is StartMoves start ? [.. start.Moves] : [];
+    }
+}
