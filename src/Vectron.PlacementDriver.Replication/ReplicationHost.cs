@@ -178,14 +178,15 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         using var span = ReplicationTracing.Source.StartActivity("propose");
         span?.SetTag("vectron.command", command.GetType().Name);
-        if (await heartbeats.TryAnswerAsync(command, key, deadline, cancellationToken) is { } heartbeatResult)
-        {
-            return heartbeatResult;
-        }
-
         var startTimestamp = time.GetTimestamp();
+        var startTerm = node.Term;
         try
         {
+            if (await heartbeats.TryAnswerAsync(command, key, deadline, cancellationToken) is { } heartbeatResult)
+            {
+                return heartbeatResult;
+            }
+
             var proposal = new Proposal(Guid.CreateVersion7(), command, key);
             using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
             var applied = await pending.Completion;
@@ -198,7 +199,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         }
         finally
         {
-            if (command is RecordHeartbeat)
+            // A wait for an election is left out, because a new leader restarts its timeouts anyway.
+            if (command is RecordHeartbeat && node.Term == startTerm)
             {
                 heartbeats.RecordDelay((long)time.GetElapsedTime(startTimestamp).TotalMilliseconds);
             }

@@ -34,7 +34,7 @@ public sealed class HeartbeatBuffer
     internal HeartbeatDelay Delay { get; } = new();
 
     /// <summary>Records that this node has refused a heartbeat under overload. Its sender is not known.</summary>
-    public void RecordRefusal(long unixMs) => Delay.Record(HeartbeatDelay.MaxMs, unixMs);
+    public void RecordRefusal(long unixMs) => Delay.RecordRefusal(unixMs);
 
     /// <summary>
     /// The time up to which heartbeats have reached the leader. It is the given time, unless a node is overloaded.

@@ -11,7 +11,7 @@ internal sealed class HeartbeatDelay
     public const long MinMs = 3_000;
 
     /// <summary>The limit ensures that even a node that stays overloaded finds dead workers in the end.</summary>
-    public const long MaxMs = 60_000;
+    private const long MaxMs = 60_000;
 
     // A delay counts until its window and the next have ended. That is longer than a worker's heartbeat interval.
     private const long WindowMs = 6_000;
@@ -20,6 +20,10 @@ internal sealed class HeartbeatDelay
     private long window;
     private long longestInWindowMs;
     private long longestInPreviousWindowMs;
+
+    // The latest series of refusals. A pause of a whole window ends a series.
+    private long firstRefusalUnixMs;
+    private long lastRefusalUnixMs;
 
     // When the leadership check that heartbeats are waiting for began; null if none is running.
     private long? checkStartUnixMs;
@@ -31,6 +35,22 @@ internal sealed class HeartbeatDelay
         {
             AdvanceWindow(nowUnixMs);
             longestInWindowMs = Math.Max(longestInWindowMs, delayMs);
+        }
+    }
+
+    /// <summary>Records a refused heartbeat. Its worker may have been refused since the series began.</summary>
+    public void RecordRefusal(long nowUnixMs)
+    {
+        lock (sync)
+        {
+            if (nowUnixMs - lastRefusalUnixMs >= WindowMs)
+            {
+                firstRefusalUnixMs = nowUnixMs;
+            }
+
+            lastRefusalUnixMs = nowUnixMs;
+            var nextAttemptUnixMs = nowUnixMs + WindowMs;
+            Record(nextAttemptUnixMs - firstRefusalUnixMs, nowUnixMs);
         }
     }
 

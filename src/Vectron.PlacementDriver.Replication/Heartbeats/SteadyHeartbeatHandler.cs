@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
@@ -28,6 +29,7 @@ internal sealed class SteadyHeartbeatHandler
     private readonly ClusterClock clock;
     private readonly HeartbeatBuffer buffer;
     private readonly RequestCoalescer<PlacementSnapshot?> leadershipChecks;
+    private readonly HeartbeatWorkLimiter limiter = new();
 
     /// <summary>Creates the heartbeat handler for a node.</summary>
     public SteadyHeartbeatHandler(IConsensus node, Func<PlacementSnapshot> getState, ClusterClock clock, HeartbeatBuffer buffer, TimeProvider time)
@@ -59,9 +61,8 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
-        var localState = getState();
         var term = node.LeadershipTerm;
-        var worker = GetUpdatedWorkerIfSteady(localState, command, key);
+        var (state, worker) = await EvaluateInTurnAsync(heartbeat, key);
         if (worker is null)
         {
             return null;
@@ -73,10 +74,11 @@ internal sealed class SteadyHeartbeatHandler
             return null;
         }
 
-        var hasStateChanged = !ReferenceEquals(confirmedState, localState);
+        var hasStateChanged = !ReferenceEquals(confirmedState, state);
         if (hasStateChanged)
         {
-            worker = GetUpdatedWorkerIfSteady(confirmedState, command, key);
+            // The current state is at least as new as the confirmed one.
+            (state, worker) = await EvaluateInTurnAsync(heartbeat, key);
             if (worker is null)
             {
                 return null;
@@ -89,14 +91,14 @@ internal sealed class SteadyHeartbeatHandler
             return null;
         }
 
-        var mayAnswer = RecordAndCheckIfAnswerable(confirmedState, heartbeat, worker);
+        var mayAnswer = RecordAndCheckIfAnswerable(state, heartbeat, worker);
         if (!mayAnswer)
         {
             return null;
         }
 
         ReplicationMetrics.SteadyHeartbeats.Add(1);
-        return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, worker), confirmedState);
+        return new CommittedCommand(SteadyHeartbeat.GetOutcome(state, worker), state);
     }
 
     /// <summary>
@@ -186,6 +188,15 @@ internal sealed class SteadyHeartbeatHandler
         // A single node sends no message for a check, so a longer pause would save nothing.
         var pauseMs = node.HasOneMember ? MinPauseMs : getState().Workers.Count / WorkersPerMsOfPause;
         return TimeSpan.FromMilliseconds(Math.Clamp(pauseMs, MinPauseMs, MaxPauseMs));
+    }
+
+    // Returns the current state, and the updated worker if the heartbeat is steady in that state.
+    private async ValueTask<(PlacementSnapshot State, Worker? Worker)> EvaluateInTurnAsync(
+        RecordHeartbeat heartbeat, IdempotencyKey? key)
+    {
+        using var turn = await limiter.WaitAsync(heartbeat.RunningShards.AsSpan().Length);
+        var state = getState();
+        return (state, GetUpdatedWorkerIfSteady(state, heartbeat, key));
     }
 
     private Worker? GetUpdatedWorkerIfSteady(PlacementSnapshot state, Command command, IdempotencyKey? key) =>

@@ -6,11 +6,14 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 
 internal sealed partial class PlacementService
 {
+    private readonly HeartbeatWorkLimiter listLimiter = new();
+
     /// <inheritdoc/>
     public override async Task<RegisterWorkerResponse> RegisterWorker(
         RegisterWorkerRequest request, ServerCallContext context)
@@ -51,6 +54,7 @@ internal sealed partial class PlacementService
         // Remember which worker uses this connection, so that the worker can become suspect if the connection closes.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
+        using var turn = await listLimiter.WaitAsync(worker.Shards.Count);
         return AnswerHeartbeat(worker, snapshot);
     }
 

@@ -35,6 +35,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     private long? lastPlannedRevision;
     private long? lastLoadPlanTimestamp;
     private long? restStartTimestamp;
+    private bool areLoadsBalanced;
 
     /// <inheritdoc/>
     public bool RunsInBackground => true;
@@ -117,7 +118,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         var command = PlanEverything(snapshot);
 
         // Moves in progress may be all that holds back further balancing.
-        var isBalanced = command is null && snapshot.MovingShards.IsEmpty;
+        var isBalanced = command is null && areLoadsBalanced && snapshot.MovingShards.IsEmpty;
         restStartTimestamp = isBalanced ? lastCheckTimestamp : null;
         return command;
     }
@@ -135,7 +136,9 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         {
             lastLoadPlanTimestamp = time.GetTimestamp();
             var loads = LoadMap.Of(snapshot);
-            return PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
+            var command = PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
+            areLoadsBalanced = command is null;
+            return command;
         }
 
         // Without loads, plan only moves. Leaders would be balanced by count alone, which undoes the balancing by load.

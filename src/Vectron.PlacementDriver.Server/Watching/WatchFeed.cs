@@ -17,6 +17,9 @@ internal sealed class WatchFeed
     // When many workers restart, the budget drops most steps sooner, and their routes are never compared.
     private const long MaxDeferralMs = 5_000;
 
+    // Reads wait for these comparisons. An entry adds at most one step, so a few are enough to catch up.
+    private const int MaxComparisonsPerEntry = 4;
+
     private readonly long? maxBytes;
 
     // The steps that are still deferred, oldest first. Only Record and its helpers use this queue.
@@ -149,8 +152,7 @@ internal sealed class WatchFeed
 
     private void CompareOverdueRoutes(PlacementSnapshot snapshot)
     {
-        // One step may stay deferred, because that keeps only one old version of each worker's loads alive.
-        while (deferredSteps.Count > 1 && snapshot.ClockUnixMs - deferredSteps.Peek().UnixMs >= MaxDeferralMs)
+        for (var count = 0; count < MaxComparisonsPerEntry && HasOverdueStep(snapshot.ClockUnixMs); count++)
         {
             var step = deferredSteps.Dequeue();
             var estimatedBytes = step.Bytes;
@@ -162,6 +164,10 @@ internal sealed class WatchFeed
             }
         }
     }
+
+    // One step may stay deferred, because that keeps only one old version of each worker's loads alive.
+    private bool HasOverdueStep(long nowUnixMs) =>
+        deferredSteps.Count > 1 && nowUnixMs - deferredSteps.Peek().UnixMs >= MaxDeferralMs;
 
     private void RestartFrom(PlacementSnapshot snapshot)
     {

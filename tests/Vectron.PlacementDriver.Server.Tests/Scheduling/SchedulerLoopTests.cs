@@ -52,6 +52,7 @@ public sealed class SchedulerLoopTests
     }
 
     [Theory]
+    [InlineData(8, 5, false)]
     [InlineData(55, 0, false)]
     [InlineData(55, 13, true)]
     [InlineData(92, 0, true)]
