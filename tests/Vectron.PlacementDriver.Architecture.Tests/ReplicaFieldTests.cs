@@ -23,7 +23,7 @@ public sealed class ReplicaFieldTests
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
                 "RegisterWorker.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
-                "Level4Records.cs", "Level4Upgrade.cs");
+                "Level4Records.cs", "Level4Upgrade.cs", "ShardLineWriter.cs");
 
     [Fact]
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>

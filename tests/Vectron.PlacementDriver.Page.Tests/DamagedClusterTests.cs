@@ -35,7 +35,9 @@ public sealed class DamagedClusterTests(Browser browser)
 
         await fixture.NavigateAsync("overview");
         await Assertions.Expect(fixture.Page.Locator(".health")).ToHaveTextAsync("Outage: no shard is served");
-        await Assertions.Expect(fixture.Page.Locator(".problems li").First).ToContainTextAsync("reads and writes fail");
+        var problems = fixture.Page.Locator(".problems li");
+        await Assertions.Expect(problems.First).ToContainTextAsync("All 3 workers have stopped sending heartbeats");
+        await Assertions.Expect(problems.Nth(1)).ToContainTextAsync("reads and writes fail");
         await fixture.NavigateAsync("workers");
         await Assertions.Expect(fixture.Page.Locator(".row")).ToHaveCountAsync(3);
         await Assertions.Expect(fixture.Page.Locator(".meter[title^=CPU], .meter[title^=Memory]")).ToHaveCountAsync(0);

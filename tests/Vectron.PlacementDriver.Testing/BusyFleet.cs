@@ -25,7 +25,9 @@ public static class BusyFleet
         Apply(ids.Select(id => CreateHeartbeat(machine.Current, id)));
         Apply([new CreateCollection("docs", 4, Distance.Dot)]);
         Apply(ids.Select(id => CreateHeartbeat(machine.Current, id)));
-        return machine.Current;
+
+        // The caller may continue with a log of its own.
+        return machine.Current with { AppliedIndex = 0 };
 
         void Apply(IEnumerable<Command> commands) => machine.Apply(
             new CommandBatch(unixMs, [.. commands.Select(command => new Proposal(Guid.Empty, command))]),

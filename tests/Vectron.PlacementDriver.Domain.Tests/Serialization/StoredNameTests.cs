@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
@@ -35,11 +37,23 @@ public sealed class StoredNameTests
     private static string[] ListNames() =>
     [
         .. StoredName.List("header", DomainJson.Default.SnapshotHeader).Select(Describe),
-        .. StoredName.List("snapshot", DomainJson.Default.SnapshotLine).Select(Describe),
-        .. StoredName.List("entry", DomainJson.Default.BatchDocument).Select(Describe),
+        .. StoredName.List("snapshot", DomainJson.Default.SnapshotLine).SelectMany(WithIndexMembers).Select(Describe),
+        .. StoredName.List("entry", DomainJson.Default.BatchDocument).SelectMany(WithIndexMembers).Select(Describe),
         .. StoredName.List("answer", DomainJson.Default.OutcomesDocument).Select(Describe),
         .. Enum.GetValues<MessageCode>().Select(Describe),
     ];
+
+    // A custom converter writes the members of an index, so their names are taken from its output.
+    private static IEnumerable<StoredName> WithIndexMembers(StoredName name)
+    {
+        if (name.Property?.PropertyType != typeof(ImmutableArray<ReplicaIndex>?))
+        {
+            return [name];
+        }
+
+        var index = JsonSerializer.SerializeToElement(new ReplicaIndex(1, 1), DomainJson.Default.ReplicaIndex);
+        return [name, .. index.EnumerateObject().Select(member => new StoredName($"{name.Path}.{member.Name}"))];
+    }
 
     private static string Describe(StoredName name)
     {

@@ -136,7 +136,7 @@ public sealed class HeartbeatBufferTests
         {
             round.Should().BeLessThan(workers.Length, "each command should write at least one worker");
             HeartbeatBuffer.IsFull(dueCommand).Should().Be(writtenWorkerIds.Count + dueCommand.WorkerIds.Length < 8);
-            dueCommand.EstimateBytes().Should().BeLessThan(1 << 20, "a larger log entry could take so long to replicate that an election starts");
+            dueCommand.EstimateBytes().Should().BeLessThan(1 << 20, "reads wait while an entry is applied");
             writtenWorkerIds.AddRange(dueCommand.Loads.Select(load => load.WorkerId));
             Apply(dueCommand);
         }

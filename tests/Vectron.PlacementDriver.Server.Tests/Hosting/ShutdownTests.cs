@@ -58,7 +58,7 @@ public sealed class ShutdownTests : ServiceFixture
         await inFlightCall;
     }
 
-    [Fact]
+    [LinuxFact("binds 127.0.0.66")]
     public async Task Stop_WhileACallIsInFlight_AsksItsClientToReconnect()
     {
         using var timeout = new CancellationTokenSource(Eventually.Limit);

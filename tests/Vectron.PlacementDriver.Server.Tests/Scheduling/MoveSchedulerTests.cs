@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 /// <summary>Tests which moves wait while balancing rests. With 4,000 shards, it rests for two seconds.</summary>
+[Trait("Category", "Long")]
 public sealed class MoveSchedulerTests
 {
     private const int WorkerCount = 12;
@@ -33,6 +34,7 @@ public sealed class MoveSchedulerTests
     public void Repair_StartsAtTheNextCheck()
     {
         replication.Apply(new MarkWorkersDown([new SilentWorker(1, Balanced.ClockUnixMs)]));
+        replication.Apply(new DeclareDiskLost(1));
 
         PlanAfterOneSecond().Should().NotBeEmpty().And.OnlyContain(move => move.SourceId == 1);
     }

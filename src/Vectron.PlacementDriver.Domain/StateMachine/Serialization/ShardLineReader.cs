@@ -40,16 +40,13 @@ internal sealed class ShardLineReader
         var dimension = scanner.ReadInt32(",\"dimension\":"u8);
         scanner.Expect(",\"distance\":"u8);
         var distance = distanceCache.Read(ref scanner);
-        var start = scanner.ReadUInt64(",\"range\":{\"start\":"u8);
-        var end = scanner.ReadUInt64(",\"end\":"u8);
+        var range = ReadRange(ref scanner);
         var epoch = scanner.ReadUInt64("},\"epoch\":"u8);
         var replicationFactor = scanner.ReadInt32(",\"replicationFactor\":"u8);
-        scanner.Expect(",\"replicas\":"u8);
-        var replicas = scanner.ReadIds(reusableIds: []);
+        var replicas = ReadIds(ref scanner, ",\"replicas\":"u8, reusableIds: []);
 
         // The initial members usually equal the replicas. Both then share one array.
-        scanner.Expect(",\"bootstrapMembers\":"u8);
-        var bootstrapMembers = scanner.ReadIds(reusableIds: replicas);
+        var bootstrapMembers = ReadIds(ref scanner, ",\"bootstrapMembers\":"u8, reusableIds: replicas);
 
         // The remaining members are optional: the writer omits those that have their initial values.
         var bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8);
@@ -71,7 +68,7 @@ internal sealed class ShardLineReader
             Collection = collectionName!,
             Dimension = dimension,
             Distance = distance,
-            Range = new KeyRange(start, end),
+            Range = range,
             Epoch = epoch,
             ReplicationFactor = replicationFactor,
             Replicas = replicas,
@@ -95,6 +92,16 @@ internal sealed class ShardLineReader
         Collection = collectionNameCache.Deduplicate(shard.Collection),
         PlacementReason = reasonCache.Deduplicate(shard.PlacementReason),
     };
+
+    private static KeyRange ReadRange(ref CanonicalJsonScanner scanner) =>
+        new(scanner.ReadUInt64(",\"range\":{\"start\":"u8), scanner.ReadUInt64(",\"end\":"u8));
+
+    private static ImmutableArray<ulong> ReadIds(
+        ref CanonicalJsonScanner scanner, ReadOnlySpan<byte> prefix, ImmutableArray<ulong> reusableIds)
+    {
+        scanner.Expect(prefix);
+        return scanner.ReadIds(reusableIds);
+    }
 
     private static ScrubRecord ReadScrub(ref CanonicalJsonScanner scanner, ImmutableArray<ulong> replicas)
     {
