@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Microsoft.Playwright;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
@@ -76,5 +77,11 @@ public sealed class ChartTests(Browser browser)
         var state = fixture.Replication.Current;
         fixture.Replication.Restore(state with { Revision = state.Revision + changeCount });
         time.Advance(TimeSpan.FromSeconds(seconds));
+
+        // If one of the server's threads is setting a timer, the fake clock leaves all due timers to that thread. They
+        // fire in order, so the sample has been taken once this one has fired.
+        var fired = new TaskCompletionSource();
+        using var timer = time.CreateTimer(_ => fired.SetResult(), null, TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+        fired.Task.Wait(Eventually.Limit).Should().BeTrue();
     }
 }
