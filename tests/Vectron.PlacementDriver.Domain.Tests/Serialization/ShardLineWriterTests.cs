@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Collections;
@@ -53,6 +54,24 @@ public sealed class ShardLineWriterTests
     [Fact]
     public void TryWrite_UncommonMember_WritesNothing() =>
         Write(NewShard with { Sealed = true }, includeMessages: true).Should().Be((false, ""));
+
+    [Fact]
+    public void TryWrite_RareMemberThatWasReset_MatchesTheSerializer()
+    {
+        var shard = NewShard with { Sealed = true, Origins = [2] } with { Sealed = false, Origins = [] };
+
+        shard.Should().Be(NewShard);
+        AssertMatchesTheSerializer(shard);
+    }
+
+    [Fact]
+    public void Shard_HasNoFieldThatTheWriterLeavesOut()
+    {
+        const int WrittenMemberCount = 20;
+
+        typeof(Shard).GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Should().HaveCount(
+            WrittenMemberCount + 1, "a new member belongs in Shard.RareMembers, or must be added to ShardLineWriter");
+    }
 
     private static void AssertMatchesTheSerializer(Shard shard)
     {

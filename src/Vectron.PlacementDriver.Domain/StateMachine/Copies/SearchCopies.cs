@@ -94,7 +94,7 @@ internal static class SearchCopies
             return;
         }
 
-        foreach (var shardId in sender.Shards)
+        foreach (var shardId in sender.ShardIds)
         {
             if (draft.FindShard(shardId) is { Retiring: false } shard && ShowsShardIsUnwritten(draft, sender, shard))
             {
@@ -136,7 +136,7 @@ internal static class SearchCopies
         }
 
         // A search-only worker may have a copy of any shard.
-        var shardIds = worker.IsSearchOnly ? draft.ShardIds : [.. worker.Shards];
+        var shardIds = worker.IsSearchOnly ? draft.ShardIds : worker.ShardIds;
         foreach (var shardId in shardIds)
         {
             if (draft.FindShard(shardId) is { } shard)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Collections;
@@ -20,12 +21,12 @@ internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializer
     private readonly Utf8JsonWriter valueWriter = new(output);
 
     /// <summary>
-    /// Writes a shard's line without the line feed. Writes nothing and returns false if the shard has an uncommon
+    /// Writes a shard's line without the line feed. Writes nothing and returns false if the shard has a rare
     /// member, such as a move. The caller then falls back to the serializer.
     /// </summary>
     public bool TryWrite(Shard shard)
     {
-        if (!HasOnlyCommonMembers(shard))
+        if (shard.HasRareMembers)
         {
             return false;
         }
@@ -46,31 +47,6 @@ internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializer
 
     public void Dispose() => valueWriter.Dispose();
 
-    // Comparing whole records ensures that a member which is added to Shard later is never left out.
-    private static bool HasOnlyCommonMembers(Shard shard) => shard == new Shard
-    {
-        Id = shard.Id,
-        Collection = shard.Collection,
-        Dimension = shard.Dimension,
-        Distance = shard.Distance,
-        Range = shard.Range,
-        Epoch = shard.Epoch,
-        ReplicationFactor = shard.ReplicationFactor,
-        Replicas = shard.Replicas,
-        BootstrapMembers = shard.BootstrapMembers,
-        Bootstrapped = shard.Bootstrapped,
-        StartedBy = shard.StartedBy,
-        LeaderId = shard.LeaderId,
-        LeaderViews = shard.LeaderViews,
-        Outsiders = shard.Outsiders,
-        PlacementReason = shard.PlacementReason,
-        FormerHosts = shard.FormerHosts,
-        ConfigChangeId = shard.ConfigChangeId,
-        CopyRecords = shard.CopyRecords,
-        ScrubbedEpoch = shard.ScrubbedEpoch,
-        Scrub = shard.Scrub,
-    };
-
     private static void WriteRequiredMembers(ref CanonicalJsonWriter json, Shard shard)
     {
         json.WriteNumber("{\"shard\":{\"id\":"u8, shard.Id);
@@ -85,7 +61,7 @@ internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializer
         json.WriteIds(",\"bootstrapMembers\":"u8, shard.BootstrapMembers.AsSpan());
     }
 
-    private void WriteLeadership(ref CanonicalJsonWriter json, Shard shard)
+    private static void WriteLeadership(ref CanonicalJsonWriter json, Shard shard)
     {
         if (shard.Bootstrapped)
         {
@@ -109,8 +85,30 @@ internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializer
 
         if (shard.Outsiders is { } outsiders)
         {
-            Serialize(ref json, ",\"outsiders\":"u8, outsiders);
+            WriteOutsiders(ref json, outsiders);
         }
+    }
+
+    // While many workers restart, almost every shard has outsiders.
+    private static void WriteOutsiders(ref CanonicalJsonWriter json, ImmutableArray<Outsider> outsiders)
+    {
+        json.Write(",\"outsiders\":["u8);
+        var separator = ""u8;
+        foreach (var outsider in outsiders)
+        {
+            json.Write(separator);
+            separator = ","u8;
+            json.WriteNumber("{\"workerId\":"u8, outsider.WorkerId);
+            json.WriteNumber(",\"sinceUnixMs\":"u8, outsider.SinceUnixMs);
+            if (outsider.IsRemoved is { } isRemoved)
+            {
+                json.WriteBoolean(",\"isRemoved\":"u8, isRemoved);
+            }
+
+            json.Write("}"u8);
+        }
+
+        json.Write("]"u8);
     }
 
     private void WriteHostsAndCopies(ref CanonicalJsonWriter json, Shard shard)

@@ -55,10 +55,16 @@ internal static class LeaderAbsence
     }
 
     // Returns the shard's outsiders after the report; null if there are none.
-    private static ImmutableArray<Outsider>? ComputeOutsiders(Replica reporter, bool reporterNamesLeader)
+    private static ImmutableArray<Outsider>? ComputeOutsiders(in Replica reporter, bool reporterNamesLeader)
     {
         var outsiders = reporter.Shard.Outsiders ?? [];
-        outsiders = outsiders.RemoveAll(outsider => IsNoLongerOutsider(reporter.State, reporter.Shard, outsider));
+        for (var i = outsiders.Length - 1; i >= 0; i--)
+        {
+            if (IsNoLongerOutsider(reporter.State, reporter.Shard, outsiders[i]))
+            {
+                outsiders = outsiders.RemoveAt(i);
+            }
+        }
 
         var isNewOutsider = !reporterNamesLeader && !IsRecordedAsOutsider(reporter);
         if (isNewOutsider)

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>One part of a collection's key space, held by a group of workers.</summary>
 /// <remarks>Snapshots store the properties in the order of their declaration, so that order cannot change.</remarks>
-public sealed record Shard
+public sealed partial record Shard
 {
     /// <summary>The shard's id, starting at 1. Ids are unique across collections and never reused.</summary>
     public required ulong Id { get; init; }
@@ -61,7 +61,11 @@ public sealed record Shard
     public ulong LeaderId { get; init; }
 
     /// <summary>The replica to which the leader is asked to transfer leadership; 0 for none.</summary>
-    public ulong PreferredLeaderId { get; init; }
+    public ulong PreferredLeaderId
+    {
+        get => Rare.PreferredLeaderId;
+        init => Rare = Rare with { PreferredLeaderId = value };
+    }
 
     /// <summary>
     /// The leader that each member reported in its last heartbeat, or 0 for none. The order matches
@@ -76,48 +80,56 @@ public sealed record Shard
 
     /// <summary>True if no member has named a leader for <see cref="LeaderAbsence.LeaderlessAfterMs"/>; otherwise null.</summary>
     [SinceLevel(FeatureLevels.Participation)]
-    public bool? Leaderless { get; init; }
+    public bool? Leaderless { get => Rare.Leaderless; init => Rare = Rare with { Leaderless = value }; }
 
     /// <summary>
     /// The shards whose keys this shard will take over, in order of their key ranges. This shard gets no requests
     /// before the takeover. After the takeover, the list is empty.
     /// </summary>
-    public ImmutableArray<ulong> Origins { get; init; } = [];
+    public ImmutableArray<ulong> Origins { get => Rare.Origins; init => Rare = Rare with { Origins = value }; }
 
     /// <summary>The split or merge that the shard takes part in; 0 for none.</summary>
-    public ulong ReshapeId { get; init; }
+    public ulong ReshapeId { get => Rare.ReshapeId; init => Rare = Rare with { ReshapeId = value }; }
 
     /// <summary>
     /// Whether the shard accepts no more writes, because other shards are about to take over its keys.
     /// </summary>
-    public bool Sealed { get; init; }
+    public bool Sealed { get => Rare.Sealed; init => Rare = Rare with { Sealed = value }; }
 
     /// <summary>When the shard's last split or merge was aborted, by the cluster clock; 0 for never.</summary>
-    public long ReshapeFailedUnixMs { get; init; }
+    public long ReshapeFailedUnixMs
+    {
+        get => Rare.ReshapeFailedUnixMs;
+        init => Rare = Rare with { ReshapeFailedUnixMs = value };
+    }
 
     /// <summary>
     /// Whether the shard is being deleted, because its collection was deleted or other shards took over its keys. The
     /// shard stays in the workers' lists until the workers have learned of the deletion.
     /// </summary>
-    public bool Retiring { get; init; }
+    public bool Retiring { get => Rare.Retiring; init => Rare = Rare with { Retiring = value }; }
 
     /// <summary>When <see cref="Retiring"/> was set, by the cluster clock; otherwise 0.</summary>
-    public long RetiringSinceUnixMs { get; init; }
+    public long RetiringSinceUnixMs
+    {
+        get => Rare.RetiringSinceUnixMs;
+        init => Rare = Rare with { RetiringSinceUnixMs = value };
+    }
 
     /// <summary>The replicas that know of the deletion and may drop the shard, in the order of their reports.</summary>
-    public ImmutableArray<ulong> ReleasedBy { get; init; } = [];
+    public ImmutableArray<ulong> ReleasedBy { get => Rare.ReleasedBy; init => Rare = Rare with { ReleasedBy = value }; }
 
     /// <summary>A human-readable reason for the placement of the replicas.</summary>
     public CodedMessage PlacementReason { get; init; } = CodedMessage.Empty;
 
     /// <summary>The move that is currently changing the shard's replicas; null for none.</summary>
-    public ShardMove? Move { get; init; }
+    public ShardMove? Move { get => Rare.Move; init => Rare = Rare with { Move = value }; }
 
     /// <summary>
     /// The membership that gateways get. Null stands for the current one. This is an older membership while the leader
     /// has yet to report the newest epoch.
     /// </summary>
-    public Membership? Published { get; init; }
+    public Membership? Published { get => Rare.Published; init => Rare = Rare with { Published = value }; }
 
     /// <summary>The value of <see cref="Published"/> that gives gateways the current epoch and replicas.</summary>
     internal const Membership? PublishCurrent = null;
@@ -127,7 +139,11 @@ public sealed record Shard
 
     /// <summary>The workers to which an operator moved a replica; null for none. Balancing leaves these replicas alone.</summary>
     [SinceLevel(FeatureLevels.PatientPlanning)]
-    public ImmutableArray<ulong>? PlacedByHand { get; init; }
+    public ImmutableArray<ulong>? PlacedByHand
+    {
+        get => Rare.PlacedByHand;
+        init => Rare = Rare with { PlacedByHand = value };
+    }
 
     /// <summary>
     /// The highest configuration change id that was accepted from the shard's group. Reports with a lower id are
@@ -148,36 +164,56 @@ public sealed record Shard
     /// that scrub. If null, nothing is waived, and scrubs from any revision count.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
-    public Copies.Surplus? Surplus { get; init; }
+    public Copies.Surplus? Surplus { get => Rare.Surplus; init => Rare = Rare with { Surplus = value }; }
 
     /// <summary>
     /// Legacy: the replicas that probably hold all vectors, ascending. If null, these are the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
-    public ImmutableArray<ulong>? CompleteCopies { get; init; }
+    public ImmutableArray<ulong>? CompleteCopies
+    {
+        get => Rare.CompleteCopies;
+        init => Rare = Rare with { CompleteCopies = value };
+    }
 
     /// <summary>
     /// Legacy: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the initial members are
     /// proven.
     /// </summary>
     [SinceLevel(FeatureLevels.ProvenRemovals)]
-    public ImmutableArray<ulong>? ProvenCopies { get; init; }
+    public ImmutableArray<ulong>? ProvenCopies
+    {
+        get => Rare.ProvenCopies;
+        init => Rare = Rare with { ProvenCopies = value };
+    }
 
     /// <summary>The replicas that a move has added and that were never proven, ascending; null for none.</summary>
     [SinceLevel(FeatureLevels.ProvenRemovals)]
-    public ImmutableArray<ulong>? Newcomers { get; init; }
+    public ImmutableArray<ulong>? Newcomers { get => Rare.Newcomers; init => Rare = Rare with { Newcomers = value }; }
 
     /// <summary>Legacy: the workers whose copies a scrub has marked, ascending; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
-    public ImmutableArray<ulong>? MarkedCopies { get; init; }
+    public ImmutableArray<ulong>? MarkedCopies
+    {
+        get => Rare.MarkedCopies;
+        init => Rare = Rare with { MarkedCopies = value };
+    }
 
     /// <summary>At most one example of a missing vector for each copy that a scrub has marked; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
-    public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
+    public ImmutableArray<Copies.MissingVector>? MissingVectors
+    {
+        get => Rare.MissingVectors;
+        init => Rare = Rare with { MissingVectors = value };
+    }
 
     /// <summary>The replicas whose searches miss many stored vectors according to a scrub, ascending; null for none.</summary>
     [SinceLevel(FeatureLevels.ScrubRecords)]
-    public ImmutableArray<ulong>? PoorIndexes { get; init; }
+    public ImmutableArray<ulong>? PoorIndexes
+    {
+        get => Rare.PoorIndexes;
+        init => Rare = Rare with { PoorIndexes = value };
+    }
 
     /// <summary>
     /// The shard's epoch at the last scrub that followed a restore, an import or the end of a freeze; null for none.
@@ -195,7 +231,11 @@ public sealed record Shard
     /// rule applies: a copy counts if its worker has run since the shard's creation, and so has received every write.
     /// </summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
-    public ImmutableArray<ulong>? SearchCopies { get; init; }
+    public ImmutableArray<ulong>? SearchCopies
+    {
+        get => Rare.SearchCopies;
+        init => Rare = Rare with { SearchCopies = value };
+    }
 
     /// <summary>
     /// When a move was last rolled back because its new replica had caught up, but was not proven to hold all vectors.
@@ -203,31 +243,39 @@ public sealed record Shard
     /// replica either. Null if that never happened, or if a move or a vector count has proven a replica since.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
-    public long? CopyFailedUnixMs { get; init; }
+    public long? CopyFailedUnixMs
+    {
+        get => Rare.CopyFailedUnixMs;
+        init => Rare = Rare with { CopyFailedUnixMs = value };
+    }
 
     // What workers report during a freeze.
 
     /// <summary>During a freeze: the members that the shard's leader has reported; null before its report.</summary>
-    public ReportedGroup? Reported { get; init; }
+    public ReportedGroup? Reported { get => Rare.Reported; init => Rare = Rare with { Reported = value }; }
 
     /// <summary>
     /// During a freeze: the leader that a replica reported, if that leader is not a known replica; otherwise null.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
-    public ulong? NamedLeaderId { get; init; }
+    public ulong? NamedLeaderId { get => Rare.NamedLeaderId; init => Rare = Rare with { NamedLeaderId = value }; }
 
     /// <summary>
     /// During a freeze: a worker that claims to lead the shard without confirmation from a replica; null for none.
     /// </summary>
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
-    public ulong? ClaimedById { get; init; }
+    public ulong? ClaimedById { get => Rare.ClaimedById; init => Rare = Rare with { ClaimedById = value }; }
 
     /// <summary>
     /// During the freeze after a restore: the epoch at which each of the <see cref="Replicas"/> runs the shard, or 0 if
     /// it has reported none. Null before the first report.
     /// </summary>
     [SinceLevel(FeatureLevels.RestoredRoutes)]
-    public ImmutableArray<ulong>? ReportedEpochs { get; init; }
+    public ImmutableArray<ulong>? ReportedEpochs
+    {
+        get => Rare.ReportedEpochs;
+        init => Rare = Rare with { ReportedEpochs = value };
+    }
 
     // Everything below is computed, and is not stored.
 

@@ -68,15 +68,18 @@ internal static class LagTracking
 
     private static LagRecord? FindNewLag(in Replica replica, in Replica replicaBefore)
     {
+        var indexNow = replica.AppliedIndex;
+        var indexBefore = replicaBefore.AppliedIndex;
+
         // An unknown index does not stand still. A move can add a replica to an idle shard without learning its index.
-        var standsStill = replica.AppliedIndex != 0 && replica.AppliedIndex <= replicaBefore.AppliedIndex;
+        var standsStill = indexNow != 0 && indexNow <= indexBefore;
         if (replicaBefore.TakesPart && !standsStill)
         {
             return null;
         }
 
         // A restarted replica replays its own log, so its first report may be lower than what it already has.
-        var index = Math.Max(replica.AppliedIndex, replicaBefore.AppliedIndex);
+        var index = Math.Max(indexNow, indexBefore);
         if (FindGroupIndex(replica) is not { } groupIndex || !IsFarBehind(index, groupIndex))
         {
             return null;

@@ -59,15 +59,15 @@ internal static class RunningReplicas
     /// <returns>The stopped shards, sorted by shard id; the existing array if nothing changed.</returns>
     public static ImmutableArray<StoppedShard> FindStopped(Worker worker, ImmutableArray<ulong> running, long unixMs)
     {
-        var runsAllAssignedShards = CountAssigned(worker, running) == worker.Shards.Count;
-        if (runsAllAssignedShards)
+        var stoppedCount = worker.Shards.Count - CountAssigned(worker, running);
+        if (stoppedCount == 0)
         {
             // An existing empty array is kept, because Worker records compare their arrays by reference.
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }
 
         var runningIds = running.Sort();
-        var stopped = ImmutableArray.CreateBuilder<StoppedShard>();
+        var stopped = ImmutableArray.CreateBuilder<StoppedShard>(Math.Max(0, stoppedCount));
         foreach (var id in worker.ShardIds)
         {
             if (runningIds.AsSpan().BinarySearch(id) < 0)
@@ -80,8 +80,8 @@ internal static class RunningReplicas
         }
 
         var known = worker.StoppedShards;
-        var isUnchanged = stopped.Count == known.Length && known.AsSpan().SequenceEqual(stopped.ToArray());
-        return isUnchanged ? known : stopped.ToImmutable();
+        var current = stopped.DrainToImmutable();
+        return known.AsSpan().SequenceEqual(current.AsSpan()) ? known : current;
     }
 
     private static int CountAssigned(Worker worker, ImmutableArray<ulong> shardIds)
