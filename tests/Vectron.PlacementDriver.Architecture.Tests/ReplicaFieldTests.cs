@@ -2,7 +2,10 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them.</summary>
+/// <summary>
+/// Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them, and the fast paths
+/// whose results are tested against the ordinary code.
+/// </summary>
 public sealed class ReplicaFieldTests
 {
     private static readonly string[] RawFields =
@@ -11,8 +14,8 @@ public sealed class ReplicaFieldTests
         "CompleteCopies", "ProvenCopies", "Newcomers", "MarkedCopies", "MissingVectors", "PoorIndexes",
     ];
 
-    // These share a name with a field: constants of feature levels, and the messages of a watch.
-    private static readonly string[] OtherOwners = ["FeatureLevels", "view"];
+    // These share a name with a field: constants of feature levels, the messages of a watch, and a shard's own storage.
+    private static readonly string[] OtherOwners = ["FeatureLevels", "view", "Rare"];
 
     [Fact]
     public void RawReplicaFields_AreReadOnlyByTheViewAndTheirWriters() =>
@@ -23,7 +26,7 @@ public sealed class ReplicaFieldTests
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
                 "RegisterWorker.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
-                "Level4Records.cs", "Level4Upgrade.cs", "ShardLineWriter.cs");
+                "Level4Records.cs", "Level4Upgrade.cs", "ShardLineWriter.cs", "SteadyHeartbeatShortcut.cs");
 
     [Fact]
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>

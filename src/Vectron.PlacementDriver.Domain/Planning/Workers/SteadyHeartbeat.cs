@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Legacy;
@@ -15,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// </summary>
 public static class SteadyHeartbeat
 {
-    /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying the heartbeat.</summary>
+    /// <summary>Checks whether a heartbeat is steady. Costs at most as much as applying it.</summary>
     /// <param name="state">The state that the response will be based on.</param>
     /// <param name="heartbeat">What the worker reports.</param>
     /// <param name="bufferedWorker">The worker after its last steady heartbeat; null if there was none.</param>
@@ -31,14 +32,35 @@ public static class SteadyHeartbeat
         }
 
         var worker = state.FindWorker(heartbeat.WorkerId);
-        if (worker is null || !IsWorkerSettled(state, worker))
+        if (worker is null || !IsWorkerSettled(worker))
         {
             return null;
         }
 
-        // Try the heartbeat on a draft that is then discarded, and see what it changes.
+        var before = worker.WithHeartbeatDataOf(bufferedWorker);
+        if (SteadyHeartbeatShortcut.TryEvaluate(state, heartbeat, before, unixMs) is not { } after)
+        {
+            return EvaluateOnDraft(state, heartbeat, before, unixMs);
+        }
+
+        Debug.Assert(
+            AreEqual(after, EvaluateOnDraft(state, heartbeat, before, unixMs)),
+            "SteadyHeartbeatShortcut overlooks a rule that this heartbeat triggers");
+        return after;
+    }
+
+    /// <summary>Tries the heartbeat on a draft that is then discarded, and sees what it changes.</summary>
+    /// <returns>The worker after the heartbeat; null if the heartbeat is not steady.</returns>
+    internal static Worker? EvaluateOnDraft(
+        PlacementSnapshot state, RecordHeartbeat heartbeat, Worker worker, long unixMs)
+    {
+        if (!AreShardsSettled(state, worker))
+        {
+            return null;
+        }
+
         var draft = new PlacementDraft(state, unixMs);
-        draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
+        draft.Put(worker);
         var outcome = heartbeat.Apply(draft);
         var isSteady = outcome.IsAccepted
             && draft.HasChangedOnlyHeartbeatData()
@@ -56,9 +78,16 @@ public static class SteadyHeartbeat
         return new CommandOutcome(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = heartbeatUnixMs };
     }
 
-    // A worker is settled if nothing unusual is going on with it, its shards or their other replicas. Otherwise even
-    // its routine data may affect decisions about other workers, and must reach the log at once.
-    private static bool IsWorkerSettled(PlacementSnapshot state, Worker worker)
+    /// <summary>Compares two results of an evaluation. Worker records would compare arrays by reference.</summary>
+    internal static bool AreEqual(Worker first, Worker? second) =>
+        second is not null
+        && first.DiffersOnlyInHeartbeatData(second)
+        && first.LastHeartbeatUnixMs == second.LastHeartbeatUnixMs
+        && WorkerLoadUpdate.Find(first, second, includeMinorChanges: true) is null;
+
+    // Nothing unusual may be going on with the worker, its shards or their other replicas. Otherwise even its routine
+    // data may affect decisions about other workers, and must reach the log at once.
+    private static bool IsWorkerSettled(Worker worker)
     {
         var isServingNormally = worker is
         {
@@ -71,10 +100,7 @@ public static class SteadyHeartbeat
             RetiringShards.IsEmpty: true,
             HasJustRestarted: false,
         };
-        return isServingNormally
-            && RunningReplicas.RunsAllShards(worker)
-            && ReplicaIndexes.AreTracked(worker)
-            && AreShardsSettled(state, worker);
+        return isServingNormally && RunningReplicas.RunsAllShards(worker) && ReplicaIndexes.AreTracked(worker);
     }
 
     private static bool AreShardsSettled(PlacementSnapshot state, Worker worker)

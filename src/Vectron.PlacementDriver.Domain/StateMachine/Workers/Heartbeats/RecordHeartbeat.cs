@@ -147,7 +147,8 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, after, this);
     }
 
-    private Worker CreateUpdatedWorker(
+    /// <summary>The worker with its own reports, before any rule for replicas has run.</summary>
+    internal Worker CreateUpdatedWorker(
         PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
     {
         var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
