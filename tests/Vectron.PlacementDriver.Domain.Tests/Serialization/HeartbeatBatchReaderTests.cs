@@ -30,7 +30,18 @@ public sealed class HeartbeatBatchReaderTests
         Origins = [new(24, 25, true, 26), new(27, 28, false, 0)],
     };
 
-    private static readonly ImmutableArray<Proposal> Heartbeats = [new(ProposalId, FullHeartbeat), new(Guid.Empty, EmptyHeartbeat)];
+    private static readonly RecordSteadyBeats SteadyBeats = new(
+        29,
+        [30, 31],
+        [32, 0],
+        [
+            new(30) { Load = WorkerLoad.None, ShardLoads = [new(33, 34, 35)], Indexes = [new(36, 37), new(38, 39)] },
+            new(31) { Indexes = [] },
+            new(32),
+        ]);
+
+    private static readonly ImmutableArray<Proposal> Heartbeats =
+        [new(ProposalId, FullHeartbeat), new(Guid.Empty, EmptyHeartbeat), new(Guid.Empty, SteadyBeats)];
 
     [Fact]
     public void TryReadEntry_Heartbeats_RoundTrips()

@@ -110,6 +110,10 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) =>
         ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), elementEnd: ""u8);
 
+    /// <summary>Reads an array of non-negative integers that each fit in a <see cref="long"/>.</summary>
+    public ImmutableArray<long> ReadInt64Array(ReadOnlySpan<byte> prefix) =>
+        ReadArray(prefix, static (ref scanner) => scanner.ReadInt64(), elementEnd: ""u8);
+
     /// <summary>
     /// Reads an array of objects. <paramref name="readElement"/> must read all of an object except its closing brace.
     /// </summary>

@@ -51,15 +51,40 @@ internal static class HeartbeatBatchReader
 
     // The methods below rely on left-to-right evaluation. Keep their scanner calls in the order of the JSON properties.
     // ReadObjects consumes the closing brace of each array element.
-    private static Proposal ReadProposal(ref CanonicalJsonScanner scanner) =>
-        new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
+    private static Proposal ReadProposal(ref CanonicalJsonScanner scanner)
+    {
+        var id = scanner.ReadGuid("{\"id\":"u8);
+        var hasSteadyBeats = scanner.TrySkip(",\"command\":{\"type\":\"recordSteadyBeats\""u8);
+        return new Proposal(id, hasSteadyBeats ? ReadSteadyBeats(ref scanner) : ReadHeartbeat(ref scanner));
+    }
+
+    private static RecordSteadyBeats ReadSteadyBeats(ref CanonicalJsonScanner scanner)
+    {
+        var heartbeats = new RecordSteadyBeats(
+            scanner.ReadInt64(",\"unixMs\":"u8),
+            scanner.ReadUInt64Array(",\"workerIds\":"u8),
+            scanner.ReadInt64Array(",\"agesMs\":"u8),
+            scanner.ReadObjects(",\"loads\":"u8, ReadLoadUpdate));
+        scanner.Expect("}"u8);
+        return heartbeats;
+    }
+
+    private static WorkerLoadUpdate ReadLoadUpdate(ref CanonicalJsonScanner scanner) =>
+        new(scanner.ReadUInt64("{\"workerId\":"u8))
+        {
+            Load = scanner.TrySkip(",\"load\":"u8) ? ReadLoad(ref scanner) : null,
+            ShardLoads = scanner.TrySkip(",\"shardLoads\":"u8) ? scanner.ReadObjects(""u8, ReadShardLoad) : null,
+            Indexes = scanner.TrySkip(",\"indexes\":"u8) ? scanner.ReadObjects(""u8, ReadIndex) : null,
+        };
 
     private static RecordHeartbeat ReadHeartbeat(ref CanonicalJsonScanner scanner)
     {
+        var workerId = scanner.ReadUInt64(",\"command\":{\"type\":\"recordHeartbeat\",\"workerId\":"u8);
+        scanner.Expect(",\"load\":"u8);
         var heartbeat = new RecordHeartbeat(
-            scanner.ReadUInt64(",\"command\":{\"type\":\"recordHeartbeat\",\"workerId\":"u8),
+            workerId,
             ReadLoad(ref scanner),
-            scanner.ReadUInt64Array("},\"runningShards\":"u8),
+            scanner.ReadUInt64Array(",\"runningShards\":"u8),
             scanner.ReadObjects(",\"leaders\":"u8, ReadLeader),
             scanner.ReadObjects(",\"memberships\":"u8, ReadMembership),
             scanner.ReadObjects(",\"progress\":"u8, ReadProgress))
@@ -71,14 +96,22 @@ internal static class HeartbeatBatchReader
         return heartbeat;
     }
 
-    private static WorkerLoad ReadLoad(ref CanonicalJsonScanner scanner) => new(
-        scanner.ReadInt64(",\"load\":{\"vectorCount\":"u8),
-        scanner.ReadInt64(",\"memoryBytes\":"u8),
-        scanner.ReadInt32(",\"cpuMilliPercent\":"u8),
-        scanner.ReadInt32(",\"memoryMilliPercent\":"u8),
-        scanner.ReadInt32(",\"diskMilliPercent\":"u8),
-        scanner.ReadInt64(",\"milliQueriesPerSecond\":"u8),
-        scanner.ReadInt64(",\"activeShards\":"u8));
+    private static WorkerLoad ReadLoad(ref CanonicalJsonScanner scanner)
+    {
+        var load = new WorkerLoad(
+            scanner.ReadInt64("{\"vectorCount\":"u8),
+            scanner.ReadInt64(",\"memoryBytes\":"u8),
+            scanner.ReadInt32(",\"cpuMilliPercent\":"u8),
+            scanner.ReadInt32(",\"memoryMilliPercent\":"u8),
+            scanner.ReadInt32(",\"diskMilliPercent\":"u8),
+            scanner.ReadInt64(",\"milliQueriesPerSecond\":"u8),
+            scanner.ReadInt64(",\"activeShards\":"u8));
+        scanner.Expect("}"u8);
+        return load;
+    }
+
+    private static ReplicaIndex ReadIndex(ref CanonicalJsonScanner scanner) =>
+        new(ReadShardId(ref scanner), scanner.ReadUInt64(",\"applied\":"u8));
 
     private static ShardLeaderReport ReadLeader(ref CanonicalJsonScanner scanner) =>
         new(ReadShardId(ref scanner), scanner.ReadUInt64(",\"leaderId\":"u8));

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Shared;
 
@@ -13,6 +14,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 internal sealed class InterceptingBinder(IServiceProvider services, AuditInterceptor audit, RpcInterceptor rpc, WorkerIdentityInterceptor? workerIdentity = null)
     : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
 {
+    private const string HeartbeatMethodName = "/vectron.placementdriver.v1.PlacementService/Heartbeat";
+
     private static readonly object[] Metadata = [new HttpMethodMetadata([HttpMethods.Post], acceptCorsPreflight: true)];
 
     private ServiceMethodProviderContext<InterceptingBinder>? methods;
@@ -42,8 +45,14 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
 
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);
-        methods!.AddUnaryMethod(WithParseErrors(method), Metadata, (_, request, context) => call(request, context));
+        methods!.AddUnaryMethod(
+            WithParseErrors(method, ChooseParser(method)), Metadata, (_, request, context) => call(request, context));
     }
+
+    private static Func<DeserializationContext, object> ChooseParser(Method<object, object> method) =>
+        method.FullName == HeartbeatMethodName
+            ? payload => HeartbeatParser.Parse(payload.PayloadAsReadOnlySequence())
+            : method.RequestMarshaller.ContextualDeserializer;
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
@@ -51,12 +60,15 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
         var call = rpc.Intercept(method, handler!);
         call = audit.Intercept(method, call);
         methods!.AddServerStreamingMethod(
-            WithParseErrors(method), Metadata, (_, request, responses, context) => call(request, responses, context));
+            WithParseErrors(method, method.RequestMarshaller.ContextualDeserializer),
+            Metadata,
+            (_, request, responses, context) => call(request, responses, context));
     }
 
     // Tells the caller why its request does not parse. The library sends the same status code, but without the reason,
     // and logs the caller's mistake as an error of this node.
-    private static Method<TRequest, TResponse> WithParseErrors<TRequest, TResponse>(Method<TRequest, TResponse> method)
+    private static Method<TRequest, TResponse> WithParseErrors<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, Func<DeserializationContext, TRequest> parse)
     {
         var requests = new Marshaller<TRequest>(method.RequestMarshaller.ContextualSerializer, Parse);
         return new(method.Type, method.ServiceName, method.Name, requests, method.ResponseMarshaller);
@@ -65,7 +77,7 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
         {
             try
             {
-                return method.RequestMarshaller.ContextualDeserializer(payload);
+                return parse(payload);
             }
             catch (InvalidProtocolBufferException exception)
             {

@@ -39,7 +39,7 @@ internal static class WorkerRequests
 
         // The driver counts these ids to check that all assigned shards are running. A duplicate id would raise the
         // count and could hide a stopped shard.
-        ImmutableArray<ulong> runningShards = [.. request.RunningShards.Distinct()];
+        var runningShards = RemoveDuplicates(request.RunningShards);
         var leaders = Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId));
         var memberships = Map(
             request.ShardMembership,
@@ -66,6 +66,22 @@ internal static class WorkerRequests
         validator.ToMilliPercent("disk_usage_percent", request.DiskUsagePercent),
         validator.ToMilliRate("queries_per_second", request.QueriesPerSecond),
         validator.RequireNonNegative("active_shards", request.ActiveShards));
+
+    // Distinct would build a hash set for every heartbeat, although duplicates are rare.
+    private static ImmutableArray<ulong> RemoveDuplicates(RepeatedField<ulong> ids)
+    {
+        var all = Map(ids, id => id);
+        var sorted = all.Sort();
+        for (var i = 1; i < sorted.Length; i++)
+        {
+            if (sorted[i] == sorted[i - 1])
+            {
+                return [.. all.Distinct()];
+            }
+        }
+
+        return all;
+    }
 
     // Unlike LINQ, this allocates only the result.
     private static ImmutableArray<TResult> Map<T, TResult>(RepeatedField<T> items, Func<T, TResult> map)
