@@ -60,7 +60,7 @@ internal sealed class StateDigests
             var needsHash = !recentHashes.ContainsKey(index);
             if (needsHash && hashingTask.IsCompleted)
             {
-                hashingTask = Task.Run(() => ComputeAndStoreHash(snapshot, index));
+                hashingTask = DedicatedThread.Run(() => ComputeAndStoreHash(snapshot, index));
             }
 
             return hashingTask;

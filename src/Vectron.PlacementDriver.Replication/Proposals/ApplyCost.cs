@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 internal static class ApplyCost
 {
     /// <summary>The limit for a log entry, because reads wait while it is applied. One command may cost more.</summary>
-    public const long MaxPerEntry = 4_096;
+    public const long MaxPerEntry = 2_048;
 
     /// <summary>The cost of a command; 0 for the kinds that are cheap, or never come in large numbers.</summary>
     public static long Of(Command command, PlacementSnapshot state) => command switch
@@ -22,7 +22,7 @@ internal static class ApplyCost
         // This also bounds the buffered data that HeartbeatBuffer puts before the registrations of an entry.
         RegisterWorker { RaftAddress: { } address } =>
             CountReplicas(state, state.WorkerIdsByRaftAddress.GetValueOrDefault(address)),
-        CreateCollection creation => state.Workers.Count + CountNewReplicas(state, creation.Options),
+        CreateCollection creation => state.Workers.Count + creation.CountReplicas(state),
         DeleteCollection { Name: { } name } when state.FindCollection(name) is { } collection =>
             (long)collection.Routes.ShardIds.Length * collection.ReplicationFactor,
         _ => 0,
@@ -30,13 +30,4 @@ internal static class ApplyCost
 
     private static long CountReplicas(PlacementSnapshot state, ulong workerId) =>
         state.FindWorker(workerId)?.Shards.Count ?? 0;
-
-    private static long CountNewReplicas(PlacementSnapshot state, CollectionOptions? options)
-    {
-        var shardCount = options is { Shards: > 0 } ? options.Shards : state.Settings.ShardsPerCollection;
-        var factor = options is { ReplicationFactor: > 0 }
-            ? options.ReplicationFactor
-            : state.Settings.ReplicationFactor;
-        return (long)shardCount * factor;
-    }
 }

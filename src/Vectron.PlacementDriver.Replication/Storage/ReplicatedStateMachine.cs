@@ -162,7 +162,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
         schedule.RecordCapture(index);
         var captured = state.Capture();
-        var saveTask = Task.Run(() => SaveAndRecordResult(captured, index, term));
+        var saveTask = DedicatedThread.Run(() => SaveAndRecordResult(captured, index, term));
         Volatile.Write(ref pendingSnapshot, saveTask);
     }
 

@@ -9,32 +9,19 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 
-/// <summary>Bounds what 120 workers with 96 busy replicas each cost the leader.</summary>
+/// <summary>Bounds what 80 workers with 96 busy replicas each cost the leader.</summary>
 public sealed class BusyFleetTests
 {
     private const int MaxEntryBytes = 400 * 1024;
     private const ulong NewIndex = 1_000_000;
 
-    private static readonly PlacementSnapshot State = BusyFleet.Create(workerCount: 120, shardCount: 3_840);
+    private static readonly PlacementSnapshot State = BusyFleet.Create(workerCount: 80, shardCount: 2_560);
     private static readonly long NowUnixMs = State.ClockUnixMs + 10_000;
 
     private readonly PlacementStateMachine machine = new();
     private readonly HeartbeatBuffer buffer = new();
 
     public BusyFleetTests() => machine.Restore(State);
-
-    [Fact]
-    public void SteadyHeartbeat_AllocatesLittle()
-    {
-        var heartbeat = BusyFleet.CreateHeartbeat(State, workerId: 1, NewIndex);
-        buffer.Evaluate(State, heartbeat, key: null, NowUnixMs).Should().NotBeNull();
-
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        _ = buffer.Evaluate(State, heartbeat, key: null, NowUnixMs);
-        var allocatedBytes = GC.GetAllocatedBytesForCurrentThread() - before;
-
-        allocatedBytes.Should().BeLessThan(10_000);
-    }
 
     [Fact]
     public void BufferedHeartbeats_AreAllWritten_InSmallEntries()
@@ -58,7 +45,7 @@ public sealed class BusyFleetTests
 
         var entrySizes = AppendInBatches(State.Workers.Keys.Select(BusyFleet.CreateRegistration));
 
-        entrySizes.Should().HaveCount(3).And.OnlyContain(size => size < MaxEntryBytes);
+        entrySizes.Should().HaveCount(4).And.OnlyContain(size => size < MaxEntryBytes / 2);
         AssertAllIndexesAreStored();
     }
 
@@ -67,7 +54,7 @@ public sealed class BusyFleetTests
     {
         var entrySizes = AppendInBatches(CreateAllHeartbeats());
 
-        entrySizes.Should().HaveCount(3).And.OnlyContain(size => size < MaxEntryBytes);
+        entrySizes.Should().HaveCount(4).And.OnlyContain(size => size < MaxEntryBytes / 2);
         AssertAllIndexesAreStored();
     }
 

@@ -52,6 +52,9 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     /// <inheritdoc/>
     public override bool IsLowPriority() => true;
 
+    /// <summary>The most replicas that the command creates in a cluster with this state's settings.</summary>
+    public long CountReplicas(IPlacementState state) => (long)GetShardCount(state) * GetReplicationFactor(state);
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.FindCollection(Name) is not null)
@@ -92,10 +95,10 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     // In the options, a shard count or replication factor of 0 stands for the cluster's setting.
     private int? GetChosenShardCount() => Options is { Shards: > 0 } ? Options.Shards : null;
 
-    private int GetShardCount(PlacementDraft draft) => GetChosenShardCount() ?? draft.Settings.ShardsPerCollection;
+    private int GetShardCount(IPlacementState state) => GetChosenShardCount() ?? state.Settings.ShardsPerCollection;
 
-    private int GetReplicationFactor(PlacementDraft draft) =>
-        Options is { ReplicationFactor: > 0 } ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
+    private int GetReplicationFactor(IPlacementState state) =>
+        Options is { ReplicationFactor: > 0 } ? Options.ReplicationFactor : state.Settings.ReplicationFactor;
 
     private CodedMessage? FindExceededLimit(PlacementDraft draft)
     {
