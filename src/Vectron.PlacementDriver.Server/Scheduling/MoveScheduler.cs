@@ -20,7 +20,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 {
     // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
     // number of shards. Repairs, drains and other urgent moves are still planned at each check.
-    private const int ShardsPerSecondOfRest = 2_000;
+    private const int ShardsPerSecondOfRest = 1_000;
     private const int MaxRestSeconds = 60;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);

@@ -8,13 +8,13 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
-/// <summary>Tests which moves wait while balancing rests. With 4,000 shards, it rests for two seconds.</summary>
+/// <summary>Tests which moves wait while balancing rests. With 2,000 shards, it rests for two seconds.</summary>
 [Trait("Category", "Long")]
 public sealed class MoveSchedulerTests
 {
     private const int WorkerCount = 12;
 
-    private static readonly PlacementSnapshot Balanced = BusyFleet.Create(WorkerCount, shardCount: 4_000);
+    private static readonly PlacementSnapshot Balanced = BusyFleet.Create(WorkerCount, shardCount: 2_000);
 
     private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeMilliseconds(Balanced.ClockUnixMs));
     private readonly InMemoryReplicationHost replication;
