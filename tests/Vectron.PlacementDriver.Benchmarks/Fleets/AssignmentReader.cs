@@ -1,5 +1,7 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
+using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -14,29 +16,56 @@ internal sealed class AssignmentReader
     private byte[] lastJson = [];
     private List<AssignedShard> shards = [];
 
-    // The field "ok" with the value true, and the tag of the field "message".
-    private static ReadOnlySpan<byte> AcceptedPrefix => [0x08, 0x01, 0x12];
-
     /// <summary>Returns the assigned shards. The result is the same object until the list changes.</summary>
     /// <exception cref="RpcException">The driver refused the heartbeat.</exception>
     public IReadOnlyList<AssignedShard> Read(DeserializationContext context)
     {
         var payload = context.PayloadAsReadOnlySequence();
-        var response = payload.IsSingleSegment ? payload.FirstSpan : payload.ToArray();
-        if (!response.StartsWith(AcceptedPrefix))
+        var buffer = ArrayPool<byte>.Shared.Rent(context.PayloadLength);
+        try
         {
-            var reason = HeartbeatResponse.Parser.ParseFrom(response).Message;
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, reason));
+            payload.CopyTo(buffer);
+            var json = FindList(buffer, context.PayloadLength);
+            if (!json.SequenceEqual(lastJson))
+            {
+                shards = ParseList(json);
+                lastJson = json.ToArray();
+            }
+
+            return shards;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    // The fields may come in any order.
+    private static ReadOnlySpan<byte> FindList(byte[] response, int length)
+    {
+        var isAccepted = false;
+        ReadOnlySpan<byte> message = [];
+        using var input = new CodedInputStream(response, 0, length);
+        while (!input.IsAtEnd)
+        {
+            var fieldNumber = WireFormat.GetTagFieldNumber(input.ReadTag());
+            if (fieldNumber == HeartbeatResponse.OkFieldNumber)
+            {
+                isAccepted = input.ReadBool();
+                continue;
+            }
+
+            if (fieldNumber == HeartbeatResponse.MessageFieldNumber)
+            {
+                message = ReadLengthDelimited(response.AsSpan((int)input.Position));
+            }
+
+            input.SkipLastField();
         }
 
-        var json = ReadLengthDelimited(response[AcceptedPrefix.Length..]);
-        if (!json.SequenceEqual(lastJson))
-        {
-            shards = ParseList(json);
-            lastJson = json.ToArray();
-        }
-
-        return shards;
+        return isAccepted
+            ? message
+            : throw new RpcException(new Status(StatusCode.FailedPrecondition, Encoding.UTF8.GetString(message)));
     }
 
     // Protobuf writes a length in groups of seven bits, and sets the high bit of every byte but the last.

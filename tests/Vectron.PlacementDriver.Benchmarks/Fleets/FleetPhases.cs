@@ -44,6 +44,7 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
         {
             while (!condition())
             {
+                ThrowIfNoHeartbeatSucceeds();
                 await WaitAsync(TimeSpan.FromSeconds(1), limit.Token);
             }
         }
@@ -81,6 +82,14 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
         RecordLatency("restart: slowest heartbeat", restart.Heartbeats, 1, ForSeveralNodes(5_000));
         Record("dead workers leave the routes after", goneAfter.TotalSeconds, "s", ForSingleNode(15));
         RecordTotals();
+    }
+
+    private void ThrowIfNoHeartbeatSucceeds()
+    {
+        if (fleet.Heartbeats.FailedCount >= fleet.Workers.Count && !fleet.Workers.Any(worker => worker.IsEnrolled))
+        {
+            throw new InvalidOperationException(string.Join("; ", fleet.Heartbeats.DescribeFailures()));
+        }
     }
 
     private static Task RestartAsync(IEnumerable<FleetWorker> workers) =>
