@@ -6,6 +6,18 @@ namespace Vectron.PlacementDriver.Replication;
 /// </summary>
 internal static class DedicatedThread
 {
-    public static Task Run(Action work) => Task.Factory.StartNew(
-        work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    public static Task Run(Action work, TaskScheduler? scheduler = null)
+    {
+        try
+        {
+            return Task.Factory.StartNew(
+                work, CancellationToken.None, TaskCreationOptions.LongRunning, scheduler ?? TaskScheduler.Default);
+        }
+        catch (TaskSchedulerException)
+        {
+            // The process has reached its limit of threads. The callers apply log entries, so a failure would stop the
+            // node, whereas the pool's threads can still do the work.
+            return Task.Run(work);
+        }
+    }
 }
