@@ -39,6 +39,8 @@ public sealed class SteadyHeartbeatShortcutTests
         ChangeShard(shard => shard with { Leaderless = true }),
         ChangeShard(shard => shard with { Outsiders = [new(2, 5)] }),
         ChangeShard(shard => shard with { CopyRecords = [new(2, CopyReason.Late, 8)] }),
+        ChangeShard(shard => shard with { CopyRecords = [new(2, CopyReason.Doubt, 8), new(3, CopyReason.Doubt, 8)] }),
+        ChangeShard(shard => shard with { CopyRecords = [new(SenderId, CopyReason.Gap, 8)] }),
         ChangeShard(shard => shard with { MarkedCopies = [1, 2, 3] }),
         ChangeShard(shard => shard with { LeaderViews = [] }),
         ChangeShard(shard => shard with { LeaderViews = [shard.LeaderId, 0, 0] }),
@@ -56,7 +58,8 @@ public sealed class SteadyHeartbeatShortcutTests
         ChangeWorker(3, worker => worker with { DownSinceUnixMs = 5 }),
         ChangeWorker(3, worker => worker with { StoppedShards = [new(ShardId, 5)] }),
         ChangeWorker(3, worker => worker with { Lags = [new LagRecord(ShardId, 10, 500, 5, 0)] }),
-        AddSearchOnlyWorkerToUnwrittenShards,
+        RemoveAllWrites,
+        AddSearchOnlyWorker,
     ];
 
     [Theory]
@@ -82,6 +85,16 @@ public sealed class SteadyHeartbeatShortcutTests
 
         after!.Indexes!.Value.Select(known => known.Applied).Should().AllBeEquivalentTo(Math.Max(index, StoredIndex));
         after.LastHeartbeatUnixMs.Should().Be(situation.UnixMs);
+    }
+
+    [Theory]
+    [InlineData(CopyReason.Doubt)]
+    [InlineData(CopyReason.Gap)]
+    public void TryEvaluate_CopyAwaitsScrub_Accepts(CopyReason reason)
+    {
+        var distrust = ChangeShard(shard => shard with { CopyRecords = [new(SenderId, reason, 8)] });
+
+        distrust(CreateSituation(StoredIndex + 1)).TryShortcut().Should().NotBeNull();
     }
 
     [Fact]
@@ -148,7 +161,15 @@ public sealed class SteadyHeartbeatShortcutTests
         return situation with { State = situation.State with { Workers = workers.SetItem(id, change(workers[id])) } };
     };
 
-    private static Situation AddSearchOnlyWorkerToUnwrittenShards(Situation situation)
+    private static Situation RemoveAllWrites(Situation situation)
+    {
+        var workers = situation.State.Workers;
+        var unwritten = workers.Select(pair => KeyValuePair.Create(pair.Key, pair.Value with { Indexes = [] }));
+        return new Situation(
+            situation.State with { Workers = workers.SetItems(unwritten) }, situation.Heartbeat with { Progress = [] });
+    }
+
+    private static Situation AddSearchOnlyWorker(Situation situation)
     {
         var state = situation.State;
         var searcher = new Worker
@@ -159,11 +180,8 @@ public sealed class SteadyHeartbeatShortcutTests
             Capabilities = [WorkerCapability.SearchOnly],
             RegisteredUnixMs = situation.UnixMs,
         };
-        var unwritten = state.Workers.Values.Select(worker => worker with { Indexes = [] });
-        var workers = unwritten.Append(searcher).Select(worker => KeyValuePair.Create(worker.Id, worker));
-        return new Situation(
-            state with { Workers = state.Workers.SetItems(workers), SearchOnlyWorkerIds = [searcher.Id] },
-            situation.Heartbeat with { Progress = [] });
+        var workers = state.Workers.SetItem(searcher.Id, searcher);
+        return situation with { State = state with { Workers = workers, SearchOnlyWorkerIds = [searcher.Id] } };
     }
 
     private sealed record Situation(PlacementSnapshot State, RecordHeartbeat Heartbeat)

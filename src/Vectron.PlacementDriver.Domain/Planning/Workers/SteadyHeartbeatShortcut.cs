@@ -55,7 +55,7 @@ internal static class SteadyHeartbeatShortcut
         for (var i = 0; i < ids.Length; i++)
         {
             var shard = state.FindShard(ids[i]);
-            if (shard is not { Bootstrapped: true, Outsiders: null, CopyRecords: null })
+            if (shard is not { Bootstrapped: true, Outsiders: null })
             {
                 return null;
             }
@@ -68,7 +68,12 @@ internal static class SteadyHeartbeatShortcut
 
     private static bool IsStable(Shard shard) =>
         shard is { Retiring: false, ReshapeId: 0, Move: null, Leaderless: null, MarkedCopies: null }
-        && DoAllMembersNameLeader(shard);
+        && DoAllMembersNameLeader(shard)
+        && (shard.CopyRecords is not { } records || records.All(AwaitsScrub));
+
+    // A restart of workers without full snapshots leaves these reasons on many copies. Heartbeats clear them only if
+    // the shard has never been written to.
+    private static bool AwaitsScrub(CopyRecord record) => record.Reason is CopyReason.Doubt or CopyReason.Gap;
 
     private static bool DoAllMembersNameLeader(Shard shard)
     {
@@ -157,17 +162,18 @@ internal static class SteadyHeartbeatShortcut
     {
         foreach (var shard in shards)
         {
-            // No rule doubts a replica that advances and would catch up from a full snapshot. This test comes first,
-            // because looking up the other members' indexes is slow.
+            // No rule doubts a replica that advances and would catch up from a trusted copy's full snapshot. This test
+            // comes first, because looking up the other members' indexes is slow.
             var index = ReplicaIndexes.Find(after.Indexes, shard.Id);
-            if (haveAllFullSnapshots && index > ReplicaIndexes.Find(before.Indexes, shard.Id) && !shard.NeedsScrub)
+            var wouldGetAllVectors = haveAllFullSnapshots && shard is { CopyRecords: null, NeedsScrub: false };
+            if (wouldGetAllVectors && index > ReplicaIndexes.Find(before.Indexes, shard.Id))
             {
                 continue;
             }
 
-            // A shard without writes lets the copies on search-only workers count as complete.
-            var mayCompleteSearchCopies = index == 0 && !state.SearchOnlyWorkerIds.IsEmpty;
-            if (mayCompleteSearchCopies || CopyEvidence.IsFarBehind(state.GetReplica(shard, after), index))
+            // A shard without writes proves its distrusted copies, and those on search-only workers.
+            var mayProveCopies = index == 0 && (shard.CopyRecords is not null || !state.SearchOnlyWorkerIds.IsEmpty);
+            if (mayProveCopies || CopyEvidence.IsFarBehind(state.GetReplica(shard, after), index))
             {
                 return true;
             }

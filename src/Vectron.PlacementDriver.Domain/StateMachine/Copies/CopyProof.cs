@@ -114,7 +114,10 @@ internal static partial class CopyProof
     {
         var state = reporter.State;
         var shard = ProveIfPossible(reporter);
-        var reportShowsNoWrite = WouldKnowOfAnyWrite(reporter) && GetHighestAppliedIndex(state, shard) == 0;
+
+        // The reporter's own index is the quickest test, and settles it for almost every shard.
+        var reportShowsNoWrite =
+            reporter.AppliedIndex == 0 && WouldKnowOfAnyWrite(reporter) && GetHighestAppliedIndex(state, shard) == 0;
         return reportShowsNoWrite ? ProveMembersOfUnwrittenShard(state, shard) : shard;
     }
 
