@@ -89,7 +89,7 @@ public sealed class ReleasedStateTests
             "19397bf" => ("emptied-2", "euclidean"),
             "dd64dd6" => ("checked-2", "euclidean"),
             "496d7a4e" => ("caught-up", "euclidean"),
-            "bd49cbf3" => ("kept", "cosine"),
+            "bd49cbf3" or "a1da9985" => ("kept", "cosine"),
             _ => ("kept", "dot"),
         };
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
