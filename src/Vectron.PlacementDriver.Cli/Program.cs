@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
+HomeDirectory.EnsureKnown();
 CommandOutput.DiscardOutputIfClosed();
 return (int)await CommandTree.RunAsync(args);

@@ -1,11 +1,19 @@
 using System.Runtime;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Offline;
+using Vectron.PlacementDriver.Shared;
 
 // Otherwise the collector stops all threads to compact a fragmented heap, which can outlast an election timeout. In
 // this mode it does so only when memory runs low.
 GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
 
+FatalExit.Prepare();
+var isOfflineCommand = args is [var command, ..] && OfflineCommands.IsOfflineCommand(command);
+MemoryWatchdog.Start(isOfflineCommand ? MemoryWatchdog.CommandGracePeriod : MemoryWatchdog.NodeGracePeriod);
+
+HomeDirectory.EnsureKnown();
 PrivateFiles.RestrictNewFiles();
 using var output = Console.OpenStandardOutput();
 return (int)await EntryPoint.RunAsync(args, Console.Out, output, Console.Error);

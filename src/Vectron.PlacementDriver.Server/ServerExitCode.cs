@@ -24,7 +24,10 @@ internal enum ServerExitCode
     /// <summary>In-flight work did not end within <c>-shutdown-timeout</c>.</summary>
     ShutdownTimedOut = 5,
 
-    /// <summary>The log or the state machine failed, and the node stopped to avoid returning wrong results.</summary>
+    /// <summary>
+    /// Memory ran out, or the log, the state machine or one of Raft's loops failed. The node stopped to avoid returning
+    /// wrong results.
+    /// </summary>
     Broken = 70,
 
     /// <summary>A second stop signal, such as SIGTERM, arrived during shutdown and forced an immediate exit.</summary>

@@ -176,7 +176,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         catch (Exception e) when (e is not (OperationCanceledException or DataDirectoryException))
         {
             // Damaged metadata makes DotNext throw various exceptions, not just a hash mismatch.
-            throw LogFailure.CreateException(location, e);
+            throw LogFailure.CreateException(location, e, hasCheckFailed: true);
         }
     }
 

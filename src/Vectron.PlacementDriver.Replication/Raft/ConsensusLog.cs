@@ -22,7 +22,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2203, LogLevel.Error, "Node {NodeId} was removed from the cluster and has stopped serving")]
     public static partial void Removed(ILogger logger, ulong nodeId);
 
-    [LoggerMessage(2204, LogLevel.Critical, "The log or the state machine of node {NodeId} is broken; the node must stop")]
+    [LoggerMessage(2204, LogLevel.Critical, "Node {NodeId} has failed, and must stop")]
     public static partial void Broken(ILogger logger, Exception exception, ulong nodeId);
 
     /// <summary>Warns that the cluster has an even number of members.</summary>

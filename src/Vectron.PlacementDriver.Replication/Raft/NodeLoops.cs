@@ -4,25 +4,18 @@ using Microsoft.Extensions.Logging;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Runs a node's background loops. If a loop fails while the node is running, <see cref="JoinAsync"/> throws later. If
-/// a loop fails after the stopping token was cancelled, the failure is only logged.
+/// Runs a node's background loops. If a loop fails while the node is running, <c>failNode</c> is called, because the
+/// node must not run on without it. If a loop fails after the stopping token was cancelled, the failure is only logged.
 /// </summary>
-internal sealed class NodeLoops(ILogger logger, CancellationToken stoppingToken)
+internal sealed class NodeLoops(ILogger logger, Action<Exception> failNode, CancellationToken stoppingToken)
 {
-    private ConcurrentQueue<Task> running = new();
+    private readonly ConcurrentQueue<Task> running = new();
 
     /// <summary>Starts a loop. The name identifies the loop in error messages.</summary>
     public void Start(string name, Func<CancellationToken, Task> loop) => running.Enqueue(RunAsync(name, loop));
 
-    /// <summary>
-    /// Waits until all loops have ended. Throws if a loop failed before the stopping token was cancelled. A second call
-    /// does not throw that failure again.
-    /// </summary>
-    public Task JoinAsync()
-    {
-        var loops = Interlocked.Exchange(ref running, new ConcurrentQueue<Task>());
-        return Task.WhenAll(loops);
-    }
+    /// <summary>Waits until all loops have ended.</summary>
+    public Task JoinAsync() => Task.WhenAll(running);
 
     private async Task RunAsync(string name, Func<CancellationToken, Task> loop)
     {
@@ -33,7 +26,7 @@ internal sealed class NodeLoops(ILogger logger, CancellationToken stoppingToken)
         catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
         {
             ConsensusLog.LoopFailed(logger, LogLevel.Error, failure, name);
-            throw new InvalidOperationException($"{name} failed before the node was stopped", failure);
+            failNode(new InvalidOperationException($"the background loop {name} failed: {failure.Message}", failure));
         }
         catch (OperationCanceledException)
         {

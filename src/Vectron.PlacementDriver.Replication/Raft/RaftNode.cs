@@ -95,7 +95,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
         Files = new LostFileMonitor(Directory, log, savedMemberList, time, logger);
         watchdog = new Watchdog(Engine, log, time, options.NodeId, logger);
-        Loops = new NodeLoops(logger, lifetime.Token);
+        Loops = new NodeLoops(logger, watchdog.Report, lifetime.Token);
     }
 
     /// <summary>The data directory.</summary>
@@ -140,7 +140,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <summary>Transfers leadership to another node.</summary>
     public LeadershipTransfer LeadershipTransfer { get; }
 
-    /// <summary>Completes with the error if the log or the state machine fails. Otherwise it never completes.</summary>
+    /// <summary>Completes with the error if the log, the state machine or a loop fails; otherwise never.</summary>
     /// <remarks>After a failure, ignore all further results and exit with a non-zero code.</remarks>
     public Task<Exception> Failure => watchdog.Failure;
 

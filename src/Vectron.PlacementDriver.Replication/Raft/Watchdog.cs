@@ -20,6 +20,15 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     public Task RunAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(MonitorLogAsync(cancellationToken), MonitorRoleAndFreeSpaceAsync(cancellationToken));
 
+    /// <summary>Marks the node as failed, even if it is stopping. Only the first failure counts.</summary>
+    public void Report(Exception failure)
+    {
+        if (failureSource.TrySetResult(failure))
+        {
+            ConsensusLog.Broken(logger, failure, nodeId);
+        }
+    }
+
     /// <summary>
     /// Reports a disk error that occurred while the node was stopping. Call this after the log is closed. Other errors
     /// are ignored, because closing the log may itself have caused them.
@@ -35,8 +44,7 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
         var failure = await log.Failed;
         if (failure is IOException or UnauthorizedAccessException)
         {
-            // Pass no stopping token, so that the error is reported although the node is stopping.
-            ReportUnlessStopping(failure, CancellationToken.None);
+            Report(failure);
         }
     }
 
@@ -70,9 +78,9 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
 
     private void ReportUnlessStopping(Exception failure, CancellationToken stoppingToken)
     {
-        if (!stoppingToken.IsCancellationRequested && failureSource.TrySetResult(failure))
+        if (!stoppingToken.IsCancellationRequested)
         {
-            ConsensusLog.Broken(logger, failure, nodeId);
+            Report(failure);
         }
     }
 }

@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal static class LogFailure
 {
     /// <summary>Builds the error for a log whose entries could not be read or applied.</summary>
-    public static DataDirectoryException CreateException(string folder, Exception failure)
+    /// <param name="folder">The log's folder.</param>
+    /// <param name="failure">The exception that reading or applying threw.</param>
+    /// <param name="hasCheckFailed">Whether the exception comes from a check of the log's bytes.</param>
+    public static DataDirectoryException CreateException(string folder, Exception failure, bool hasCheckFailed)
     {
         if (UnreadableStateException.FindFeatureLevelError(failure) is { } featureLevelError)
         {
@@ -17,6 +20,15 @@ internal static class LogFailure
         }
 
         var cause = failure.InnerException ?? failure;
+        var lacksMemory = failure.GetBaseException() is OutOfMemoryException;
+        if (lacksMemory || !hasCheckFailed)
+        {
+            var problem = lacksMemory ? "out of memory" : $"{cause.GetType().Name}: {cause.Message.TrimEnd('.')}";
+            return new DataDirectoryException(
+                $"the log in {folder} could not be applied: {problem}. No damage was found: keep the data directory",
+                failure);
+        }
+
         return new DataDirectoryException(
             $"the log is damaged, so {folder} cannot be used: {cause.Message}. {DataDirectoryException.Advice}",
             failure);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -138,8 +139,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         }
         catch (IOException e)
         {
-            // An entry is damaged, or needs a newer version.
-            throw LogFailure.CreateException(folder, e);
+            var isEntryUnreadable = e.InnerException is UnreadableStateException or InvalidDataException;
+            throw LogFailure.CreateException(folder, e, hasCheckFailed: isEntryUnreadable);
         }
     }
 

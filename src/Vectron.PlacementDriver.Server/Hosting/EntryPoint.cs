@@ -3,6 +3,7 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
@@ -12,7 +13,9 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>The entry point of the program: turns a command line into an exit code.</summary>
 internal static partial class EntryPoint
 {
-    private const string ProgramName = "vectron-placementdriver";
+    /// <summary>The name that begins the program's messages on standard error.</summary>
+    public const string ProgramName = "vectron-placementdriver";
+
     private const string HealthCheckCommand = "healthcheck";
 
     /// <summary>Runs the program.</summary>
@@ -151,7 +154,7 @@ internal static partial class EntryPoint
 #pragma warning restore CA1031
         {
             var exitCode = GetExitCode(exception);
-            var text = exitCode == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
+            var text = DescribeFailure(exception);
 
             // Standard error often shares its pipe with the log, and the process must exit even if nobody reads that pipe.
             var write = Task.Run(() => error.WriteLine($"{ProgramName}: {text}"));
@@ -203,8 +206,18 @@ internal static partial class EntryPoint
         }
     }
 
+    private static string DescribeFailure(Exception exception) => GetExitCode(exception) switch
+    {
+        _ when LackOfMemory.IsCauseOf(exception) => LackOfMemory.Message,
+
+        // Supervisors show the last line, so repeat the cause after the stack trace.
+        ServerExitCode.Unexpected => $"{exception}\n{ProgramName}: {exception.GetBaseException().Message}",
+        _ => exception.Message,
+    };
+
     private static ServerExitCode GetExitCode(Exception exception) => exception switch
     {
+        _ when LackOfMemory.IsCauseOf(exception) => ServerExitCode.Broken,
         AddressUnavailableException => ServerExitCode.AddressUnavailable,
         CredentialException => ServerExitCode.WrongSettings,
         DataDirectoryException => ServerExitCode.DataDirectoryRefused,

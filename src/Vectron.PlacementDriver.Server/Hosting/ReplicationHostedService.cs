@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Starts replication once the listeners are up, and transfers leadership before the listeners stop. Ends the process
-/// if the log or the state machine fails.
+/// if the log, the state machine or one of Raft's loops fails.
 /// </summary>
 internal sealed partial class ReplicationHostedService(
     ReplicationHost replication, PlacementDriverOptions options, IHostApplicationLifetime lifetime, LogQueue logQueue, ILoggerFactory loggerFactory)
@@ -30,11 +31,25 @@ internal sealed partial class ReplicationHostedService(
     private async Task ExitOnFailureAsync()
     {
         var failure = await replication.Failure;
-        Log.Broken(logger, failure);
 
-        // Disposing of the queue writes the waiting log lines.
-        logQueue.Dispose();
-        Environment.Exit((int)ServerExitCode.Broken);
+        // This line stays if there is no memory to build another.
+        var lastLine = LackOfMemory.LastLine;
+        try
+        {
+            if (!LackOfMemory.IsCauseOf(failure))
+            {
+                lastLine = FatalExit.CreateLine($"the node has failed: {failure.Message}");
+            }
+
+            Log.Broken(logger, failure);
+
+            // Disposing of the queue writes the waiting log lines.
+            logQueue.Dispose();
+        }
+        finally
+        {
+            FatalExit.Now(lastLine);
+        }
     }
 
     // A node that was removed or cut off never finds a leader, so its calls could wait longer than CallDrain does.
@@ -47,7 +62,7 @@ internal sealed partial class ReplicationHostedService(
 
     private static partial class Log
     {
-        [LoggerMessage(3030, LogLevel.Critical, "The Raft log or the state machine failed; the process is exiting")]
+        [LoggerMessage(3030, LogLevel.Critical, "The Raft log, the state machine or a loop failed; the process is exiting")]
         public static partial void Broken(ILogger logger, Exception reason);
     }
 }

@@ -65,14 +65,15 @@ public sealed class NodeStopTests : IDisposable
     }
 
     [Fact]
-    public async Task Stop_AfterALoopHasFailed_ThrowsOnceAndReleasesTheDirectory()
+    public async Task Loop_ThatFails_FailsTheNode()
     {
         var host = await StartAsync(new FailingLoopClock(nameof(LostFileMonitor)) { FailsAtOnce = true });
         log.HasLineContaining("Error 2219", nameof(LostFileMonitor), FailingLoopClock.Reason).Should().BeTrue();
 
-        var stop = () => host.StopAsync(CancellationToken.None);
+        var failure = await host.Failure.WaitAsync(TestWait.Timeout);
 
-        (await stop.Should().ThrowAsync<InvalidOperationException>()).WithInnerException<RpcException>();
+        failure.Message.Should().Contain(nameof(LostFileMonitor)).And.Contain(FailingLoopClock.Reason);
+        host.Role.Should().Be(RaftRole.Stopped);
         await host.DisposeAsync();
         await ReopenAsync();
     }

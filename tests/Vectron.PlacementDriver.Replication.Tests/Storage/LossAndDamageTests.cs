@@ -92,6 +92,25 @@ public sealed class LossAndDamageTests
         act.Should().Throw<DataDirectoryException>().Which.Message.Should().Contain(Path.Combine(node.Folder, "wal"));
     }
 
+    [Theory]
+    [InlineData(typeof(OutOfMemoryException), "out of memory. No damage was found")]
+    [InlineData(typeof(KeyNotFoundException), "No damage was found")]
+    [InlineData(typeof(InvalidDataException), "the log is damaged")]
+    public async Task Start_WhenAnEntryCannotBeApplied_BlamesTheLogOnlyForItsBytes(Type failure, string words)
+    {
+        await using var cluster = await TestCluster.StartAsync(1);
+        await cluster.PutKeysAsync(3);
+        var node = cluster.Nodes[0];
+        await node.StopAsync();
+        node.State.OnApplied = _ => throw (Exception)Activator.CreateInstance(failure)!;
+
+        var error = await GetStartErrorAsync(node);
+
+        error.Should().Contain(words);
+        error.Contains("empty the directory", StringComparison.Ordinal)
+            .Should().Be(failure == typeof(InvalidDataException));
+    }
+
     [Fact]
     public async Task Start_WithADamagedLogEntry_ThrowsAndAppliesNothing()
     {

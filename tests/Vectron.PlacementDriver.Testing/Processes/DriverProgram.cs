@@ -11,13 +11,18 @@ public static class DriverProgram
     public static Task<(int Code, string Output, string Error)> RunAsync(params string[] args) => RunWithTempDirectoryAsync(System.IO.Path.GetTempPath(), args);
 
     /// <summary>Runs the program with a different directory for temporary files.</summary>
-    public static async Task<(int Code, string Output, string Error)> RunWithTempDirectoryAsync(string tempDirectory, params string[] args)
+    public static Task<(int Code, string Output, string Error)> RunWithTempDirectoryAsync(
+        string tempDirectory, params string[] args) => RunWithVariableAsync("TMPDIR", tempDirectory, args);
+
+    /// <summary>Runs the program with an additional environment variable.</summary>
+    public static async Task<(int Code, string Output, string Error)> RunWithVariableAsync(
+        string name, string value, params string[] args)
     {
         using var process = Process.Start(new ProcessStartInfo(TestedPrograms.GetLauncher(ProgramPath), [ProgramPath, .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["TMPDIR"] = tempDirectory },
+            Environment = { [name] = value },
         })!;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();

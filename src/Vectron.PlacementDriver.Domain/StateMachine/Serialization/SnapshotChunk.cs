@@ -130,7 +130,7 @@ public sealed class SnapshotChunk
             var problem = $"at byte {offsetInLine} of the line, path '{exception.Path}': {exception.Message}";
             throw CreateDamageError(lineIndex, problem, exception);
         }
-        catch (InvalidOperationException exception)
+        catch (InvalidOperationException exception) when (exception.GetBaseException() is not OutOfMemoryException)
         {
             // The parser throws this exception, instead of JsonException, for an unpaired surrogate in a name.
             throw CreateDamageError(lineIndex, exception.Message, exception);

@@ -35,7 +35,8 @@ internal static class VersionedJson
                 + $"path '{exception.Path}': {exception.Message}",
                 exception);
         }
-        catch (Exception exception) when (exception is NotSupportedException or InvalidOperationException)
+        catch (Exception exception) when (exception is NotSupportedException or InvalidOperationException
+            && exception.GetBaseException() is not OutOfMemoryException)
         {
             // The serializer throws these exceptions, instead of JsonException, for a command without a type
             // discriminator and for an unpaired surrogate in a name.

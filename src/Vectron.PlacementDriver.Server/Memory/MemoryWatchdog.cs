@@ -1,0 +1,102 @@
+using System.Runtime.ExceptionServices;
+using Vectron.PlacementDriver.Server.Hosting;
+
+namespace Vectron.PlacementDriver.Server.Memory;
+
+/// <summary>
+/// Ends the process when its heap is exhausted. Any thread can be the one that finds no memory, and libraries catch that
+/// exception. A node would then stay without its listener, its timers or Raft, and still pass <c>/healthz</c>.
+/// </summary>
+/// <remarks>The watchdog has its own thread, which allocates nothing.</remarks>
+internal static class MemoryWatchdog
+{
+    /// <summary>How long a node may go on, so that its waiting log lines are written.</summary>
+    public static readonly TimeSpan NodeGracePeriod = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long an offline command may go on, so that it can delete its temporary files.</summary>
+    public static readonly TimeSpan CommandGracePeriod = TimeSpan.FromSeconds(10);
+
+    private const double ThrashingPauseShare = 0.9;
+    private const int ThrashingCollections = 5;
+
+    private static readonly TimeSpan ThrashingPeriod = TimeSpan.FromSeconds(10);
+    private static readonly ManualResetEvent Exhausted = new(initialState: false);
+
+    [ThreadStatic]
+    private static bool isExaminingHeap;
+
+    /// <summary>Starts to watch this process.</summary>
+    public static void Start(TimeSpan gracePeriod)
+    {
+        var lastLine = LackOfMemory.LastLine;
+        var exhausted = Exhausted;
+        AppDomain.CurrentDomain.FirstChanceException += OnException;
+        AppDomain.CurrentDomain.UnhandledException += (_, unhandled) =>
+        {
+            if (LackOfMemory.IsCauseOf(unhandled.ExceptionObject as Exception))
+            {
+                FatalExit.Now(lastLine);
+            }
+        };
+        new Thread(Watch) { IsBackground = true, Name = "Memory watchdog" }.Start();
+
+        void Watch()
+        {
+            using var neverSet = new ManualResetEvent(initialState: false);
+            WaitUntilOutOfMemory(exhausted);
+            _ = neverSet.WaitOne(gracePeriod);
+            FatalExit.Now(lastLine);
+        }
+    }
+
+    /// <summary>Whether a process has done almost nothing but collect its whole heap, again and again.</summary>
+    public static bool IsThrashing(TimeSpan elapsed, TimeSpan paused, int fullCollections) =>
+        fullCollections >= ThrashingCollections && paused >= elapsed * ThrashingPauseShare;
+
+    // With a completely full heap, the runtime cannot even report an exception. It then only keeps collecting.
+    private static void WaitUntilOutOfMemory(WaitHandle exhausted)
+    {
+        var time = TimeProvider.System;
+        while (true)
+        {
+            var startTimestamp = time.GetTimestamp();
+            var pausedBefore = GC.GetTotalPauseDuration();
+            var collectionsBefore = GC.CollectionCount(GC.MaxGeneration);
+            if (exhausted.WaitOne(ThrashingPeriod))
+            {
+                return;
+            }
+
+            var paused = GC.GetTotalPauseDuration() - pausedBefore;
+            var collections = GC.CollectionCount(GC.MaxGeneration) - collectionsBefore;
+            if (IsThrashing(time.GetElapsedTime(startTimestamp), paused, collections))
+            {
+                return;
+            }
+        }
+    }
+
+    private static void OnException(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (thrown.Exception is not OutOfMemoryException)
+        {
+            return;
+        }
+
+        // Examining the heap allocates a small object. If even that fails, this handler is called again.
+        if (isExaminingHeap || WasHeapFull())
+        {
+            _ = Exhausted.Set();
+        }
+    }
+
+    // The same exception reports a limit on threads, or an absurd length in damaged input. The node survives those.
+    // Before the collector gives up, it always runs a full, blocking collection.
+    private static bool WasHeapFull()
+    {
+        isExaminingHeap = true;
+        var committedBytes = GC.GetGCMemoryInfo(GCKind.FullBlocking).TotalCommittedBytes;
+        isExaminingHeap = false;
+        return committedBytes >= LackOfMemory.HeapLimitBytes / 2;
+    }
+}
