@@ -21,7 +21,7 @@ public sealed partial class AdviceTests
 
     private FleetKind kind;
 
-    private Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice, .. ProgressAdvice];
+    private Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice, .. ProgressAdvice, .. LimitAdvice];
 
     public static TheoryData<string, string, FleetKind> GetNames(bool needsLargeState)
     {

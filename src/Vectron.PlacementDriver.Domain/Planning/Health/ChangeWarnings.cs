@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Health;
@@ -190,7 +191,22 @@ public static class ChangeWarnings
             }
         }
 
-        return [.. WarnAboutRules(snapshot, collection), .. weakShards.Describe(context.Advice)];
+        return
+        [
+            .. WarnAboutRules(snapshot, collection),
+            .. weakShards.Describe(context.Advice),
+            .. WarnAboutCrowdedWorkers(context, collection),
+        ];
+    }
+
+    private static IEnumerable<string> WarnAboutCrowdedWorkers(HealthContext context, Collection collection)
+    {
+        var hostIds = context.GetShards(collection).SelectMany(shard => shard.Replicas).Distinct();
+        var hosts = hostIds.Select(context.Snapshot.FindWorker).OfType<Worker>();
+        if (CrowdedWorkerChecker.Check(context, hosts) is { } crowded)
+        {
+            yield return $"{Wording.ToSentence(crowded.Problem)} {Wording.ToSentence(crowded.Advice)}";
+        }
     }
 
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)

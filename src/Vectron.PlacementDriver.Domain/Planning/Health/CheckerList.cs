@@ -43,6 +43,8 @@ internal static class CheckerList
         new ZoneSpreadChecker(),
         new RackSpreadChecker(),
         new CollectionSpreadChecker(),
+        new LimitChecker(),
+        new CrowdedWorkerChecker(),
         new ChangedWorkerChecker(),
         new ZoneLayoutChecker(),
         new UnknownNameChecker(),

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -12,6 +14,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     private readonly SortedDictionary<string, CollectionSpread> spreadsByCollection = new(StringComparer.Ordinal);
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
+    private ImmutableArray<LimitUse>? limits;
     private bool? hasPlacementRules;
     private int? healthyStorageWorkerCount;
 
@@ -27,6 +30,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     /// <summary>The groups of workers whose silence probably has a common cause.</summary>
     public SilentGroups SilentGroups => field ??= new SilentGroups(snapshot);
+
+    /// <summary>How much of each limit is in use.</summary>
+    public ImmutableArray<LimitUse> Limits => limits ??= LimitChecker.Measure(this);
 
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);

@@ -41,6 +41,7 @@ public sealed class HealthReport
         var builder = new FindingBuilder(planning, backlog?.Describe());
         var findings = checkers.SelectMany(checker => BuildFindings(builder, checker));
         Findings = [.. findings.OrderByDescending(finding => finding.Severity)];
+        Limits = context.Limits;
     }
 
     /// <summary>The names of all checks.</summary>
@@ -49,6 +50,9 @@ public sealed class HealthReport
 
     /// <summary>What is wrong: errors first, then in the order of <see cref="CheckerList"/>.</summary>
     public ImmutableArray<Finding> Findings { get; }
+
+    /// <summary>How much of each limit on the state is in use.</summary>
+    public ImmutableArray<LimitUse> Limits { get; }
 
     /// <summary>Whether something is broken or missing. Risks alone, such as the lack of a spare worker, do not degrade a cluster.</summary>
     public bool IsDegraded => Findings.Any(finding => finding.DegradesCluster);

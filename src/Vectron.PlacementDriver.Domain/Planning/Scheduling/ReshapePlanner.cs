@@ -21,11 +21,16 @@ public static class ReshapePlanner
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">The loads of the shards in that state.</param>
     /// <returns>The splits, largest shard first, and then the merges; empty if the settings enable neither.</returns>
-    public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads)
+    public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads) =>
+        Plan(snapshot, loads, allowsSplits: true);
+
+    /// <summary>Plans like <see cref="Plan(PlacementSnapshot, LoadMap)"/>, but can leave out the splits.</summary>
+    public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads, bool allowsSplits)
     {
         var context = new PlacementContext(snapshot);
         var freeSlots = Math.Max(snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count, 0);
         var starts = FindNeededReshapes(snapshot, loads)
+            .Where(start => allowsSplits || start.Kind != ReshapeKind.Split)
             .Where(start => ReshapeRule.FindObstacle(context, start) is null)
             .Take(freeSlots)
             .Select(start => start with { Reason = start.Reason.ToFeatureLevel(snapshot.FeatureLevel) });

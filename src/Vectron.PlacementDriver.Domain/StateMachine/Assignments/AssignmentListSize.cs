@@ -56,6 +56,24 @@ public static partial class AssignmentListSize
         return workerIds.ToImmutable();
     }
 
+    /// <summary>Finds the longest list of a healthy worker, and an upper bound for its bytes.</summary>
+    /// <remarks>Of the short lists, and of the search-only workers' equal lists, only one is measured.</remarks>
+    internal static (Worker? Worker, long Bytes) FindLongest(PlacementSnapshot snapshot)
+    {
+        var workers = snapshot.Workers.Values.Where(worker => worker.Healthy).ToArray();
+        var sizes = workers
+            .Where(worker => !worker.IsSearchOnly)
+            .OrderByDescending(worker => worker.Shards.Count)
+            .TakeWhile((worker, rank) => rank == 0 || !HasShortList(worker))
+            .Select(worker => (Worker: (Worker?)worker, Bytes: SumEntries(snapshot, worker)));
+        if (workers.FirstOrDefault(worker => worker.IsSearchOnly) is { } searchOnly)
+        {
+            sizes = sizes.Append((searchOnly, snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard))));
+        }
+
+        return sizes.DefaultIfEmpty().MaxBy(size => size.Bytes);
+    }
+
     /// <summary>Whether a worker's client rejects its list.</summary>
     internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker)
     {
