@@ -49,7 +49,8 @@ internal sealed record PageExplanation(
         {
             ShardHealth.Full => $"Serving with full redundancy: {replicaCounts.Describe()}.",
             ShardHealth.Reduced => $"Serving with reduced redundancy: {replicaCounts.Describe()}.",
-            ShardHealth.NoMajority => $"Writes fail: too few replicas are live ({replicaCounts.LiveCount} of {shard.Replicas.Length}).",
+            ShardHealth.NoMajority =>
+                $"No majority: too few replicas are live ({replicaCounts.LiveCount} of {shard.Replicas.Length}).",
             _ => "Unavailable: no replica is live.",
         };
     }

@@ -40,9 +40,9 @@ public sealed class EmptyReplicaWarningTests
         cluster.MarkDown(1);
         SendHeartbeats(appliedIndex: 151, 2, 3);
 
-        Explain()[^1].Should().EndWith("Start worker 1 again. If its disk is lost, run 'vectron-pd worker disk-lost 1'.");
+        Explain()[^1].Should().EndWith("Bring worker 1 back. If its disk is lost, run 'vectron-pd worker disk-lost 1'.");
         cluster.Apply(new RemoveWorker(1)).Message.ToString().Should()
-            .Contain("Start the worker again").And.EndWith("'vectron-pd worker disk-lost 1'");
+            .Contain("Bring the worker back").And.EndWith("'vectron-pd worker disk-lost 1'");
     }
 
     [Fact]

@@ -80,11 +80,18 @@ internal static class WaitExplainer
         }
 
         var missingIds = shard.Replicas.Where(id => !snapshot.IsLive(shard, id)).ToArray();
-        return $"Its members cannot change without a live majority. Start {Wording.FormatWorkers(missingIds)} again.";
+        return $"Its members cannot change without a live majority. Bring {Wording.FormatWorkers(missingIds)} back.";
     }
 
     private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
+        // The driver replaces no replica of a worker that is known to run.
+        var followerId = SignsOfLife.FindFollower(snapshot, worker);
+        if (followerId != 0)
+        {
+            return ExplainCutOff(worker.Id, followerId);
+        }
+
         var status = worker switch
         {
             { IsServing: true } => "is not running this shard",
@@ -122,13 +129,13 @@ internal static class WaitExplainer
         return $"{explanation} If it is gone for good, run {command} to start the repair now.";
     }
 
-    private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId)
-    {
-        var observerId = MoveObstacle.FindWorkerStillFollowing(snapshot, workerId);
-        return InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
-            + InvariantText.Of($"but worker {observerId} still sees it as a shard's leader. ")
-            + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
-    }
+    private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId) =>
+        ExplainCutOff(workerId, MoveObstacle.FindWorkerStillFollowing(snapshot, workerId));
+
+    private static string ExplainCutOff(ulong workerId, ulong followerId) =>
+        InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
+        + InvariantText.Of($"but worker {followerId} still sees it as a shard's leader. ")
+        + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
 
     private static string ExplainGracePeriod(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
@@ -163,7 +170,7 @@ internal static class WaitExplainer
 
         // The text of CopyUnproven already says that a new replica might be empty.
         var caveat = reason.Code == MessageCode.CopyUnproven ? "" : ", but its replacement might be empty";
-        return InvariantText.Of($"{explanation} Start worker {workerId} again. ")
+        return InvariantText.Of($"{explanation} Bring worker {workerId} back. ")
             + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");
     }
 

@@ -1,3 +1,6 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
+
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports what several silent workers share, because that has probably failed, and not their disks.</summary>
@@ -7,15 +10,38 @@ internal sealed class CommonCauseChecker : ClusterChecker
 
     public override bool DegradesCluster => true;
 
-    public override IEnumerable<Violation> Check(HealthContext context) => context.SilentGroups.All.Select(Describe);
+    public override IEnumerable<Violation> Check(HealthContext context) =>
+        context.SilentGroups.All.Select(group => Describe(context.Snapshot, group));
 
-    private static Violation Describe(SilentGroups.Group group)
+    private static Violation Describe(PlacementSnapshot snapshot, SilentGroups.Group group)
     {
         // The severity is that of the workers' own findings, so this check never changes an exit code.
         var severity = group.Workers.All(worker => worker.Shards.IsEmpty) ? Severity.Warning : Severity.Error;
-        var advice = $"check {group.WhatToCheck}. Their disks are probably intact, so try to bring the workers back. "
+        var problem = group.Problem;
+        ulong[] runningIds =
+        [
+            .. group.Workers.Where(worker => SignsOfLife.FindFollower(snapshot, worker) != 0)
+                .Select(worker => worker.Id)
+                .Order(),
+        ];
+        if (runningIds.Length > 0)
+        {
+            var verb = runningIds.Length == 1 ? "leads" : "lead";
+            problem += $", but {Wording.FormatWorkers(runningIds)} still {verb} shards, "
+                + "so they are probably cut off from the driver or overloaded";
+        }
+
+        var startingCount = group.Workers.Count(SilenceAdvice.HadManyShardsToStart);
+        if (startingCount > 0)
+        {
+            problem += InvariantText.Of($"; {startingCount} of them had many shards to start, and may be overloaded");
+        }
+
+        var advice = $"check {group.WhatToCheck}. Check their load too: {SilenceAdvice.Overload}. "
+            + "Their disks are probably intact, so try to bring the workers back, "
+            + $"but restart none that runs before you have checked this: {SilenceAdvice.RestartRisk}. "
             + "'vectron-pd workers' lists them, and 'vectron-pd doctor -o json' has advice for those that are lost";
-        return new Violation(severity, group.Problem, advice)
+        return new Violation(severity, problem, advice)
         {
             WorkerIds = [.. group.Workers.Select(worker => worker.Id).Order()],
         };

@@ -15,8 +15,9 @@ internal sealed class HungWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
+        // SilentWorkerChecker reports a worker that sends no heartbeats. Whether its replicas still hang is unknown.
         var hungShardIds = worker.GetHungShardIds();
-        if (hungShardIds.IsEmpty)
+        if (hungShardIds.IsEmpty || !worker.Healthy)
         {
             return null;
         }

@@ -29,8 +29,23 @@ internal sealed class LeaderChecker : ShardChecker
         return InvariantText.Of($"leader {shard.LeaderId} is {HealthNames.Of(leader.Health)}");
     }
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Error,
-        $"{Wording.FormatShards(shardIds, "has", "have")} no serving leader, so writes fail",
-        "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, and they must reach each other at their raft addresses");
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var subject = Wording.FormatShards(shardIds, "has", "have");
+        var failingCount = SignsOfLife.CountUnled(context.Snapshot, shardIds);
+        if (failingCount == 0)
+        {
+            return new Violation(
+                Severity.Error,
+                $"{subject} a silent leader, but the live replicas still follow it, so writes should work",
+                SilenceAdvice.Reconnect);
+        }
+
+        var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");
+        return new Violation(
+            Severity.Error,
+            $"{subject} no serving leader, so writes fail{scope}",
+            "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, "
+                + "and they must reach each other at their raft addresses");
+    }
 }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -17,24 +18,37 @@ internal sealed class MajorityChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.LiveCount == 0 ? "no live replica" : "no live majority";
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Error,
-        $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeFailure(context.Snapshot, shardIds)}",
-        GetAdvice(context.Snapshot, shardIds));
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var snapshot = context.Snapshot;
+        var subject = Wording.FormatShards(shardIds, "has", "have");
+        var failingCount = SignsOfLife.CountUnled(snapshot, shardIds);
+        if (failingCount == 0)
+        {
+            return new Violation(
+                Severity.Error,
+                $"{subject} no live majority, but the live replicas still name a leader, so writes should work",
+                SilenceAdvice.Reconnect);
+        }
+
+        var failure = DescribeFailure(snapshot, shardIds, failingCount);
+        return new Violation(Severity.Error, $"{subject} {failure}", GetAdvice(snapshot, shardIds));
+    }
 
     private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>
         shardIds.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id]))
             ? RestartedWorkers.Advice
             : "bring the missing workers back: a shard without a majority cannot replace its replicas";
 
-    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, int failingCount)
     {
+        var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");
         var withoutLiveReplica = shardIds
             .Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]))
             .Count(tally => tally.Health == ShardHealth.None);
         if (withoutLiveReplica == 0)
         {
-            return "no live majority, so writes fail";
+            return $"no live majority, so writes fail{scope}";
         }
 
         if (withoutLiveReplica == shardIds.Count)
@@ -42,7 +56,7 @@ internal sealed class MajorityChecker : ShardChecker
             return "no live replica, so reads and writes fail";
         }
 
-        return "no live majority, so writes fail; "
+        return $"no live majority, so writes fail{scope}; "
             + $"reads fail too on {Plural.Of(withoutLiveReplica, "shard")} without a live replica";
     }
 }

@@ -8,6 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports workers that send no heartbeats.</summary>
 internal sealed class SilentWorkerChecker : WorkerChecker
 {
+    private const string Connection = "its proxy, its certificate and its network to the driver";
+
     public override string Name => "worker-down";
 
     public override bool DegradesCluster => true;
@@ -26,20 +28,47 @@ internal sealed class SilentWorkerChecker : WorkerChecker
     private static Violation Describe(HealthContext context, Worker worker, WorkerHealth health)
     {
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
-        var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: "
-            + $"it has sent no heartbeat for {silenceDuration} and holds ";
+        var subject = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}";
+        var silence = $"it has sent no heartbeat for {silenceDuration} and holds {DescribeReplicas(worker)}";
         if (worker.Shards.IsEmpty)
         {
             var diskAdvice = AdviseToKeepDisk(context, worker) is null ? $". {DeletedDiskAdvice.For(worker.Id)}" : "";
-            var advice = $"start it, or remove it if it is no longer needed{diskAdvice}";
-            return new Violation(Severity.Warning, problemPrefix + "no replicas", advice);
+            var advice = $"if it runs, check {Connection}. Otherwise start it, or remove it if it is no longer needed";
+            return new Violation(Severity.Warning, $"{subject}: {silence}", advice + diskAdvice);
         }
 
-        var problem = problemPrefix + Plural.Of(worker.Shards.Count, "replica");
-        return new Violation(Severity.Error, problem, AdviseRestart(context, worker));
+        var followerId = SignsOfLife.FindFollower(context.Snapshot, worker);
+        if (followerId != 0)
+        {
+            return new Violation(
+                Severity.Error,
+                $"{subject}, but it runs, so it is cut off from the driver or overloaded: {silence}, "
+                    + InvariantText.Of($"and worker {followerId} still names it as a shard's leader"),
+                $"check {Connection}, and its load: {SilenceAdvice.Overload}. "
+                    + $"Do not restart it: its replicas still work, and {SilenceAdvice.RestartRisk}");
+        }
+
+        return new Violation(
+            Severity.Error,
+            $"{subject}: {silence}",
+            $"if it runs, check {Connection} before any restart: {SilenceAdvice.RestartRisk}. "
+                + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}");
     }
 
-    private static string AdviseRestart(HealthContext context, Worker worker)
+    private static string DescribeReplicas(Worker worker)
+    {
+        if (worker.Shards.IsEmpty)
+        {
+            return "no replicas";
+        }
+
+        var replicas = Plural.Of(worker.Shards.Count, "replica");
+        return SilenceAdvice.HadManyShardsToStart(worker)
+            ? InvariantText.Of($"{replicas}, of which it had yet to start {worker.StoppedShards.Length}")
+            : replicas;
+    }
+
+    private static string AdviseStart(HealthContext context, Worker worker)
     {
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
         if (context.Advice.FindObstacleToReplacing(worker) is { } obstacle)

@@ -6,7 +6,7 @@ import { store } from "./store.js";
 export const LEVEL_DESCRIPTIONS = {
   full: "all replicas are live and complete",
   reduced: "serving with reduced redundancy",
-  no_majority: "writes fail: no majority is live",
+  no_majority: "no majority is live",
   none: "no replica is live",
   retiring: "waiting for its workers to drop it",
   forming: "part of an unfinished split or merge",
