@@ -140,7 +140,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 does not answer: a cluster of three cannot tolerate another failure"
-              description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
               runbook_url: docs/troubleshooting.md#vectronnodedown
 
   - name: a member is down, leaves service discovery, and is then removed from the cluster
@@ -164,7 +164,7 @@ tests:
           - exp_labels: {severity: critical, job: pods}
             exp_annotations:
               summary: "Service discovery lacks 1 of the members of pods"
-              description: "'vectron-pd members' shows which. Start it again on its own data directory, or make Prometheus scrape it."
+              description: "'vectron-pd members' shows which. Make Prometheus scrape it, or start it if it has stopped."
               runbook_url: docs/troubleshooting.md#vectronnodemissing
       - {eval_time: 12m, alertname: VectronNodeMissing, exp_alerts: []}
 
@@ -191,7 +191,7 @@ tests:
           - exp_labels: {severity: critical, job: pods, instance: "10.0.0.1:8001"}
             exp_annotations:
               summary: "10.0.0.1:8001 does not answer: a cluster of three cannot tolerate another failure"
-              description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
               runbook_url: docs/troubleshooting.md#vectronnodedown
 
   - name: no node was ever scraped
@@ -360,7 +360,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
               summary: "2 workers are silent, down or retired"
-              description: "Start them again, or remove those that will not come back."
+              description: "Run vectron-pd doctor before you restart them: they may run, and be cut off or overloaded."
               runbook_url: docs/troubleshooting.md#vectronworkersunhealthy
 
   - name: workers that hang
@@ -505,11 +505,12 @@ tests:
     interval: 1m
     input_series:
       - series: 'vectron_pd_client_certificates{job="vectron-pd",instance="pd1:8001",state="expiring"}'
-        values: '0x4 2x20 0x10'
+        # A job connects once, and the nodes remember it for ten minutes.
+        values: '0x4 2x9 0x20'
     alert_rule_test:
       - {eval_time: 5m, alertname: VectronClientCertificateExpiring, exp_alerts: []}
       - {eval_time: 30m, alertname: VectronClientCertificateExpiring, exp_alerts: []}
-      - eval_time: 21m
+      - eval_time: 12m
         alertname: VectronClientCertificateExpiring
         exp_alerts:
           - exp_labels: {severity: warning, job: vectron-pd}

@@ -30,7 +30,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer: a cluster of three cannot tolerate another failure"
-          description: "Start it again on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
+          description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
           runbook_url: docs/troubleshooting.md#vectronnodedown
 
       # A deleted pod has no "up" series. So compare the leader's count of members with the nodes that Prometheus still knows.
@@ -42,7 +42,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Service discovery lacks {{ $value }} of the members of {{ $labels.job }}"
-          description: "'vectron-pd members' shows which. Start it again on its own data directory, or make Prometheus scrape it."
+          description: "'vectron-pd members' shows which. Make Prometheus scrape it, or start it if it has stopped."
           runbook_url: docs/troubleshooting.md#vectronnodemissing
 
       - alert: VectronNodeNotServing
@@ -171,7 +171,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} workers are silent, down or retired"
-          description: "Start them again, or remove those that will not come back."
+          description: "Run vectron-pd doctor before you restart them: they may run, and be cut off or overloaded."
           runbook_url: docs/troubleshooting.md#vectronworkersunhealthy
 
       - alert: VectronWorkersImpaired
@@ -214,7 +214,8 @@ groups:
 
       - alert: VectronClientCertificateExpiring
         expr: max by (job) (vectron_pd_client_certificates{state="expiring"}) > 0
-        for: 15m
+        # The nodes forget a client after ten minutes, so a longer wait would miss a job that connects now and then.
+        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The certificates of {{ $value }} clients of {{ $labels.job }} expire soon"
