@@ -29,7 +29,8 @@ internal sealed record BackupListReport(
         {
             var reset = BackupWarnings.DescribeReset([.. clusterRows.Select(row => row.Backup)]);
             rows.AddRange(clusterRows.SkipLast(1));
-            rows.Add(clusterRows.Last() with { Newest = reset is null });
+            var last = clusterRows.Last();
+            rows.Add(last with { Newest = reset is null && !last.Backup.IsOfEmptyNode() });
         }
 
         return new BackupListReport([.. rows], [.. unusableFiles]);
@@ -79,7 +80,11 @@ internal sealed record BackupListReport(
             yield return "time in the future";
         }
 
-        if (row.Backup.Collections == 0)
+        if (row.Backup.IsOfEmptyNode())
+        {
+            yield return "empty node";
+        }
+        else if (row.Backup.Collections == 0)
         {
             yield return "no collections";
         }
@@ -87,6 +92,7 @@ internal sealed record BackupListReport(
 
     /// <summary>
     /// One intact backup. <c>Newest</c> is true for the last row of each cluster, unless an earlier row has higher ids.
+    /// The state of an empty node belongs to no cluster.
     /// </summary>
     internal sealed record BackupRow(BackupSummary Backup, long TakenUnixMs, bool FromTheFuture, bool Newest);
 

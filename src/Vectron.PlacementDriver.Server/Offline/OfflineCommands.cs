@@ -194,16 +194,21 @@ internal static class OfflineCommands
         }
 
         var loaded = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
+        var isEmpty = loaded.State is { Identity: null, Workers.Count: 0, Collections.Count: 0 };
         if (!isLossAccepted)
         {
             var advice =
                 $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}";
-            await ReportSalvageAsync(loaded, advice, error);
+            await (isEmpty
+                ? ReportEmptyNodeAsync(loaded, "Nothing was written", error)
+                : ReportSalvageAsync(loaded, advice, error));
             return ServerExitCode.WrongSettings; // The flag is missing.
         }
 
         await WriteBackupAsync(loaded, file);
-        await ReportSalvageAsync(loaded, $"Wrote {file}. Next, run 'vectron-pd restore {file}'.", error);
+        await (isEmpty
+            ? ReportEmptyNodeAsync(loaded, $"Wrote {file}, but do not restore it", error)
+            : ReportSalvageAsync(loaded, $"Wrote {file}. Next, run 'vectron-pd restore {file}'.", error));
         return ServerExitCode.Ok;
     }
 
@@ -213,6 +218,11 @@ internal static class OfflineCommands
             file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
         SnapshotCodec.Write(loaded.State, target);
     }
+
+    private static Task ReportEmptyNodeAsync(OfflineState loaded, string outcome, TextWriter error) =>
+        error.WriteLineAsync(
+            $"warning: node {loaded.NodeId} is empty: this directory has never held a cluster's state. {outcome}. "
+            + "Salvage a node that has kept its data, or use a backup.");
 
     private static async Task ReportSalvageAsync(OfflineState loaded, string nextStep, TextWriter error)
     {

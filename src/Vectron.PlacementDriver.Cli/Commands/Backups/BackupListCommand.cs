@@ -148,6 +148,13 @@ internal static class BackupListCommand
             return null;
         }
 
+        clusters = [.. clusters.Where(cluster => !cluster.All(backup => backup.IsOfEmptyNode()))];
+        if (clusters.Length == 0)
+        {
+            throw new NotFoundException(
+                "the directory has only the states of empty nodes: salvage a node that has kept its data");
+        }
+
         // Prefer the clusters that have collections, because an empty cluster may have been started by mistake.
         var withCollections = clusters.Where(cluster => cluster.Any(backup => backup.Collections > 0)).ToArray();
         var candidates = withCollections.Length > 0 ? withCollections : clusters;

@@ -41,6 +41,9 @@ internal sealed record BackupSummary(string File, long Bytes)
 
     private ulong NextShardId { get; init; }
 
+    /// <summary>Whether this is the state of a node that has never been part of a cluster.</summary>
+    public bool IsOfEmptyNode() => this is { ClusterUid: "", Workers: 0, Collections: 0 };
+
     /// <summary>Whether this backup's state has given out a worker or shard id that the other's has not.</summary>
     public bool HasHigherIdsThan(BackupSummary other) =>
         NextWorkerId > other.NextWorkerId || NextShardId > other.NextShardId;
