@@ -15,6 +15,12 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>The category of <see cref="Problem"/>.</summary>
     public MemberProblem ProblemKind { get; init; }
 
+    /// <summary>How the call failed, if <see cref="ProblemKind"/> is <see cref="MemberProblem.Silent"/>.</summary>
+    public NodeCallFailure CallFailure { get; init; }
+
+    /// <summary>If the member did not answer: the free bytes that its last answer gave, if there was one.</summary>
+    public long? LastDiskFreeBytes { get; init; }
+
     /// <summary>Whether either the member or this node uses TLS, but not both.</summary>
     public bool HasTlsMismatch { get; init; }
 
@@ -48,6 +54,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// The earliest expiry time in its certificate chain, in Unix milliseconds; 0 without a certificate.
     /// </summary>
     public long CertificateExpiryUnixMs { get; init; }
+
+    /// <summary>The authority that expires at that time; empty if the member's own certificate does.</summary>
+    public string ExpiringAuthority { get; init; } = "";
 
     /// <summary>Its advertised host, if its certificate does not name that host; otherwise empty.</summary>
     public string HostMissingFromCertificate { get; init; } = "";

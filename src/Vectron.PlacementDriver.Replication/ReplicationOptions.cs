@@ -62,6 +62,9 @@ public sealed record ReplicationOptions
     /// <summary>Returns the expiry time of this node's current certificate; null if TLS is not used.</summary>
     public Func<DateTimeOffset>? GetCertificateExpiry { get; init; }
 
+    /// <summary>Optional. Returns this node's <see cref="MemberReport.ExpiringAuthority"/>.</summary>
+    public Func<string>? GetExpiringAuthority { get; init; }
+
     /// <summary>Optional. Returns the advertised host if this node's certificate lacks it; otherwise null.</summary>
     public Func<string?>? FindHostMissingFromCertificate { get; init; }
 

@@ -38,6 +38,7 @@ public sealed class DamagedClusterTests(Browser browser)
         var problems = fixture.Page.Locator(".problems li");
         await Assertions.Expect(problems.First).ToContainTextAsync("All 3 workers have stopped sending heartbeats");
         await Assertions.Expect(problems.Nth(1)).ToContainTextAsync("reads and writes fail");
+        await Assertions.Expect(fixture.Page.Locator(".problems")).Not.ToContainTextAsync("disk-lost");
         await fixture.NavigateAsync("workers");
         await Assertions.Expect(fixture.Page.Locator(".row")).ToHaveCountAsync(3);
         await Assertions.Expect(fixture.Page.Locator(".meter[title^=CPU], .meter[title^=Memory]")).ToHaveCountAsync(0);

@@ -40,9 +40,9 @@ internal static class AvailabilityCheckers
     {
         foreach (var node in status.GetMembers())
         {
-            if (!node.HasAnswered() && GetProblemKind(node) == kind)
+            if (!node.HasAnswered() && node.GetProblemKind() == kind)
             {
-                yield return Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(node), node.NodeId);
+                yield return MissingNode.Describe(status, node);
             }
         }
     }
@@ -67,7 +67,7 @@ internal static class AvailabilityCheckers
         {
             yield return Findings.Error(
                 $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
-                "restart the nodes that are down; see 'vectron-pd members'");
+                "stop no other node, and bring the missing ones back; see 'vectron-pd members'");
         }
     }
 
@@ -99,32 +99,5 @@ internal static class AvailabilityCheckers
                     node.NodeId);
             }
         }
-    }
-
-    private static string GetAdvice(NodeStatus node) => GetProblemKind(node) switch
-    {
-        _ when node.TlsMismatch => "set -tls-cert, -tls-key and -tls-ca on all nodes or on none",
-        NodeProblem.OtherDirectory => "mount the old data directory again, or readmit the node as the message describes",
-        NodeProblem.Certificate => CertificateExpiry.NodeAdvice,
-        _ when node.Overload is not null => "relieve its overload, which probably makes it answer too late",
-        _ => "start it, and check that the other nodes can reach this address",
-    };
-
-    private static NodeProblem GetProblemKind(NodeStatus node)
-    {
-        if (node.ProblemKind != NodeProblem.Unspecified)
-        {
-            return node.ProblemKind;
-        }
-
-        // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
-        if (node.Problem.Contains("data directory", StringComparison.Ordinal))
-        {
-            return NodeProblem.OtherDirectory;
-        }
-
-        return node.Problem.Contains("certificate", StringComparison.Ordinal)
-            ? NodeProblem.Certificate
-            : NodeProblem.Silent;
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Shared.Health;
@@ -10,9 +11,36 @@ internal static class CertificateExpiry
     public const string NodeAdvice =
         "replace the node's certificate and key now, and the CA certificate if that is expiring: the node loads the new files within a second, without a restart";
 
-    // The nodes use the same threshold for their own log warning.
-    private static readonly TimeSpan WarningThreshold = TimeSpan.FromDays(7);
+    /// <summary>The advice if an authority expires before the certificates that it has signed.</summary>
+    public const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "
+        + "it: a new certificate from the old authority would not help. Then reload the proxies";
+
+    /// <summary>No warning about a certificate comes earlier than this before its expiry.</summary>
+    public static readonly TimeSpan WarningThreshold = TimeSpan.FromDays(7);
+
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromDays(1);
+
+    /// <summary>Whether a client's certificate has less than a week and less than a fifth of its life left.</summary>
+    /// <remarks>The second condition spares short-lived certificates that are renewed on time.</remarks>
+    public static bool IsRenewalDue(DateTimeOffset notBefore, DateTimeOffset notAfter, DateTimeOffset now)
+    {
+        var timeLeft = notAfter - now;
+        return timeLeft < WarningThreshold && timeLeft < (notAfter - notBefore) / 5;
+    }
+
+    /// <summary>Finds the certificate that expires first in a chain, which begins with the holder's own.</summary>
+    /// <returns>That certificate, and its subject if it is an authority's; otherwise an empty subject.</returns>
+    public static (X509Certificate2 Certificate, string Authority) FindFirstToExpire(
+        IReadOnlyList<X509Certificate2> chain)
+    {
+        // The authority wins a tie, because many issuers cut a certificate's life to their own.
+        var first = chain.Reverse().MinBy(certificate => certificate.NotAfter.ToUniversalTime())!;
+        return (first, first.Equals(chain[0]) ? "" : first.Subject);
+    }
+
+    /// <summary>Names what expires: the certificate, or else the authority unless that is empty.</summary>
+    public static string DescribeSubject(string certificate, string authority) =>
+        authority.Length == 0 ? certificate : $"the authority '{authority}' of {certificate}";
 
     /// <summary>Reports a certificate that has expired or will expire soon.</summary>
     public static IEnumerable<HealthFinding> Check(

@@ -18,25 +18,19 @@ internal static class ClientCertificateChecker
         "renew each certificate, for example with 'vectron-pd certs renew', copy it to its client, "
         + "and reload that client's proxy";
 
-    /// <summary>Reports one error for all refused clients, and one warning for those that soon will be.</summary>
-    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status)
-    {
-        if (FindClients(status, ClientCertificateState.Refused) is { Length: > 0 } refused)
-        {
-            var finding = Findings.Error(
-                $"clients were refused because their certificates have expired: {Describe(refused)}", Advice);
-            finding.Count = refused.Length;
-            yield return finding;
-        }
+    /// <summary>
+    /// Reports one error for all refused clients, and one warning for those that soon will be. Clients whose authority
+    /// expires first get a finding about that authority instead.
+    /// </summary>
+    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
+        FindClients(status, ClientCertificateState.Refused)
+            .Concat(FindClients(status, ClientCertificateState.Expiring))
+            .GroupBy(client => (client.State, client.ExpiringAuthority))
+            .Select(clients => CreateFinding([.. clients]));
 
-        if (FindClients(status, ClientCertificateState.Expiring) is { Length: > 0 } expiring)
-        {
-            var finding = Findings.Warning(
-                $"clients will be refused once their certificates expire: {Describe(expiring)}", Advice);
-            finding.Count = expiring.Length;
-            yield return finding;
-        }
-    }
+    /// <summary>Whether a finding is one of this checker's errors.</summary>
+    public static bool IsRefusal(HealthFinding finding) =>
+        finding is { Check: "certificate", NodeIds.Count: 0 } && Findings.IsError(finding);
 
     /// <summary>Returns each client's worst unreplaced certificate if it has a state; earliest expiry first.</summary>
     public static ClientCertificateUse[] FindClients(GetClusterStatusResponse status, ClientCertificateState state) =>
@@ -77,15 +71,41 @@ internal static class ClientCertificateChecker
         return renewal.AgeMs <= old.AgeMs || hasOutlastedOld;
     }
 
-    private static string Describe(ClientCertificateUse[] clients)
+    // All the clients have the same state, and the same expiring authority or none.
+    private static HealthFinding CreateFinding(ClientCertificateUse[] clients)
     {
-        var names = string.Join(", ", clients.Take(MaxNamed).Select(DescribeClient));
+        var first = clients[0];
+        var isRefused = first.State == ClientCertificateState.Refused;
+        var finding = first.ExpiringAuthority.Length == 0
+            ? Findings.Create(isRefused, DescribeOwnExpiry(clients, isRefused), Advice)
+            : Findings.Create(isRefused, DescribeAuthority(clients, isRefused), CertificateExpiry.AuthorityAdvice);
+        finding.Count = clients.Length;
+        return finding;
+    }
+
+    private static string DescribeOwnExpiry(ClientCertificateUse[] clients, bool isRefused)
+    {
+        var list = ListClients(clients, client => $"{client.Identity} at {FormatExpiry(client)}");
+        return isRefused
+            ? $"clients were refused because their certificates have expired: {list}"
+            : $"clients will be refused once their certificates expire: {list}";
+    }
+
+    private static string DescribeAuthority(ClientCertificateUse[] clients, bool isRefused)
+    {
+        var authority = $"the certificate of the authority '{clients[0].ExpiringAuthority}'";
+        var list = ListClients(clients, client => client.Identity);
+        return isRefused
+            ? $"clients were refused because {authority} expired at {FormatExpiry(clients[0])}: {list}"
+            : $"{authority} expires at {FormatExpiry(clients[0])}, and its clients will be refused then: {list}";
+    }
+
+    private static string ListClients(ClientCertificateUse[] clients, Func<ClientCertificateUse, string> describe)
+    {
+        var names = string.Join(", ", clients.Take(MaxNamed).Select(describe));
         return clients.Length > MaxNamed ? $"{names}, and at least {clients.Length - MaxNamed} more" : names;
     }
 
-    private static string DescribeClient(ClientCertificateUse client)
-    {
-        var expiry = DateTimeOffset.FromUnixTimeMilliseconds(client.EndUnixMs);
-        return string.Create(CultureInfo.InvariantCulture, $"{client.Identity} at {expiry:u}");
-    }
+    private static string FormatExpiry(ClientCertificateUse client) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(client.EndUnixMs).ToString("u", CultureInfo.InvariantCulture);
 }

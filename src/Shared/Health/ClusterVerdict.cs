@@ -75,15 +75,17 @@ internal static class ClusterVerdict
     }
 
     /// <summary>
-    /// All findings, worst first. Among equally bad findings, those about nodes come first, and those about advertised
-    /// addresses come last.
+    /// All findings, worst first, except that each follows its <see cref="Causes"/>. Among equally bad findings, those
+    /// about nodes come first, and those about advertised addresses come last.
     /// </summary>
-    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) =>
-        health.NodeFindings.Concat(health.Findings)
+    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => Causes.MoveAheadOfSymptoms(
+    [
+        .. health.NodeFindings.Concat(health.Findings)
             .OrderByDescending(Findings.IsError)
             .ThenByDescending(finding => finding.Degrades)
             .ThenByDescending(finding => IsUrgentShardOutage(finding, health))
-            .ThenBy(IsAboutAdvertisedAddress);
+            .ThenBy(IsAboutAdvertisedAddress),
+    ]);
 
     private static bool IsUrgentShardOutage(HealthFinding finding, ClusterHealth health)
     {

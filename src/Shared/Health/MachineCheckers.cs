@@ -6,11 +6,13 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Checks each node's clock, disk, load and certificate, and passes on its notices.</summary>
 internal static class MachineCheckers
 {
+    /// <summary>A disk with less free space than this is about to stop its node.</summary>
+    public const long MinFreeBytes = 1L << 30;
+
     // If a node's clock is off by more than this and the node becomes leader, it miscalculates worker timeouts and the
     // 20 s route leases.
     private const long MaxClockOffsetMs = 2_000;
     private const double MinFreeFraction = 0.10;
-    private const long MinFreeBytes = 1L << 30;
 
     /// <summary>Reports clocks that differ from the answering node's by more than a round trip can explain.</summary>
     public static IEnumerable<HealthFinding> CheckClocks(GetClusterStatusResponse status)
@@ -48,8 +50,7 @@ internal static class MachineCheckers
         {
             yield return Findings.Warning(
                 $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
-                "move the node's data directory to a faster disk, "
-                    + "or raise -election-timeout-min and -election-timeout-max on all nodes",
+                string.Join(". ", AdviseOnSlowDisk(status, node)),
                 node.NodeId);
         }
     }
@@ -90,11 +91,13 @@ internal static class MachineCheckers
     {
         var nodesWithCertificate = status.GetAnsweringMembers().Where(node => node.CertificateEndUnixMs != 0);
         return nodesWithCertificate.SelectMany(node => CertificateExpiry.Check(
-            subject: $"the certificate of {node.Describe()}",
+            subject: CertificateExpiry.DescribeSubject($"the certificate of {node.Describe()}", node.ExpiringAuthority),
             expiryUnixMs: node.CertificateEndUnixMs,
             nowUnixMs: status.ClockUnixMs,
             consequence: "clients and other nodes reject this node",
-            advice: CertificateExpiry.NodeAdvice,
+            advice: node.ExpiringAuthority.Length > 0
+                ? CertificateExpiry.AuthorityAdvice
+                : CertificateExpiry.NodeAdvice,
             node.NodeId));
     }
 
@@ -108,6 +111,35 @@ internal static class MachineCheckers
                 yield return Findings.Error(notice, $"see the log of {node.Describe()}", node.NodeId);
             }
         }
+    }
+
+    // The steps that help at once come first. They need another node with a fast disk.
+    private static IEnumerable<string> AdviseOnSlowDisk(GetClusterStatusResponse status, NodeStatus node)
+    {
+        const string Cure = "the node's data directory to a faster disk, "
+            + "or raise -election-timeout-min and -election-timeout-max on all nodes";
+        var serving = status.GetMembers().Where(member => member.IsServing()).OrderBy(each => each.NodeId).ToArray();
+        var fastNode = serving.FirstOrDefault(member => member.SlowDisk.Length == 0 && member.Overload is null);
+        var leads = node.NodeId == status.LeaderNodeId;
+        var isFirstInProxies = node == serving.FirstOrDefault();
+        if (fastNode is null || !(leads || isFirstInProxies))
+        {
+            return [$"move {Cure}"];
+        }
+
+        List<string> steps = [];
+        if (leads)
+        {
+            steps.Add($"it leads, so it delays every write: run 'vectron-pd leader transfer {fastNode.NodeId}' now");
+        }
+
+        if (isFirstInProxies)
+        {
+            steps.Add($"{(leads ? "The" : "the")} proxies prefer this node, so it delays every client: "
+                + "move its lines to the end of each list of servers in their files, and reload them");
+        }
+
+        return [.. steps, $"Then move {Cure}"];
     }
 
     private static bool IsClockOff(NodeStatus node)

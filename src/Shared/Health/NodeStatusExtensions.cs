@@ -32,6 +32,25 @@ internal static class NodeStatusExtensions
     /// <summary>Whether the node answered, and serves.</summary>
     public static bool IsServing(this NodeStatus node) => node.HasAnswered() && node.WaitingFor.Length == 0;
 
+    /// <summary>The kind of problem of a node that did not answer.</summary>
+    public static NodeProblem GetProblemKind(this NodeStatus node)
+    {
+        if (node.ProblemKind != NodeProblem.Unspecified)
+        {
+            return node.ProblemKind;
+        }
+
+        // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
+        if (node.Problem.Contains("data directory", StringComparison.Ordinal))
+        {
+            return NodeProblem.OtherDirectory;
+        }
+
+        return node.Problem.Contains("certificate", StringComparison.Ordinal)
+            ? NodeProblem.Certificate
+            : NodeProblem.Silent;
+    }
+
     /// <summary>Names the node in a message.</summary>
     public static string Describe(this NodeStatus node) => $"node {node.NodeId} at {node.RaftAddress}";
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Shared;
@@ -69,6 +70,7 @@ internal static class CommandExtensions
         try
         {
             await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
+            WarnIfCertificateExpires(parsed);
             var session = await WorkerReference.ResolveAsync(new Session(parsed, client), cancellationToken);
             return await run(session, cancellationToken);
         }
@@ -87,6 +89,16 @@ internal static class CommandExtensions
 
             CommandOutput.WriteError(message);
             return error.Code;
+        }
+    }
+
+    // A job that runs now and then may never run doctor, and the nodes soon forget its certificate.
+    private static void WarnIfCertificateExpires(ParseResult parsed)
+    {
+        var file = GlobalOptions.GetSecurity(parsed)?.CertificateFile;
+        if (CertificateChecks.FindWarning(file, TimeProvider.System.GetUtcNow()) is { } warning)
+        {
+            CommandOutput.WriteNote(warning);
         }
     }
 

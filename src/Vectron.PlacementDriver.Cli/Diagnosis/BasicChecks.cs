@@ -131,7 +131,8 @@ internal static class BasicChecks
             yield return ("worker-down", Findings.Create(
                 isError: worker.Replicas > 0,
                 $"{subject} is {worker.Health}",
-                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'"
+                "if it runs, check its connection to the driver. Otherwise start it again; "
+                + $"if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'"
                 + EmptyReplicasNote));
         }
 

@@ -11,28 +11,43 @@ internal static class CertificateChecks
     /// <summary>Reports a certificate that will expire soon, or whose chain will.</summary>
     /// <param name="certificateFile">The certificate's file; null if the operator uses no certificate.</param>
     /// <param name="nowUnixMs">The current time.</param>
-    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs)
+    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
+        TryReadFirstToExpire(certificateFile) is { } first ? Check(first, nowUnixMs) : [];
+
+    /// <summary>The warning that every command prints once a renewal is due; otherwise null.</summary>
+    /// <param name="certificateFile">The certificate's file; null if the operator uses no certificate.</param>
+    /// <param name="now">The current time.</param>
+    public static string? FindWarning(string? certificateFile, DateTimeOffset now)
     {
-        if (certificateFile is null)
+        if (TryReadFirstToExpire(certificateFile) is not { } first
+            || !CertificateExpiry.IsRenewalDue(first.NotBefore, first.NotAfter, now))
         {
-            return [];
+            return null;
         }
 
-        if (TryReadExpiry(certificateFile) is not { } expiry)
-        {
-            return [];
-        }
+        var finding = Check(first, now.ToUnixTimeMilliseconds()).FirstOrDefault();
+        return finding is null ? null : $"warning: {finding.What}";
+    }
 
-        var subject = $"your certificate {certificateFile}";
+    private static IEnumerable<DoctorFinding> Check(FirstToExpire first, long nowUnixMs)
+    {
         var findings = CertificateExpiry.Check(
-            subject, expiry, nowUnixMs, "every node rejects your calls", "request a new certificate");
+            CertificateExpiry.DescribeSubject($"your certificate {first.File}", first.Authority),
+            first.NotAfter.ToUnixTimeMilliseconds(),
+            nowUnixMs,
+            "every node rejects your calls",
+            first.Authority.Length == 0 ? "request a new certificate" : CertificateExpiry.AuthorityAdvice);
         return Findings.OfCheck("certificate", findings).Select(DoctorFinding.Of);
     }
 
-    // The client has already read this file to connect. If the file cannot be read now, it is probably being replaced,
-    // so skip the check.
-    private static long? TryReadExpiry(string file)
+    // The client reads this file to connect, and reports what is wrong with it. So skip the check if it cannot be read.
+    private static FirstToExpire? TryReadFirstToExpire(string? file)
     {
+        if (file is null)
+        {
+            return null;
+        }
+
         try
         {
             var chain = new X509Certificate2Collection();
@@ -42,7 +57,8 @@ internal static class CertificateChecks
                 return null;
             }
 
-            return chain.Min(certificate => new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds());
+            var (certificate, authority) = CertificateExpiry.FindFirstToExpire([.. chain]);
+            return new FirstToExpire(file, authority, certificate.NotBefore, certificate.NotAfter);
         }
         catch (Exception exception)
             when (exception is IOException or UnauthorizedAccessException or CryptographicException)
@@ -50,4 +66,7 @@ internal static class CertificateChecks
             return null;
         }
     }
+
+    private sealed record FirstToExpire(
+        string File, string Authority, DateTimeOffset NotBefore, DateTimeOffset NotAfter);
 }

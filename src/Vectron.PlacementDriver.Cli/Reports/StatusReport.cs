@@ -71,7 +71,10 @@ internal sealed record StatusReport(
         var members = status.GetMembers();
         var highestTerm = members.Select(node => node.Term).DefaultIfEmpty(0).Max();
         var findings = ClusterVerdict.GetFindings(status.Health)
-            .Select(finding => new StatusFinding(finding.Severity, finding.Problem, finding.Degrades, finding.Check))
+            .Select(finding => new StatusFinding(finding.Severity, finding.Problem, finding.Degrades, finding.Check)
+            {
+                HasCommonCause = finding.HasCommonCause,
+            })
             .ToImmutableArray();
         var problems = findings.Where(finding => finding.Degrades).Select(finding => finding.What);
 
@@ -131,7 +134,8 @@ internal sealed record StatusReport(
 
     private void RenderFindings(IAnsiConsole console)
     {
-        foreach (var finding in Findings.Take(MaxFindingsShown))
+        var shown = Findings.Where(finding => !finding.HasCommonCause).ToArray();
+        foreach (var finding in shown.Take(MaxFindingsShown))
         {
             var color = finding.Severity == "error" ? "red" : "yellow";
             console.MarkupLine($"[{color}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
@@ -139,7 +143,7 @@ internal sealed record StatusReport(
 
         if (!Findings.IsEmpty)
         {
-            var hiddenCount = Findings.Length - MaxFindingsShown;
+            var hiddenCount = shown.Length - MaxFindingsShown;
             var remaining = hiddenCount > 0 ? $"the remaining findings ({hiddenCount} more), " : "";
             console.WriteLine($"For {remaining}details and advice, run 'vectron-pd doctor'.");
         }
@@ -159,7 +163,11 @@ internal sealed record StatusReport(
     /// <param name="What">A description of the problem or risk.</param>
     /// <param name="Degrades">Whether the finding causes the cluster to be reported as degraded.</param>
     /// <param name="Check">The name of the check, as in the <c>doctor</c> command.</param>
-    internal sealed record StatusFinding(string Severity, string What, bool Degrades, string Check);
+    internal sealed record StatusFinding(string Severity, string What, bool Degrades, string Check)
+    {
+        /// <inheritdoc cref="DoctorFinding.HasCommonCause"/>
+        internal bool HasCommonCause { get; init; }
+    }
 
     /// <summary>The number of workers or shards with one status.</summary>
     internal sealed record StatusCount(string Status, int Count);

@@ -37,6 +37,7 @@ internal sealed class NodeDescriber(
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
             WantsNewLeader = unreachableLeader.WantsNewLeader,
+            ExpiringAuthority = options.GetExpiringAuthority?.Invoke() ?? "",
             HostMissingFromCertificate = options.FindHostMissingFromCertificate?.Invoke() ?? "",
             ClientCertificates = { options.GetClientCertificates?.Invoke() ?? [] },
             Overload = CheckOverload(),

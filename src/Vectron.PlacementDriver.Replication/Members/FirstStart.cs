@@ -118,7 +118,8 @@ internal sealed class FirstStart(
             return $"{messagePrefix} expects this node to have incarnation {knownIncarnation}, "
                 + $"but this data directory is new and has incarnation {self.Incarnation:N}"
                 + GetSwappedVolumesHint(local)
-                + $". Restore the old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
+                + $". Restore the old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}"
+                + ", which needs a leader";
         }
 
         // A member that knows this node must also agree on the other members. Otherwise two different initial lists

@@ -19,8 +19,8 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxOverloadAge = TimeSpan.FromMinutes(1);
 
-    // What each member's last answer said about overload, by node id.
-    private readonly ConcurrentDictionary<ulong, (NodeOverload? Overload, long Timestamp)> lastAnswers = new();
+    // By node id. A member's last answer may explain why it has stopped answering.
+    private readonly ConcurrentDictionary<ulong, (DescribeResponse Response, long Timestamp)> lastAnswers = new();
 
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
     public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
@@ -50,7 +50,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             var startTimestamp = time.GetTimestamp();
             var response = await channel.DescribeAsync(ResponseTimeout, cancellationToken);
             var roundTrip = time.GetElapsedTime(startTimestamp);
-            lastAnswers[member.NodeId] = (response.Overload, startTimestamp);
+            lastAnswers[member.NodeId] = (response, startTimestamp);
 
             // Open the connection for votes now, so that an election need not wait for it. This is done here because
             // the survey is the only regular contact between two followers.
@@ -67,6 +67,8 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             {
                 Problem = ExplainFailure(failure),
                 ProblemKind = GetProblemKind(failure),
+                CallFailure = PeerCallFailure.Classify(failure),
+                LastDiskFreeBytes = FindLastDiskFreeBytes(member.NodeId),
                 HasTlsMismatch = IsTlsMismatch(failure),
                 Overload = failure.StatusCode == StatusCode.DeadlineExceeded ? FindRecentOverload(member.NodeId) : null,
             };
@@ -76,17 +78,17 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
     // An overloaded member often answers too late. Its last answer then explains the silence.
     private NodeOverload? FindRecentOverload(ulong nodeId) =>
         lastAnswers.TryGetValue(nodeId, out var last) && time.GetElapsedTime(last.Timestamp) < MaxOverloadAge
-            ? last.Overload
+            ? last.Response.Overload
+            : null;
+
+    private long? FindLastDiskFreeBytes(ulong nodeId) =>
+        lastAnswers.TryGetValue(nodeId, out var last) && last.Response.DiskTotalBytes > 0
+            ? last.Response.DiskFreeBytes
             : null;
 
     /// <summary>Explains why a member did not answer.</summary>
     internal static string ExplainFailure(RpcException failure)
     {
-        if (ConnectionErrors.IsUnknownHost(failure))
-        {
-            return "its host name cannot be resolved";
-        }
-
         if (ConnectionErrors.IsServerPlainText(failure))
         {
             return "it runs without TLS, but the node that answered requires TLS";
@@ -102,9 +104,17 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             return rejection;
         }
 
-        var isSilent = failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
-            || ConnectionErrors.WasClosedWithoutResponse(failure);
-        return isSilent ? "does not answer" : failure.Status.Detail;
+        return PeerCallFailure.Classify(failure) switch
+        {
+            NodeCallFailure.UnknownHost => "its host name cannot be resolved",
+            NodeCallFailure.ConnectionRefused => "does not answer: the connection was refused",
+            NodeCallFailure.NoRoute => "does not answer: there is no route to its host",
+            NodeCallFailure.TimedOut => "does not answer: the call timed out",
+            NodeCallFailure.Closed => "does not answer: it closed the connection",
+            NodeCallFailure.CallerCertificate => $"it refuses the node that answered: {failure.Status.Detail}",
+            NodeCallFailure.Unspecified when failure.StatusCode == StatusCode.Unavailable => "does not answer",
+            _ => failure.Status.Detail,
+        };
     }
 
     /// <summary>Whether a call failed because only one of the two nodes uses TLS.</summary>
@@ -141,6 +151,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             DiskFreeBytes = response.DiskFreeBytes,
             DiskTotalBytes = response.DiskTotalBytes,
             CertificateExpiryUnixMs = response.CertificateEndUnixMs,
+            ExpiringAuthority = response.ExpiringAuthority,
             // A node that reports no level (0) supports only the first level.
             MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)response.MaxFeatureLevel),
             SlowDiskWarning = response.SlowDisk,

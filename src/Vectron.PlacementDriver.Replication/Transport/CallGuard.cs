@@ -146,7 +146,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     }
 
     private static string DescribeDirectoryMismatch(ulong nodeId, Guid incarnation) =>
-        $"{DirectoryMismatchText}. Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}";
+        $"{DirectoryMismatchText}. Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}"
+        + ", which needs a leader";
 
     // A refused peer retries many times a second, so log a reason only if it differs from the previous one.
     private RpcException Refuse(string reason)

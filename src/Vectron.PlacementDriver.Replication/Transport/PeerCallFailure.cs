@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
@@ -17,6 +18,32 @@ internal static class PeerCallFailure
     /// </summary>
     public static bool IsUnsent(RpcException failure) =>
         failure.StatusCode == StatusCode.Unavailable && IsConnectFailure(failure.Status.DebugException);
+
+    /// <summary>Tells how a call failed, as far as that shows whether the peer runs.</summary>
+    public static NodeCallFailure Classify(RpcException failure)
+    {
+        if (ConnectionErrors.IsUnknownHost(failure))
+        {
+            return NodeCallFailure.UnknownHost;
+        }
+
+        if (ConnectionErrors.WasClosedWithoutResponse(failure))
+        {
+            return NodeCallFailure.Closed;
+        }
+
+        var socketError = ConnectionErrors.GetCauses(failure).OfType<SocketException>().FirstOrDefault();
+        return (socketError?.SocketErrorCode, failure.StatusCode) switch
+        {
+            (SocketError.ConnectionRefused, _) => NodeCallFailure.ConnectionRefused,
+            (SocketError.HostUnreachable or SocketError.NetworkUnreachable, _) => NodeCallFailure.NoRoute,
+            (SocketError.TimedOut, _) or (_, StatusCode.DeadlineExceeded) => NodeCallFailure.TimedOut,
+            (_, StatusCode.Unauthenticated or StatusCode.PermissionDenied) => NodeCallFailure.CallerCertificate,
+            (_, StatusCode.FailedPrecondition or StatusCode.ResourceExhausted or StatusCode.Unimplemented) =>
+                NodeCallFailure.ErrorAnswer,
+            _ => NodeCallFailure.Unspecified,
+        };
+    }
 
     /// <summary>
     /// Describes the misconfiguration that may have caused the failure, as a phrase in which "it" means the other node.

@@ -76,6 +76,7 @@ internal static class ReplicationWiring
         {
             ConfigureTls = tls.ConfigureHandler,
             GetCertificateExpiry = () => tls.CertificateExpiry,
+            GetExpiringAuthority = () => credentials.Current.Tls.ExpiringAuthority,
             FindHostMissingFromCertificate = () => credentials.Current.MissingHost,
             GetClientCertificates = services.GetRequiredService<ClientCertificateTracker>().Describe,
         };

@@ -31,10 +31,10 @@ internal sealed record PageHealth(
 {
     private const int MaxFindings = 30;
 
-    /// <summary>Describes the cluster's health in the given state.</summary>
+    /// <summary>Describes the cluster's health. Like <c>doctor</c>, it omits what a common cause covers.</summary>
     public static PageHealth Of(EvaluatedState state, ClusterHealth health)
     {
-        var findingsWorstFirst = ClusterVerdict.GetFindings(health).ToList();
+        var findingsWorstFirst = ClusterVerdict.GetFindings(health).Where(each => !each.HasCommonCause).ToList();
         var shownFindings = findingsWorstFirst.Take(MaxFindings).Select(PageFinding.Of).ToList();
         return new PageHealth(
             Status: health.Status,

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -52,17 +53,20 @@ internal static class CertificateValidator
 
     private static SignedCertificate? ToSignedCertificate(Identity? holder, X509Chain chain)
     {
-        var firstToExpire = FindFirstToExpire(chain);
-        return holder is null ? null : new SignedCertificate(holder, firstToExpire.NotBefore, firstToExpire.NotAfter);
+        var (first, authority) = FindFirstToExpire(chain);
+        return holder is null
+            ? null
+            : new SignedCertificate(holder, first.NotBefore, first.NotAfter) { ExpiringAuthority = authority };
     }
 
     // A certificate that is not valid yet also has the status NotTimeValid.
     private static bool HasOnlyExpired(X509Chain chain) =>
         chain.ChainStatus is [{ Status: X509ChainStatusFlags.NotTimeValid }]
-        && FindFirstToExpire(chain).NotAfter.ToUniversalTime() <= chain.ChainPolicy.VerificationTime.ToUniversalTime();
+        && FindFirstToExpire(chain).Certificate.NotAfter.ToUniversalTime()
+            <= chain.ChainPolicy.VerificationTime.ToUniversalTime();
 
-    private static X509Certificate2 FindFirstToExpire(X509Chain chain) =>
-        chain.ChainElements.Select(element => element.Certificate).MinBy(certificate => certificate.NotAfter)!;
+    private static (X509Certificate2 Certificate, string Authority) FindFirstToExpire(X509Chain chain) =>
+        CertificateExpiry.FindFirstToExpire([.. chain.ChainElements.Select(element => element.Certificate)]);
 
     private static AuthenticationResult Reject(X509Certificate2 certificate, string problem) =>
         AuthenticationResult.Failure($"{Describe(certificate)} {problem}");

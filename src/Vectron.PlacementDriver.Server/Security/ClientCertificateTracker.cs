@@ -14,6 +14,7 @@ internal sealed class ClientCertificateTracker(TimeProvider time)
     private const int MaxEntries = 100_000;
 
     // Proxies close idle connections, and Kubernetes restarts a failing client only every five minutes.
+    // The alert VectronClientCertificateExpiring must wait for less than this, or it misses occasional clients.
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
     private readonly Lock sync = new();
@@ -120,6 +121,7 @@ internal sealed class ClientCertificateTracker(TimeProvider time)
     {
         Identity = entry.Identity,
         EndUnixMs = entry.Certificate.NotAfter.ToUnixTimeMilliseconds(),
+        ExpiringAuthority = entry.Certificate.ExpiringAuthority,
         State = entry.GetState(now),
         Connected = entry.ConnectionCount > 0,
         AgeMs = (long)time.GetElapsedTime(entry.UseTimestamp).TotalMilliseconds,

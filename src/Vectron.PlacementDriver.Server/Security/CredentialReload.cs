@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared.Health;
+
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
@@ -8,7 +10,6 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     : BackgroundService
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ExpiryWarningThreshold = TimeSpan.FromDays(7);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
     private long? lastWarningTimestamp;
@@ -59,7 +60,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     {
         var expiry = credentials.Current.Tls.CertificateExpiry;
         var timeLeft = expiry - time.GetUtcNow();
-        if (timeLeft >= ExpiryWarningThreshold)
+        if (timeLeft >= CertificateExpiry.WarningThreshold)
         {
             return;
         }

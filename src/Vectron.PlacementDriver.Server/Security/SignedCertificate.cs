@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared.Health;
+
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>A certificate that a trusted authority has signed for this cluster. It may have expired.</summary>
@@ -6,13 +8,9 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <param name="NotAfter">The end of that certificate.</param>
 internal sealed record SignedCertificate(Identity Holder, DateTimeOffset NotBefore, DateTimeOffset NotAfter)
 {
-    private static readonly TimeSpan MaxWarningTime = TimeSpan.FromDays(7);
+    /// <summary>The subject of that certificate if it is an authority's; otherwise empty.</summary>
+    public string ExpiringAuthority { get; init; } = "";
 
-    /// <summary>Whether less than a week and less than a fifth of the lifetime remain.</summary>
-    /// <remarks>The second condition spares short-lived certificates that are renewed on time.</remarks>
-    public bool ExpiresSoon(DateTimeOffset now)
-    {
-        var timeLeft = NotAfter - now;
-        return timeLeft < MaxWarningTime && timeLeft < (NotAfter - NotBefore) / 5;
-    }
+    /// <inheritdoc cref="CertificateExpiry.IsRenewalDue"/>
+    public bool ExpiresSoon(DateTimeOffset now) => CertificateExpiry.IsRenewalDue(NotBefore, NotAfter, now);
 }

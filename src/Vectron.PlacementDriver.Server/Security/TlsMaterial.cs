@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Shared;
+using static Vectron.PlacementDriver.Shared.Health.CertificateExpiry;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -14,7 +15,8 @@ internal sealed class TlsMaterial
         Authorities = authorities;
         X509Certificate2Collection issuers =
             [.. context.IntermediateCertificates, .. authorities.Intermediates, .. authorities.Roots];
-        CertificateExpiry = FindChainExpiry(Certificate, issuers);
+        (var firstToExpire, ExpiringAuthority) = FindFirstToExpire(FollowChain(Certificate, issuers));
+        CertificateExpiry = firstToExpire.NotAfter;
     }
 
     /// <summary>The node's certificate, with its private key.</summary>
@@ -22,6 +24,9 @@ internal sealed class TlsMaterial
 
     /// <summary>When the certificate or one of its issuers expires, whichever is first.</summary>
     public DateTimeOffset CertificateExpiry { get; }
+
+    /// <summary>The subject of the issuer that expires then; empty if the certificate itself does.</summary>
+    public string ExpiringAuthority { get; }
 
     /// <summary>The certificate chain that the node presents, as a server and as a client.</summary>
     public SslStreamCertificateContext Context { get; }
@@ -54,29 +59,18 @@ internal sealed class TlsMaterial
         return SslStreamCertificateContext.Create(certificate, issuers, offline: true);
     }
 
-    // Follows the chain of issuers and returns its earliest expiry.
-    private static DateTimeOffset FindChainExpiry(X509Certificate2 certificate, X509Certificate2Collection issuers)
+    // Returns the certificate, followed by its issuers.
+    private static List<X509Certificate2> FollowChain(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
-        var earliestExpiry = certificate.NotAfter;
-        var current = certificate;
+        List<X509Certificate2> chain = [certificate];
 
-        // The steps are limited, because a root is its own issuer.
-        for (var step = 0; step < issuers.Count; step++)
+        // A root is its own issuer.
+        while (FindIssuer(chain[^1], issuers) is { } issuer && !chain.Contains(issuer))
         {
-            if (FindIssuer(current, issuers) is not { } issuer)
-            {
-                break;
-            }
-
-            if (issuer.NotAfter < earliestExpiry)
-            {
-                earliestExpiry = issuer.NotAfter;
-            }
-
-            current = issuer;
+            chain.Add(issuer);
         }
 
-        return new DateTimeOffset(earliestExpiry);
+        return chain;
     }
 
     // If a renewed issuer is listed twice, its certificate with the later expiry counts.

@@ -20,7 +20,9 @@ public sealed class CommonCauseReportTests
 
         var text = await fixture.RunAsync("doctor");
         var json = await fixture.RunAsync("doctor", "-o", "json");
+        var status = await fixture.RunAsync("status");
 
+        status.Output.Should().Contain("all 3 workers have stopped").And.NotContain("is silent");
         text.ExitCode.Should().Be(7);
         text.Output.Should().StartWith("error   all 3 workers have stopped").And.NotContain("disk-lost");
         JsonElement.Parse(json.Output).GetProperty("findings").EnumerateArray()

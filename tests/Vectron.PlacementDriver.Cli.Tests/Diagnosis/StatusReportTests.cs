@@ -93,10 +93,10 @@ public sealed class StatusReportTests
     }
 
     [Theory]
-    [InlineData("degraded", 0, true, "shards-no-majority node-down worker-down advertised")]
-    [InlineData("degraded", 1, false, "shards-no-majority node-down worker-down advertised")]
-    [InlineData("unavailable", 0, false, "node-down shards-no-majority worker-down advertised")]
-    public void Report_WithDeadWorkers_PutsTheWorstFirstAndKeepsTheReleasedStatus(string status, int fullShards, bool servesNoShard, string order)
+    [InlineData("degraded", 0, true, "worker-down shards-no-majority node-down advertised")]
+    [InlineData("degraded", 1, false, "worker-down shards-no-majority node-down advertised")]
+    [InlineData("unavailable", 0, false, "node-down worker-down shards-no-majority advertised")]
+    public void Report_WithDeadWorkers_PutsTheCauseFirstAndKeepsTheReleasedStatus(string status, int fullShards, bool servesNoShard, string order)
     {
         static HealthFinding Error(string check) => new() { Check = check, Severity = "error", Degrades = true };
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Transport;
 
@@ -37,7 +38,7 @@ public sealed class MemberSurveyTests
             "An HTTP/2 connection could not be established because the server did not complete the HTTP/2 handshake.");
         var failure = CreateRpcException(StatusCode.Internal, cause);
 
-        MemberSurvey.ExplainFailure(failure).Should().Be("does not answer");
+        MemberSurvey.ExplainFailure(failure).Should().Be("does not answer: it closed the connection");
         PeerCallFailure.FindMisconfiguration(failure).Should().StartWith("it closed the connection without an answer");
     }
 
@@ -77,9 +78,30 @@ public sealed class MemberSurveyTests
         MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused")))
             .Should().Be("does not answer");
         MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.DeadlineExceeded, null))
-            .Should().Be("does not answer");
+            .Should().Be("does not answer: the call timed out");
         MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.FailedPrecondition, null)).Should().Be("detail");
     }
+
+    [Theory]
+    [InlineData(SocketError.HostNotFound, NodeCallFailure.UnknownHost, "cannot be resolved")]
+    [InlineData(SocketError.ConnectionRefused, NodeCallFailure.ConnectionRefused, "the connection was refused")]
+    [InlineData(SocketError.HostUnreachable, NodeCallFailure.NoRoute, "no route to its host")]
+    [InlineData(SocketError.TimedOut, NodeCallFailure.TimedOut, "timed out")]
+    public void FailedConnection_IsClassifiedAndExplained(SocketError error, NodeCallFailure kind, string text)
+    {
+        var cause = new HttpRequestException("failed", new SocketException((int)error));
+        var failure = CreateRpcException(StatusCode.Unavailable, cause);
+
+        PeerCallFailure.Classify(failure).Should().Be(kind);
+        MemberSurvey.ExplainFailure(failure).Should().EndWith(text);
+    }
+
+    [Theory]
+    [InlineData(StatusCode.Unauthenticated, NodeCallFailure.CallerCertificate)]
+    [InlineData(StatusCode.FailedPrecondition, NodeCallFailure.ErrorAnswer)]
+    [InlineData(StatusCode.Internal, NodeCallFailure.Unspecified)]
+    public void Refusal_ShowsWhetherThePeerRuns(StatusCode code, NodeCallFailure kind) =>
+        PeerCallFailure.Classify(CreateRpcException(code, cause: null)).Should().Be(kind);
 
     // Both texts are errors from the first release, in which node 1 refuses a call from node 2.
     // The first means: node 1's data directory has incarnation a1, but node 2 expected a2.

@@ -76,6 +76,7 @@ public sealed class ClientExpiryTests(SecureServer server) : IClassFixture<Secur
 
         result.Identity.Should().BeNull();
         result.Certificate!.NotAfter.Should().BeCloseTo(Yesterday, TimeSpan.FromSeconds(1));
+        result.Certificate.ExpiringAuthority.Should().Be(chain[1].Subject);
     }
 
     private ClientCertificateState? FindState(string identity) =>

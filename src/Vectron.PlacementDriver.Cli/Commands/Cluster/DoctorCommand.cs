@@ -19,12 +19,18 @@ internal static class DoctorCommand
     private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
         var status = await FetchStatusWithHealthAsync(session, cancellationToken);
-        var clusterFindings = ClusterVerdict.GetFindings(status.Health).Select(DoctorFinding.Of);
+        var findings = ClusterVerdict.GetFindings(status.Health).Select(DoctorFinding.Of).ToList();
 
         var certificateFile = GlobalOptions.GetSecurity(session.ParseResult)?.CertificateFile;
         var certificateFindings = CertificateChecks.CheckClientCertificate(certificateFile, status.ClockUnixMs);
 
-        var findings = clusterFindings.Concat(certificateFindings).OrderByDescending(finding => finding.Severity);
+        // The cluster's findings keep their order, in which a warning may precede the error that it causes.
+        foreach (var finding in certificateFindings)
+        {
+            var lastAsSevere = findings.FindLastIndex(other => other.Severity >= finding.Severity);
+            findings.Insert(lastAsSevere + 1, finding);
+        }
+
         return new DoctorReport([.. findings]);
     }
 

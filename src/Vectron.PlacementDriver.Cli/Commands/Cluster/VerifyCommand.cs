@@ -141,7 +141,7 @@ internal static class VerifyCommand
     {
         if (IsDown(node))
         {
-            return "start it, then run 'vectron-pd verify' again";
+            return "bring it back as 'vectron-pd doctor' advises, then run 'vectron-pd verify' again";
         }
 
         if (IsWaitingToServe(node))

@@ -48,39 +48,8 @@ internal static class ClusterDescription
 
         // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
-        CorrectAdviceForRefusedWorkers(response, snapshot);
+        RefusedWorkers.RelateFindings(response, snapshot);
         return response;
-    }
-
-    /// <summary>Advises a renewal for workers that the nodes refuse. The state shows only their silence.</summary>
-    internal static void CorrectAdviceForRefusedWorkers(GetClusterStatusResponse status, PlacementSnapshot snapshot)
-    {
-        var refused = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused)
-            .Select(client => client.Identity)
-            .ToHashSet(StringComparer.Ordinal);
-
-        bool IsRefused(ulong workerId) =>
-            snapshot.Workers.TryGetValue(workerId, out var worker) && refused.Contains($"worker/{worker.RaftAddress}");
-
-        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "worker-down"))
-        {
-            if (finding.WorkerIds is [var workerId] && IsRefused(workerId))
-            {
-                finding.Advice = "its certificate has expired: renew that, and reload its proxy";
-            }
-        }
-
-        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "common-cause"))
-        {
-            // A large group lists only its first workers, so any refused worker may belong to it.
-            var mayOmitRefusedWorker = finding.Count > finding.WorkerIds.Count
-                && refused.Any(identity => identity.StartsWith("worker/", StringComparison.Ordinal));
-            if (mayOmitRefusedWorker || finding.WorkerIds.Any(IsRefused))
-            {
-                finding.Advice = "renew the expired certificates of the refused workers, and reload their proxies. "
-                    + $"If workers stay silent, {finding.Advice}";
-            }
-        }
     }
 
     private static ClusterCounts GetCounts(EvaluatedState state) => new()
@@ -136,10 +105,12 @@ internal static class ClusterDescription
             DiskFreeBytes = member.DiskFreeBytes,
             DiskTotalBytes = member.DiskTotalBytes,
             CertificateEndUnixMs = member.CertificateExpiryUnixMs,
+            ExpiringAuthority = member.ExpiringAuthority,
             SlowDisk = member.SlowDiskWarning,
             HostMissingFromCertificate = member.HostMissingFromCertificate,
             ClientCertificates = { member.ClientCertificates },
             Overload = member.Overload,
+            CallFailure = member.CallFailure,
             TlsMismatch = member.HasTlsMismatch,
             MaxFeatureLevel = (uint)member.MaxFeatureLevel,
             ProblemKind = member.ProblemKind switch
@@ -152,6 +123,11 @@ internal static class ClusterDescription
             },
             Notices = { member.Notices },
         };
+        if (member.LastDiskFreeBytes is { } lastDiskFreeBytes)
+        {
+            node.LastDiskFreeBytes = lastDiskFreeBytes;
+        }
+
         if (member.Status is { } status)
         {
             node.Role = RoleName.Of(status.Role);

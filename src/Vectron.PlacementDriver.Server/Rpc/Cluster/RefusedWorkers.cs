@@ -1,0 +1,89 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+/// <summary>
+/// Relates expired certificates to silent workers. Only the nodes know of the refusals, and only the state knows of the
+/// silence.
+/// </summary>
+internal static class RefusedWorkers
+{
+    private const int MaxListedIds = 100;
+
+    /// <summary>Names the silenced workers in the finding about certificates, and corrects their own advice.</summary>
+    public static void RelateFindings(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        var refusalsByWorker = FindRefusalsOfSilentWorkers(status, snapshot);
+        if (refusalsByWorker.Count == 0)
+        {
+            return;
+        }
+
+        // The checker reports the refused clients in one error for each authority, in this order.
+        var authorities = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused)
+            .Select(client => client.ExpiringAuthority)
+            .Distinct(StringComparer.Ordinal);
+        var errors = status.Health.NodeFindings.Where(ClientCertificateChecker.IsRefusal);
+        foreach (var (finding, authority) in errors.Zip(authorities))
+        {
+            var silenced = refusalsByWorker.Where(each => each.Value.ExpiringAuthority == authority);
+            NameSilencedWorkers(finding, [.. silenced.Select(each => each.Key)]);
+        }
+
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "worker-down"))
+        {
+            if (finding.WorkerIds is [var workerId] && refusalsByWorker.TryGetValue(workerId, out var refusal))
+            {
+                var whose = refusal.ExpiringAuthority.Length == 0 ? "its" : "its authority's";
+                finding.Advice = $"{whose} certificate has expired: renew that, and reload its proxy. "
+                    + "Do not restart the worker, because it would exit at its start";
+            }
+        }
+
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "common-cause"))
+        {
+            // A large group lists only its first workers, so any refused worker may belong to it.
+            var omitsWorkers = finding.Count > finding.WorkerIds.Count;
+            if (omitsWorkers || finding.WorkerIds.Any(refusalsByWorker.ContainsKey))
+            {
+                finding.Advice = "renew the expired certificates of the refused workers, and reload their proxies. "
+                    + $"If workers stay silent, {finding.Advice}";
+            }
+        }
+    }
+
+    private static SortedDictionary<ulong, ClientCertificateUse> FindRefusalsOfSilentWorkers(
+        GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        SortedDictionary<ulong, ClientCertificateUse> refusalsByWorker = [];
+        var refusals = ClientCertificateChecker.FindClients(status, ClientCertificateState.Refused)
+            .ToDictionary(client => client.Identity, StringComparer.Ordinal);
+        if (refusals.Count == 0)
+        {
+            return refusalsByWorker;
+        }
+
+        foreach (var worker in snapshot.Workers.Values.Where(worker => worker is { Healthy: false, IsRetired: false }))
+        {
+            if (refusals.TryGetValue($"worker/{worker.RaftAddress}", out var refusal))
+            {
+                refusalsByWorker.Add(worker.Id, refusal);
+            }
+        }
+
+        return refusalsByWorker;
+    }
+
+    private static void NameSilencedWorkers(HealthFinding finding, ulong[] workerIds)
+    {
+        finding.WorkerIds.AddRange(workerIds.Take(MaxListedIds));
+        finding.Problem += workerIds switch
+        {
+            [] => "",
+            [var workerId] => $". That is why worker {workerId} is silent",
+            _ => $". That is why {workerIds.Length} workers are silent",
+        };
+    }
+}
