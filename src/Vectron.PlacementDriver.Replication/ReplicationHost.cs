@@ -85,7 +85,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             node, leaderMonitor, GetFeatureLevel, () => BufferedHeartbeats.Delay.GetRecentMs(clock.NowUnixMs));
         var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.MessageForFailedCall);
         queue = new ProposalQueue(options.MaxQueue, time, command => ApplyCost.Of(command, placement.Current));
-        batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
+        batcher = new ProposalBatcher(
+            queue, router, leaderMonitor, () => Math.Max(0, node.CommitIndex - node.AppliedIndex), time, logger);
         barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.MessageForFailedCall, time);
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);

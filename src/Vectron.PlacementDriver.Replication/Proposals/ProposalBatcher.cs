@@ -10,14 +10,25 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
 /// <remarks>
+/// <para>
 /// A follower forwards its batches to the leader. It keeps only one small batch of workers' heartbeats in flight,
 /// because each batch costs the leader as much as several heartbeats.
+/// </para>
+/// <para>
+/// A batch that has reached the cost of an entry cannot grow, and between distant nodes a few of those per round trip
+/// are not enough. So while one is waiting, extra batches start at a fixed pace. They stop while this node is slow to
+/// apply what is committed, because reads wait for those entries.
+/// </para>
 /// </remarks>
 internal sealed partial class ProposalBatcher(
-    ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
+    ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, Func<long> countUnappliedEntries,
+    TimeProvider time, ILogger logger) : IAsyncDisposable
 {
-    /// <summary>A higher limit would not help, because the log writes the batches one after the other.</summary>
+    /// <summary>A higher limit would only make the batches smaller.</summary>
     private const int MaxBatchesInFlight = 4;
+
+    /// <summary>Enough for a round trip of a second, at one batch per <see cref="CheckInterval"/>.</summary>
+    private const int MaxExtraBatchesInFlight = 100;
 
     /// <summary>Limits how long one log entry takes to apply, and thus how long it delays later entries.</summary>
     private const int MaxProposalsPerBatch = 2_048;
@@ -29,10 +40,11 @@ internal sealed partial class ProposalBatcher(
     private const long MaxBytesPerBatch = 4 << 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan OverdueCheckInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(10);
 
     // Each batch in flight holds one slot. The send loop takes the slot, and SendAndReleaseSlotAsync returns it.
     private readonly SemaphoreSlim slots = new(MaxBatchesInFlight);
+    private readonly SemaphoreSlim extraSlots = new(MaxExtraBatchesInFlight);
     private readonly CancellationTokenSource stopSource = new();
     private Task sendLoop = Task.CompletedTask;
 
@@ -59,6 +71,7 @@ internal sealed partial class ProposalBatcher(
         await sendLoop;
         stopSource.Dispose();
         slots.Dispose();
+        extraSlots.Dispose();
     }
 
     private async Task RunAsync(CancellationToken cancellationToken)
@@ -73,8 +86,8 @@ internal sealed partial class ProposalBatcher(
                     await HoldBackWorkerHeartbeatsAsync(cancellationToken);
                 }
 
-                await WaitWhileRefusingOverdueAsync(slots.WaitAsync(cancellationToken), cancellationToken);
-                StartNextBatch(cancellationToken);
+                await WaitWhileTendingQueueAsync(slots.WaitAsync(cancellationToken), cancellationToken);
+                StartNextBatch(slots, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -89,6 +102,11 @@ internal sealed partial class ProposalBatcher(
         {
             await slots.WaitAsync(CancellationToken.None);
         }
+
+        for (var i = 0; i < MaxExtraBatchesInFlight; i++)
+        {
+            await extraSlots.WaitAsync(CancellationToken.None);
+        }
     }
 
     // Waits until the previous batch of heartbeats is done. Any other kind of proposal ends the wait early, and the
@@ -96,47 +114,61 @@ internal sealed partial class ProposalBatcher(
     private Task HoldBackWorkerHeartbeatsAsync(CancellationToken cancellationToken)
     {
         var doneOrOtherProposal = Task.WhenAny(heartbeatSendTask, queue.WaitForNonHeartbeatAsync());
-        return WaitWhileRefusingOverdueAsync(doneOrOtherProposal.WaitAsync(cancellationToken), cancellationToken);
+        return WaitWhileTendingQueueAsync(doneOrOtherProposal.WaitAsync(cancellationToken), cancellationToken);
     }
 
-    // Waits for a task, and meanwhile refuses proposals that have waited too long for a leader. The token must also
-    // cancel the awaited task.
-    private async Task WaitWhileRefusingOverdueAsync(Task task, CancellationToken cancellationToken)
+    // Waits for a task. Meanwhile it refuses proposals that have waited too long for a leader, and starts extra batches.
+    // The token must also cancel the awaited task.
+    private async Task WaitWhileTendingQueueAsync(Task task, CancellationToken cancellationToken)
     {
         while (!task.IsCompleted)
         {
-            await Task.WhenAny(task, Task.Delay(OverdueCheckInterval, time, cancellationToken));
+            await Task.WhenAny(task, Task.Delay(CheckInterval, time, cancellationToken));
             var hasNoLeader = !router.IsLeaderKnown;
             var overdue = queue.DequeueOverdue(pending => hasNoLeader && HasWaitedTooLong(pending));
             Refuse(overdue, router.UnavailableReason);
+            if (!task.IsCompleted && NeedsExtraBatch())
+            {
+                // This returns at once. A cancellation here would lose the slot that the task may get meanwhile.
+                await extraSlots.WaitAsync(CancellationToken.None);
+                StartNextBatch(extraSlots, cancellationToken);
+            }
         }
 
         await task;
+    }
+
+    private bool NeedsExtraBatch()
+    {
+        var isFullBatchWaiting = queue.Cost > ApplyCost.MaxPerEntry;
+        var canKeepUp = extraSlots.CurrentCount > 0 && countUnappliedEntries() == 0;
+        return isFullBatchWaiting && router.IsLeaderKnown && canKeepUp;
     }
 
     private bool HasWaitedTooLong(PendingProposal pending) =>
         LeaderWait.HasExpired(pending.EnqueuedTimestamp, pending.Deadline, time);
 
     // The send loop has already taken a slot for this batch.
-    private void StartNextBatch(CancellationToken cancellationToken)
+    private void StartNextBatch(SemaphoreSlim slot, CancellationToken cancellationToken)
     {
         var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch, ApplyCost.MaxPerEntry);
         if (batch.Count == 0)
         {
-            slots.Release();
+            slot.Release();
             return;
         }
 
         var hasOnlyHeartbeats = batch.TrueForAll(static pending => pending.IsWorkerHeartbeat);
         var isSmall = batch.Sum(static pending => pending.Cost) <= ApplyCost.MaxPerEntry / 2;
-        var sendTask = SendAndReleaseSlotAsync(batch, cancellationToken);
+        var sendTask = SendAndReleaseSlotAsync(batch, slot, cancellationToken);
         if (hasOnlyHeartbeats && isSmall)
         {
             heartbeatSendTask = sendTask;
         }
     }
 
-    private async Task SendAndReleaseSlotAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
+    private async Task SendAndReleaseSlotAsync(
+        List<PendingProposal> batch, SemaphoreSlim slot, CancellationToken cancellationToken)
     {
         ReplicationMetrics.BatchSize.Record(batch.Count);
         ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedTimestamp).TotalSeconds);
@@ -184,7 +216,7 @@ internal sealed partial class ProposalBatcher(
         }
         finally
         {
-            slots.Release();
+            slot.Release();
         }
     }
 

@@ -21,6 +21,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time, Func<Comman
 
     // The totals of the queued proposals. Enqueue counts a proposal before it writes the proposal to the channel.
     private long queuedBytes;
+    private long queuedCost;
     private int nonHeartbeatCount;
 
     // WaitForNonHeartbeatAsync replaces this source, and Enqueue completes it.
@@ -32,6 +33,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time, Func<Comman
     public const long ByteCapacity = 256 << 20;
 
     public int Count => channel.Reader.Count;
+
+    /// <summary>The total <see cref="ApplyCost"/> of the queued proposals.</summary>
+    public long Cost => Volatile.Read(ref queuedCost);
 
     /// <summary>The maximum number of queued proposals.</summary>
     public int Capacity => capacity;
@@ -207,6 +211,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time, Func<Comman
     private long AddToTotals(PendingProposal pending)
     {
         var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
+        Interlocked.Add(ref queuedCost, pending.Cost);
         if (!pending.IsWorkerHeartbeat)
         {
             Interlocked.Increment(ref nonHeartbeatCount);
@@ -218,6 +223,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time, Func<Comman
     private void SubtractFromTotals(PendingProposal pending)
     {
         Interlocked.Add(ref queuedBytes, -pending.EstimatedBytes);
+        Interlocked.Add(ref queuedCost, -pending.Cost);
         if (!pending.IsWorkerHeartbeat)
         {
             Interlocked.Decrement(ref nonHeartbeatCount);

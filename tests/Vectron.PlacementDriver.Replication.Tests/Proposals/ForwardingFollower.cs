@@ -12,6 +12,8 @@ namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 /// <param name="leaderHandler">Handles the forwarded proposals; null if the follower knows no leader.</param>
 internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeResponse>>? leaderHandler = null) : IConsensus, IPeerCalls
 {
+    public long UnappliedEntries { get; set; }
+
     public bool IsLeader => false;
 
     public bool HasOneMember => false;
@@ -30,7 +32,7 @@ internal sealed class ForwardingFollower(Func<ProposeRequest, Task<ProposeRespon
         var committer = new BatchCommitter(this, new ClusterClock(time, () => 0), () => PlacementSnapshot.Empty, new HeartbeatBuffer());
         var forwarder = new ProposalForwarder(this, leaderMonitor, () => 1, () => 0);
         var router = new ProposalRouter(this, committer, forwarder, () => "no leader");
-        return new ProposalBatcher(queue, router, leaderMonitor, time, NullLogger.Instance);
+        return new ProposalBatcher(queue, router, leaderMonitor, () => UnappliedEntries, time, NullLogger.Instance);
     }
 
     public Task<ProposeResponse> ProposeAsync(ProposeRequest request, TimeSpan deadline, CancellationToken cancellationToken) => leaderHandler!(request);

@@ -1,7 +1,12 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
@@ -26,6 +31,46 @@ public sealed class ProposalBatcherTests
         {
             var act = () => pending.Completion.WaitAsync(Nodes.TestWait.Timeout);
             (await act.Should().ThrowAsync<ReplicationException>()).Which.Kind.Should().Be(ReplicationFailure.OutcomeUnknown);
+        }
+    }
+
+    [Theory]
+    [InlineData(ApplyCost.MaxPerEntry, 0, 11)]
+    [InlineData(ApplyCost.MaxPerEntry, 1, 4)]
+    [InlineData(1, 0, 4)]
+    public async Task ADistantLeader_GetsExtraBatches_IfTheyAreFullAndThisNodeKeepsUp(
+        long costPerProposal, long unappliedEntries, int expectedBatches)
+    {
+        var batchSizes = new ConcurrentQueue<int>();
+        var answer = new TaskCompletionSource<ProposeResponse>();
+        var node = new ForwardingFollower(RecordAndHang) { UnappliedEntries = unappliedEntries };
+        var time = new FakeTimeProvider();
+        using var leaderMonitor = new LeaderMonitor();
+        var queue = new ProposalQueue(100, time, _ => costPerProposal);
+        await using var batcher = node.CreateBatcher(queue, leaderMonitor, time);
+        batcher.Start();
+        for (var i = 0; i < 12; i++)
+        {
+            var command = new Domain.Collections.DeleteCollection($"docs-{i}");
+            _ = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+            await Eventually.TrueAsync(() => batchSizes.Count == Math.Min(i + 1, 4));
+        }
+
+        var ticks = 0;
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(10));
+            return ++ticks >= 10 && batchSizes.Count >= expectedBatches;
+        });
+
+        int[] sent = [.. batchSizes];
+        answer.SetCanceled();
+        sent.Should().HaveCount(expectedBatches).And.OnlyContain(size => size == 1);
+
+        Task<ProposeResponse> RecordAndHang(ProposeRequest request)
+        {
+            batchSizes.Enqueue(CommandBatchCodec.ReadProposals(new(request.Proposals.Memory)).Length);
+            return answer.Task;
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed class SimulatedNode : IConsensus
         Queue = new ProposalQueue(QueueCapacity, Time);
         var forwarder = new ProposalForwarder(this, leaderMonitor, () => Placement.Current.FeatureLevel, () => 0);
         var router = new ProposalRouter(this, committer, forwarder, () => "no leader");
-        batcher = new ProposalBatcher(Queue, router, leaderMonitor, Time, NullLogger.Instance);
+        batcher = new ProposalBatcher(Queue, router, leaderMonitor, () => 0, Time, NullLogger.Instance);
         barrier = new ReadBarrier(this, Placement, leaderMonitor, () => "no leader", Time);
         Raft.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged();
         Raft.Applying += Apply;
