@@ -19,7 +19,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
-    // number of shards. Repairs, drains and other urgent moves are still planned at each check.
+    // number of shards. Repairs, drains and other urgent moves are still planned at each check, and some changes
+    // end the rest.
     private const int ShardsPerSecondOfRest = 1_000;
     private const int MaxRestSeconds = 60;
 
@@ -36,6 +37,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     private long? lastLoadPlanTimestamp;
     private long? restStartTimestamp;
     private bool areLoadsBalanced;
+    private PlacementSnapshot? lastCheckedState;
 
     /// <inheritdoc/>
     public bool RunsInBackground => true;
@@ -47,6 +49,8 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         if (status.Role != RaftRole.Leader)
         {
             term = 0;
+            lastCheckedState = null;
+            restStartTimestamp = null;
             return null;
         }
 
@@ -66,6 +70,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         }
 
         lastCheckTimestamp = time.GetTimestamp();
+        EndRestAfterUrgentChanges(snapshot);
         return FindCommandForStuckShards(snapshot) ?? PlanIfStateChanged(snapshot);
     }
 
@@ -74,6 +79,22 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         var timeToNoticeSilentWorkers = TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs);
         var hasLedLongEnough = time.GetElapsedTime(leaderSinceTimestamp) >= timeToNoticeSilentWorkers;
         return hasLedLongEnough && time.GetElapsedTime(lastCheckTimestamp) >= CheckInterval;
+    }
+
+    private void EndRestAfterUrgentChanges(PlacementSnapshot snapshot)
+    {
+        var before = lastCheckedState ?? snapshot;
+        lastCheckedState = snapshot;
+        var mayRest = areLoadsBalanced && snapshot.Shards.Count >= ShardsPerSecondOfRest;
+        if (!mayRest || !UrgentChanges.ExistBetween(before, snapshot))
+        {
+            return;
+        }
+
+        // Splits and leader transfers need a plan with loads, so that one must not wait either.
+        restStartTimestamp = null;
+        lastLoadPlanTimestamp = null;
+        areLoadsBalanced = false;
     }
 
     private Command? FindCommandForStuckShards(PlacementSnapshot snapshot)

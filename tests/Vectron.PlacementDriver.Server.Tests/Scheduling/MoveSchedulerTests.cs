@@ -48,14 +48,29 @@ public sealed class MoveSchedulerTests
     }
 
     [Fact]
-    public void Balancing_StartsAfterTheRest_EvenWithoutAnotherChange()
+    public void Balancing_ToANewWorker_StartsAtTheNextCheck()
     {
         const ulong NewWorkerId = WorkerCount + 1;
         replication.Apply(BusyFleet.CreateRegistration(NewWorkerId));
         replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, NewWorkerId));
 
-        PlanAfterOneSecond().Should().BeEmpty();
         PlanAfterOneSecond().Should().NotBeEmpty().And.OnlyContain(move => move.TargetId == NewWorkerId);
+    }
+
+    [Fact]
+    public void Balancing_AfterAnOrdinaryChange_StartsAfterTheRest_EvenWithoutAnotherChange()
+    {
+        const ulong NewWorkerId = WorkerCount + 1;
+        replication.Apply(BusyFleet.CreateRegistration(NewWorkerId));
+        replication.Apply(new SetWorkerMaintenance(NewWorkerId, replication.NowUnixMs + 500));
+        replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, NewWorkerId));
+        PlanAfterOneSecond().Should().BeEmpty("a worker in maintenance gets no replicas");
+
+        // This heartbeat ends the maintenance.
+        replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, NewWorkerId));
+
+        PlanAfterOneSecond().Should().BeEmpty();
+        PlanAfterOneSecond().Should().NotBeEmpty();
     }
 
     private MoveStart[] PlanAfterOneSecond()
