@@ -18,18 +18,31 @@ public static class SnapshotCodec
     /// </param>
     public static void Write(PlacementSnapshot snapshot, Stream output, int maxFeatureLevel = FeatureLevels.Newest)
     {
+        foreach (var part in Encode(snapshot, maxFeatureLevel, SnapshotWriter.DefaultPartBytes))
+        {
+            output.Write(part.Span);
+        }
+    }
+
+    /// <summary>Returns the bytes of <see cref="Write"/> in parts, and encodes each only when it is needed.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="maxFeatureLevel">The highest feature level that the reader supports.</param>
+    /// <param name="partBytes">A part ends with the line that reaches this size.</param>
+    /// <returns>Each part is valid only until the next one is requested.</returns>
+    public static IEnumerable<ReadOnlyMemory<byte>> Encode(
+        PlacementSnapshot snapshot, int maxFeatureLevel, int partBytes)
+    {
         var level = Math.Clamp(maxFeatureLevel, FeatureLevels.First, snapshot.FeatureLevel);
-        using var writer = new SnapshotWriter(output, level, includeMessages: true);
-        writer.Write(snapshot);
+        using var writer = new SnapshotWriter(level, includeMessages: true, partBytes);
+        foreach (var part in writer.Encode(snapshot))
+        {
+            yield return part;
+        }
     }
 
     /// <summary>The number of bytes that <see cref="Write"/> writes for a state.</summary>
-    public static long GetLength(PlacementSnapshot snapshot)
-    {
-        using var writer = new SnapshotWriter(Stream.Null, snapshot.FeatureLevel, includeMessages: true);
-        writer.Write(snapshot);
-        return writer.Length;
-    }
+    public static long GetLength(PlacementSnapshot snapshot) =>
+        Encode(snapshot, snapshot.FeatureLevel, SnapshotWriter.DefaultPartBytes).Sum(part => (long)part.Length);
 
     /// <summary>Reads a state up to the end of the stream and verifies it against the last line.</summary>
     /// <exception cref="UnreadableStateException">The snapshot is damaged, truncated, or from a newer version.</exception>
@@ -66,8 +79,12 @@ public static class SnapshotCodec
 
     private static string ComputeHash(PlacementSnapshot snapshot, bool includeMessages)
     {
-        using var writer = new SnapshotWriter(Stream.Null, snapshot.FeatureLevel, includeMessages);
-        writer.Write(snapshot);
+        using var writer = new SnapshotWriter(snapshot.FeatureLevel, includeMessages, SnapshotWriter.DefaultPartBytes);
+        foreach (var _ in writer.Encode(snapshot))
+        {
+            // The writer hashes each part.
+        }
+
         return writer.GetHash();
     }
 }

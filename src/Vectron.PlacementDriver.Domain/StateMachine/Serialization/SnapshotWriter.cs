@@ -4,22 +4,23 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Legacy;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Writes the cluster state as a snapshot in JSON Lines format.</summary>
-/// <param name="output">Receives the lines.</param>
 /// <param name="level">The feature level whose format is used; below the state's level for an older reader.</param>
 /// <param name="includeMessages">
 /// If false, all messages, the history and the settings history are omitted, and the result cannot be read back.
 /// Used by <see cref="StateHash"/>.
 /// </param>
-internal sealed class SnapshotWriter(Stream output, int level, bool includeMessages) : IDisposable
+/// <param name="partBytes">A part ends with the line that reaches this size.</param>
+internal sealed class SnapshotWriter(int level, bool includeMessages, int partBytes) : IDisposable
 {
-    private const int FlushThresholdBytes = 64 * 1024;
+    public const int DefaultPartBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> buffer = new(2 * FlushThresholdBytes);
+    private readonly ArrayBufferWriter<byte> buffer = new(2 * partBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
 
     // Stream.Null is a placeholder: WriteLine points the writer at the buffer before each line.
@@ -27,42 +28,26 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
     private readonly JsonTypeInfo<SnapshotLine> lineTypeInfo = SnapshotFormat.Of(level, includeMessages);
     private long lineCount;
 
-    /// <summary>The number of bytes written so far.</summary>
-    public long Length { get; private set; }
-
-    public void Write(PlacementSnapshot snapshot)
+    /// <summary>Returns the snapshot in parts. Each is valid only until the next one is requested.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Encode(PlacementSnapshot snapshot)
     {
-        WriteLine(
-            new SnapshotHeader(level, SnapshotHeader.FormatName),
-            DomainJson.Default.SnapshotHeader);
-        // This line holds the cluster-wide values, such as counters, identity and settings.
-        WriteLine(new SnapshotLine { Totals = CreateGlobals(snapshot, level) });
-        if (includeMessages)
+        using var shardWriter = new ShardLineWriter(buffer, lineTypeInfo.Options, includeMessages);
+        WriteLine(new SnapshotHeader(level, SnapshotHeader.FormatName), DomainJson.Default.SnapshotHeader);
+        foreach (var line in GetLines(snapshot))
         {
-            WriteLines(snapshot.SettingsHistory.Select(revision => new SnapshotLine { SettingsRevision = revision }));
+            WriteLine(line, snapshot, shardWriter);
+            if (buffer.WrittenCount >= partBytes)
+            {
+                yield return HashBuffer();
+                buffer.ResetWrittenCount();
+            }
         }
 
-        WriteLines(snapshot.Peers.Values.Select(peer => new SnapshotLine { Peer = peer }));
-        WriteLines(snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }));
-        WriteLines(snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }));
-        WriteLines(snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }));
-        WriteShards(snapshot);
-        WriteLines(snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }));
-
-        var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
-        WriteLines(collections.Select(collection => new SnapshotLine { Collection = collection }));
-        WriteIdempotency(snapshot.Idempotency);
-        if (includeMessages)
-        {
-            WriteLines(snapshot.History.Entries.Select(entry => new SnapshotLine { History = entry }));
-        }
-
-        if (snapshot.IncomingBackup is { } backup)
-        {
-            WriteLines(backup.Parts.Select(part => new SnapshotLine { RestorePart = new SnapshotRestorePart(part) }));
-        }
-
-        WriteFooter();
+        // The footer holds the hash of all earlier lines.
+        yield return HashBuffer();
+        buffer.ResetWrittenCount();
+        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, GetHash()) }, lineTypeInfo);
+        yield return HashBuffer();
     }
 
     /// <summary>The SHA-256 hash of the bytes written so far, in lower-case hex.</summary>
@@ -107,55 +92,61 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         Incoming = snapshot.IncomingBackup,
     };
 
-    private void WriteShards(PlacementSnapshot snapshot)
+    // Returns a Shard for a shard's line, which saves an object for each, and a SnapshotLine for any other line.
+    private IEnumerable<object> GetLines(PlacementSnapshot snapshot)
     {
+        var settingsHistory = includeMessages ? snapshot.SettingsHistory.AsEnumerable() : [];
+        var history = includeMessages ? snapshot.History.Entries.AsEnumerable() : [];
+        var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
+        var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
+        IEnumerable<object>[] sections =
+        [
+            // This line holds the cluster-wide values, such as counters, identity and settings.
+            [new SnapshotLine { Totals = CreateGlobals(snapshot, level) }],
+            settingsHistory.Select(revision => new SnapshotLine { SettingsRevision = revision }),
+            snapshot.Peers.Values.Select(peer => new SnapshotLine { Peer = peer }),
+            snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }),
+            snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }),
+            snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }),
+            snapshot.Shards.Values,
+            snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }),
+            collections.Select(collection => new SnapshotLine { Collection = collection }),
+            snapshot.Idempotency.KeysOldestFirst.Select(key => CreateIdempotencyLine(snapshot.Idempotency, key)),
+            history.Select(entry => new SnapshotLine { History = entry }),
+            restoreParts.Select(part => new SnapshotLine { RestorePart = new SnapshotRestorePart(part) }),
+        ];
+        return sections.SelectMany(lines => lines);
+    }
+
+    private static SnapshotLine CreateIdempotencyLine(IdempotencyLedger ledger, string key)
+    {
+        var record = ledger.ByKey[key];
+        return new SnapshotLine
+        {
+            Idempotency = new SnapshotIdempotencyRecord(key, record.RequestDigest, record.Outcome, record.UnixMs),
+        };
+    }
+
+    private void WriteLine(object line, PlacementSnapshot snapshot, ShardLineWriter shardWriter)
+    {
+        if (line is not Shard shard)
+        {
+            WriteLine((SnapshotLine)line, lineTypeInfo);
+            return;
+        }
+
+        if (level == FeatureLevels.Newest && shardWriter.TryWrite(shard))
+        {
+            EndLine();
+            return;
+        }
+
         // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
         var stateHasCopyRecords = snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
         var formatHasCopyRecords = level >= FeatureLevels.CopyReasons;
         var needsLists = stateHasCopyRecords && !formatHasCopyRecords;
-        using var fastWriter = new ShardLineWriter(buffer, lineTypeInfo.Options, includeMessages);
-        foreach (var shard in snapshot.Shards.Values)
-        {
-            if (level == FeatureLevels.Newest && fastWriter.TryWrite(shard))
-            {
-                EndLine();
-                continue;
-            }
-
-            var storedShard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard;
-            WriteLine(new SnapshotLine { Shard = storedShard });
-        }
+        WriteLine(new SnapshotLine { Shard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard }, lineTypeInfo);
     }
-
-    private void WriteIdempotency(IdempotencyLedger ledger)
-    {
-        foreach (var key in ledger.KeysOldestFirst)
-        {
-            var record = ledger.ByKey[key];
-            WriteLine(new SnapshotLine
-            {
-                Idempotency = new SnapshotIdempotencyRecord(key, record.RequestDigest, record.Outcome, record.UnixMs),
-            });
-        }
-    }
-
-    private void WriteFooter()
-    {
-        // Flushing adds the buffered lines to the hash.
-        FlushBuffer();
-        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, GetHash()) });
-        FlushBuffer();
-    }
-
-    private void WriteLines(IEnumerable<SnapshotLine> snapshotLines)
-    {
-        foreach (var line in snapshotLines)
-        {
-            WriteLine(line);
-        }
-    }
-
-    private void WriteLine(SnapshotLine line) => WriteLine(line, lineTypeInfo);
 
     private void WriteLine<T>(T line, JsonTypeInfo<T> type)
     {
@@ -169,17 +160,11 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
     {
         buffer.Write("\n"u8);
         lineCount++;
-        if (buffer.WrittenCount >= FlushThresholdBytes)
-        {
-            FlushBuffer();
-        }
     }
 
-    private void FlushBuffer()
+    private ReadOnlyMemory<byte> HashBuffer()
     {
         hash.AppendData(buffer.WrittenSpan);
-        output.Write(buffer.WrittenSpan);
-        Length += buffer.WrittenCount;
-        buffer.ResetWrittenCount();
+        return buffer.WrittenMemory;
     }
 }
