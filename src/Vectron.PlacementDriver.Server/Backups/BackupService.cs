@@ -1,10 +1,10 @@
-using System.IO.Pipelines;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -15,17 +15,20 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, ILogger<BackupService> logger)
+    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads, ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
-    private const int PartBytes = 256 * 1024;
+    // A backup keeps a buffer of twice this size while it waits for its next turn.
+    private const int PartBytes = 16 * 1024;
+    private const int MaxMessageBytes = 256 * 1024;
 
     /// <inheritdoc/>
     public override async Task TakeBackup(
         TakeBackupRequest request, IServerStreamWriter<TakeBackupResponse> responseStream, ServerCallContext context)
     {
         // The state is immutable: even a slow reader gets a consistent state, as of one log index.
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await calls.ReadInTurnAsync(context);
+        var read = largeReads.Begin(context.GetHttpContext())!;
         var cancellationToken = context.CancellationToken;
 
         // MaxVersion is the newest format (a feature level) that the caller can read. If it is unset, level 1 is used.
@@ -38,57 +41,21 @@ internal sealed partial class BackupService(
             LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
         }
 
-        await responseStream.WriteAsync(new TakeBackupResponse { Description = description }, cancellationToken);
-
-        // The codec writes synchronously, so it fills a pipe from another thread. It pauses while the pipe is full.
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
-        var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, formatLevel, pipe.Writer), CancellationToken.None);
-        try
+        await SendAndTakeTurnAsync(new TakeBackupResponse { Description = description });
+        foreach (var part in SnapshotCodec.Encode(snapshot, formatLevel, PartBytes))
         {
-            await SendPartsAsync(pipe.Reader, responseStream, cancellationToken);
-        }
-        finally
-        {
-            // Complete the reader first, or a paused writer would never finish.
-            await pipe.Reader.CompleteAsync();
-            await writeTask;
-        }
-    }
-
-    private static async Task WriteSnapshotAsync(PlacementSnapshot snapshot, int formatLevel, PipeWriter writer)
-    {
-        Exception? failure = null;
-        try
-        {
-            SnapshotCodec.Write(snapshot, writer.AsStream(leaveOpen: true), formatLevel);
-        }
-#pragma warning disable CA1031 // Every exception is passed to the reader, which ends the call with it.
-        catch (Exception exception)
-#pragma warning restore CA1031
-        {
-            failure = exception;
-        }
-
-        await writer.CompleteAsync(failure);
-    }
-
-    private static async Task SendPartsAsync(
-        PipeReader reader, IServerStreamWriter<TakeBackupResponse> output, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var readResult = await reader.ReadAtLeastAsync(PartBytes, cancellationToken);
-            foreach (var memory in readResult.Buffer)
+            // A long line makes a long part, which clients might not accept as one message.
+            for (var start = 0; start < part.Length; start += MaxMessageBytes)
             {
-                await output.WriteAsync(
-                    new TakeBackupResponse { Data = UnsafeByteOperations.UnsafeWrap(memory) }, cancellationToken);
+                var data = part[start..Math.Min(part.Length, start + MaxMessageBytes)];
+                await SendAndTakeTurnAsync(new TakeBackupResponse { Data = UnsafeByteOperations.UnsafeWrap(data) });
             }
+        }
 
-            reader.AdvanceTo(readResult.Buffer.End);
-            if (readResult.IsCompleted)
-            {
-                return;
-            }
+        async Task SendAndTakeTurnAsync(TakeBackupResponse message)
+        {
+            await read.SendAsync(responseStream, message, cancellationToken);
+            await read.TakeTurnAsync(cancellationToken);
         }
     }
 

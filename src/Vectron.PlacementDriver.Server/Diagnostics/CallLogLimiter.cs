@@ -18,6 +18,7 @@ internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : 
         2214, 2301, 2303, // A write was not replicated, or its outcome is unknown.
         3100, 3102, // A client's call was slow, or failed unexpectedly.
         3110, 3112, // A worker's heartbeat does not match the state.
+        3131, // A client did not read its answers.
     ];
 
     private const int MaxLinesPerKind = 5;

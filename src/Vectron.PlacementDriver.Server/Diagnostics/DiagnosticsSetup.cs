@@ -1,4 +1,6 @@
 using OpenTelemetry.Metrics;
+using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
@@ -33,7 +35,8 @@ internal static class DiagnosticsSetup
         _ = endpoints.ServiceProvider.GetRequiredService<StateMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
-        endpoints.MapPrometheusScrapingEndpoint("/metrics");
+        endpoints.MapPrometheusScrapingEndpoint(
+            "/metrics", meterProvider: null, pipeline => pipeline.Use(CollectInTurnAsync), optionsName: null);
         return endpoints;
     }
 
@@ -41,8 +44,27 @@ internal static class DiagnosticsSetup
     public static IEndpointRouteBuilder MapDebugState(this IEndpointRouteBuilder endpoints)
     {
         var reporter = endpoints.ServiceProvider.GetRequiredService<StateReporter>();
-        endpoints.MapGet("/debug/state", context => context.Response.WriteAsJsonAsync(
-            reporter.Describe(), DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted));
+        var forecasts = endpoints.ServiceProvider.GetRequiredService<ForecastRunner>();
+        endpoints.MapGet("/debug/state", async context =>
+        {
+            var description = await forecasts.RunAsync(context, _ => reporter.Describe(), context.RequestAborted);
+            await context.Response.WriteAsJsonAsync(
+                description, DiagnosticsJson.Default.StateDescription, cancellationToken: context.RequestAborted);
+        });
         return endpoints;
+    }
+
+    private static async Task CollectInTurnAsync(HttpContext context, RequestDelegate next)
+    {
+        var read = context.RequestServices.GetRequiredService<LargeReadMiddleware>().Begin(context)!;
+        await read.TakeTurnAsync(context.RequestAborted);
+
+        // The exporter has collected everything when it begins to write, and may then wait for the reader.
+        context.Response.OnStarting(() =>
+        {
+            read.EndTurn();
+            return Task.CompletedTask;
+        });
+        await next(context);
     }
 }

@@ -21,6 +21,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <param name="Shards">The number of shards, including those that are being deleted.</param>
 /// <param name="WaitingFor">Why the node cannot serve; empty if the node is serving.</param>
 /// <param name="StateHash">SHA-256 of the canonical state: the same on all nodes that have the same state index.</param>
+/// <param name="HeaviestCallers">Who has caused the most work in the last 10 to 20 s, for people.</param>
 internal sealed record StateDescription(
     ulong NodeId,
     string Role,
@@ -39,4 +40,5 @@ internal sealed record StateDescription(
     int Collections,
     int Shards,
     string WaitingFor,
-    string StateHash);
+    string StateHash,
+    IReadOnlyList<string> HeaviestCallers);

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// Builds the response for <c>/debug/state</c>. The state hash is computed by one caller at a time, and cached until
 /// the state changes.
 /// </summary>
-internal sealed class StateReporter(IReplicationHost replication)
+internal sealed class StateReporter(IReplicationHost replication, HeavyCallers heavyCallers)
 {
     private readonly Lock sync = new();
     private PlacementSnapshot? hashedSnapshot;
@@ -37,7 +38,8 @@ internal sealed class StateReporter(IReplicationHost replication)
             Collections: snapshot.Collections.Count,
             Shards: snapshot.Shards.Count,
             WaitingFor: status.WaitingFor,
-            StateHash: GetOrComputeHash(snapshot));
+            StateHash: GetOrComputeHash(snapshot),
+            HeaviestCallers: heavyCallers.Describe());
     }
 
     private string GetOrComputeHash(PlacementSnapshot snapshot)

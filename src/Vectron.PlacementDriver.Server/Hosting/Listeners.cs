@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -179,6 +180,7 @@ internal static class Listeners
         {
             connection.Features.Set<IServiceProvidersFeature>(services);
             connection.Features.Set(new ListenerFeature(kind));
+            connection.Features.Set(new ClientConnection(connection));
             return next(connection);
         });
     }

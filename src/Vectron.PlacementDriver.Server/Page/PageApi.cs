@@ -62,7 +62,7 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     /// <summary>Reports the progress of the moves; the response is at most a few seconds old.</summary>
     public async Task ServeProgressAsync(HttpContext context)
     {
-        var progress = await forecasts.RunAsync(GetProgress, context.RequestAborted);
+        var progress = await forecasts.RunAsync(context, GetProgress, context.RequestAborted);
         await WriteJsonAsync(context, progress, PageJson.Default.PageProgress);
     }
 
@@ -87,7 +87,7 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
         // Requests with the same question about the same revision share one answer.
         var question = (ShardId: shard.Id, WorkerId: worker?.Id);
         var explanation = await forecasts.ShareAsync(
-            state, question, token => PageExplanation.Of(state, shard, worker, token), context.RequestAborted);
+            context, state, question, token => PageExplanation.Of(state, shard, worker, token), context.RequestAborted);
         await WriteJsonAsync(context, explanation, PageJson.Default.PageExplanation);
     }
 

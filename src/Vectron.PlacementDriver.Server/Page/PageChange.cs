@@ -50,7 +50,8 @@ internal sealed record PageChange
     public required IReadOnlyList<string> CollectionsGone { get; init; }
 
     /// <summary>Shards that are new or changed, or whose health changed.</summary>
-    public required IReadOnlyList<PageShard> Shards { get; init; }
+    /// <remarks>They are converted while they are sent, so that many browsers do not each hold a copy.</remarks>
+    public required IEnumerable<PageShard> Shards { get; init; }
 
     /// <summary>The ids of removed shards.</summary>
     public required IReadOnlyList<ulong> ShardsGone { get; init; }
@@ -74,7 +75,7 @@ internal sealed record PageChange
         var oldSnapshot = previous?.Snapshot ?? PlacementSnapshot.Empty;
         var changes = StateChanges.Between(oldSnapshot, newSnapshot);
         var changedWorkers = GetNewOrChanged(changes.Workers);
-        var changedShards = GetNewOrChanged(changes.Shards);
+        var changedShards = previous is null ? newSnapshot.Shards.Values : GetNewOrChanged(changes.Shards);
         if (previous is not null)
         {
             // The health of a worker's copies, or of a shard, can change while the object itself stays the same.
@@ -99,7 +100,7 @@ internal sealed record PageChange
             WorkersGone = [.. GetRemoved(changes.Workers).Select(worker => worker.Id)],
             Collections = [.. GetNewOrChanged(changes.Collections).Select(PageCollection.Of)],
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
-            Shards = [.. changedShards.Select(shard => PageShard.Of(current, shard))],
+            Shards = changedShards.Select(shard => PageShard.Of(current, shard)),
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
             Journal = journal,
         };

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Page;
@@ -20,6 +21,7 @@ internal sealed class PageFeed(
     ChartHistory charts,
     MemberMonitor members,
     HealthReportCache healthReports,
+    LargeReadMiddleware largeReads,
     TimeProvider time,
     IHostApplicationLifetime lifetime)
 {
@@ -27,9 +29,10 @@ internal sealed class PageFeed(
     public const int MaxBrowsers = 64;
 
     private static readonly TimeSpan MinEventInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxEventInterval = TimeSpan.FromSeconds(5);
 
-    // Finding the changes in a large state takes time. So the feed pauses after each event, for at least the time spent
-    // building and sending that event multiplied by this factor.
+    // Finding the changes in a large state takes time. So the feed pauses after each event, for the time spent building
+    // and sending that event multiplied by this factor.
     private const int PauseFactor = 20;
 
     private readonly Lock sync = new();
@@ -73,11 +76,13 @@ internal sealed class PageFeed(
         context.Response.Headers["X-Accel-Buffering"] = "no";
         context.Response.Headers.CacheControl = "no-store, no-transform";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
-        await using var output = CreateOutputStream(context);
+        var read = largeReads.Begin(context)!;
+        await using var output = CreateOutputStream(context, new TurnTakingStream(context.Response.Body, read));
         var position = new FeedPosition();
         await members.FirstSurvey.WaitAsync(cancellationToken);
         while (true)
         {
+            await read.TakeTurnAsync(cancellationToken);
             var startTimestamp = time.GetTimestamp();
             var state = GetCurrentState();
             var change = DescribeChangesSince(position, state);
@@ -120,19 +125,19 @@ internal sealed class PageFeed(
         }
 
         var pause = time.GetElapsedTime(startTimestamp) * PauseFactor;
-        return pause < MinEventInterval ? MinEventInterval : pause;
+        return TimeSpan.FromTicks(Math.Clamp(pause.Ticks, MinEventInterval.Ticks, MaxEventInterval.Ticks));
     }
 
-    private static Stream CreateOutputStream(HttpContext context)
+    private static Stream CreateOutputStream(HttpContext context, Stream body)
     {
         var acceptedEncodings = context.Request.Headers.AcceptEncoding.ToString();
         if (!acceptedEncodings.Contains("gzip", StringComparison.OrdinalIgnoreCase))
         {
-            return context.Response.Body;
+            return body;
         }
 
         context.Response.Headers.ContentEncoding = "gzip";
-        return new GZipStream(context.Response.Body, CompressionLevel.Fastest, leaveOpen: true);
+        return new GZipStream(body, CompressionLevel.Fastest, leaveOpen: true);
     }
 
     private static async Task WriteEventAsync(Stream output, PageChange change, CancellationToken cancellationToken)

@@ -16,10 +16,13 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override Task<ListCollectionsResponse> ListCollections(
-        ListCollectionsRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(
-            context, snapshot => new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } });
+    public override async Task<ListCollectionsResponse> ListCollections(
+        ListCollectionsRequest request, ServerCallContext context)
+    {
+        var collections = await calls.ReadRoutesAsync(context, snapshot => snapshot.Collections);
+        await calls.TakeTurnAsync(context);
+        return new ListCollectionsResponse { Collections = { collections.Keys } };
+    }
 
     /// <inheritdoc/>
     public override async Task<DeleteCollectionResponse> DeleteCollection(
@@ -35,6 +38,6 @@ internal sealed partial class PlacementService
         GetCollectionStatusRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Name);
-        return calls.ReadCollectionRoutesAsync(context, name, statusCache.GetStatus);
+        return calls.ReadAllRoutesAsync(context, name, statusCache.GetStatus);
     }
 }

@@ -31,8 +31,13 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override Task<ListRerankersResponse> ListRerankers(ListRerankersRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(context, snapshot => RerankerListing.Of(snapshot));
+    public override async Task<ListRerankersResponse> ListRerankers(
+        ListRerankersRequest request, ServerCallContext context)
+    {
+        var snapshot = await calls.ReadRoutesAsync(context, snapshot => snapshot);
+        await calls.TakeTurnAsync(context);
+        return RerankerListing.Of(snapshot);
+    }
 
     /// <inheritdoc/>
     public override async Task<GetRerankerResponse> GetReranker(GetRerankerRequest request, ServerCallContext context)

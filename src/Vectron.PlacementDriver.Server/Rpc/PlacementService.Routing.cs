@@ -31,7 +31,7 @@ internal sealed partial class PlacementService
         ListWorkersForCollectionRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);
-        return calls.ReadCollectionRoutesAsync(context, name, (snapshot, collection) =>
+        return calls.ReadAllRoutesAsync(context, name, (snapshot, collection) =>
         {
             var workers = ShardRouter.FindWorkers(snapshot, collection);
             if (workers.IsEmpty)

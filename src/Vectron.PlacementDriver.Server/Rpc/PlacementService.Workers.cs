@@ -90,8 +90,14 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
-        return WorkerListing.Of(snapshot);
+        var parts = workerList.GetParts(await calls.ReadInTurnAsync(context));
+        if (largeReads.Begin(context.GetHttpContext()) is not { } read)
+        {
+            return ListWorkersResponse.Parser.ParseFrom([.. parts.SelectMany(part => part)]);
+        }
+
+        await read.AnswerWithAsync(parts);
+        return new ListWorkersResponse();
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
@@ -14,5 +15,6 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 internal sealed partial class PlacementService(
     ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache,
     CollectionStatusCache statusCache, CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker,
-    WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
+    WorkerListCache workerList, LargeReadMiddleware largeReads, WorkerAddressChecker addressChecker, TimeProvider time,
+    ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

@@ -4,6 +4,7 @@ using Grpc.Reflection;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
@@ -45,6 +46,9 @@ internal static class RpcSetup
             .AddSingleton<WatchFeed>()
             .AddSingleton<AdmissionLimiters>()
             .AddSingleton<LoadSheddingMiddleware>()
+            .AddSingleton<HeavyCallers>()
+            .AddSingleton<StalledReaders>()
+            .AddSingleton<LargeReadMiddleware>()
             .AddSingleton<RpcInterceptor>()
             .AddSingleton<PlacementService>()
             .AddSingleton<WorkerService>()
@@ -67,6 +71,7 @@ internal static class RpcSetup
             .AddSingleton<NewCollections>()
             .AddSingleton<FirstRoutes>()
             .AddSingleton<AssignmentCache>()
+            .AddSingleton<WorkerListCache>()
             .AddSingleton<CollectionStatusCache>()
             .AddSingleton<RerankerRoundRobin>()
             .AddSingleton<OperatorNotices>()

@@ -36,6 +36,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     // Any call changes these counters, without the lock.
     private int inFlight;
+    private int busyConnections;
     private int finishedInWindow;
     private long refusedCount;
 
@@ -59,6 +60,9 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     /// <summary>Whether the limiter is shedding load.</summary>
     public bool IsShedding => limit != NoLimit;
 
+    /// <summary>An equal part of the limit for each connection that has calls in flight.</summary>
+    public int FairShare => limit / Math.Max(1, Volatile.Read(ref busyConnections));
+
     /// <summary>
     /// Counts a refusal and returns its status if too many calls are in flight. Otherwise returns null; the admitted
     /// call counts only after <see cref="Enter"/>. Bulk calls can be retried later, so their limit is half as high.
@@ -76,15 +80,30 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     }
 
     /// <summary>Counts a call as in flight: when it starts, and again after <see cref="Suspend"/>.</summary>
-    public void Enter() => Interlocked.Increment(ref inFlight);
+    /// <param name="connection">The counter of the call's connection, if it has one.</param>
+    public void Enter(CallCounter? connection = null)
+    {
+        Interlocked.Increment(ref inFlight);
+        if (connection?.Increment() == 1)
+        {
+            Interlocked.Increment(ref busyConnections);
+        }
+    }
 
-    /// <summary>Stops counting a call that waits for something other than this node.</summary>
-    public void Suspend() => Interlocked.Decrement(ref inFlight);
-
-    /// <summary>Counts a call as finished at the given timestamp.</summary>
-    public void Exit(long timestamp)
+    /// <summary>Stops counting a call that waits for workers or for a turn, and so delays no other call.</summary>
+    public void Suspend(CallCounter? connection)
     {
         Interlocked.Decrement(ref inFlight);
+        if (connection?.Decrement() == 0)
+        {
+            Interlocked.Decrement(ref busyConnections);
+        }
+    }
+
+    /// <summary>Counts a call as finished at the given timestamp.</summary>
+    public void Exit(long timestamp, CallCounter? connection = null)
+    {
+        Suspend(connection);
         Interlocked.Increment(ref finishedInWindow);
         var windowLength = time.GetElapsedTime(Volatile.Read(ref windowStartTimestamp), timestamp);
         if (windowLength < MinWindowLength)

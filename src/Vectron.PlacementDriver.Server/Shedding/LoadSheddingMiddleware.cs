@@ -2,20 +2,28 @@ using System.Diagnostics.Metrics;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Refuses calls that would wait too long. It runs as early as possible, before routing and before the request is read.
+/// Under overload, refuses the calls of connections that have more than their share in flight. It runs as early as
+/// possible, before routing and before the request is read.
 /// <see cref="Rpc.Calls.RpcInterceptor"/> counts the admitted calls.
 /// </summary>
 internal sealed class LoadSheddingMiddleware
 {
+    // A flooding client repeats a refused call at once, and those calls would delay all others.
+    private static readonly TimeSpan RefusalDelay = TimeSpan.FromMilliseconds(250);
+
     private readonly AdmissionLimiters limiters;
+    private readonly HeavyCallers heavyCallers;
     private readonly IReplicationHost replication;
 
-    public LoadSheddingMiddleware(AdmissionLimiters limiters, IReplicationHost replication, IMeterFactory meters)
+    public LoadSheddingMiddleware(
+        AdmissionLimiters limiters, HeavyCallers heavyCallers, IReplicationHost replication, IMeterFactory meters)
     {
+        this.heavyCallers = heavyCallers;
         this.limiters = limiters;
         this.replication = replication;
         meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
@@ -34,7 +42,7 @@ internal sealed class LoadSheddingMiddleware
         }
 
         var rule = limiters.FindRule(context.Request.Path.Value ?? "");
-        var refusal = rule?.Limiter.RefuseIfOverLimit(rule.IsBulk);
+        var refusal = rule?.Refuse(rule.FindCounter(context)?.Count ?? 0);
         if (refusal is null)
         {
             return next(context);
@@ -45,8 +53,18 @@ internal sealed class LoadSheddingMiddleware
             replication.BufferedHeartbeats.RecordRefusal(replication.NowUnixMs);
         }
 
+        heavyCallers.Count(context);
+        heavyCallers.LogIfDue("refuses calls");
         RefusalResponse.WriteGrpc(context.Response, refusal);
-        return Task.CompletedTask;
+        return Task.Delay(GetRefusalDelay(context));
+    }
+
+    // The caller must get the refusal before its deadline.
+    private static TimeSpan GetRefusalDelay(HttpContext context)
+    {
+        var header = context.Request.Headers.GrpcTimeout;
+        var timeout = header.Count == 0 ? null : GrpcTimeout.Parse(header);
+        return timeout < 4 * RefusalDelay ? timeout.Value / 4 : RefusalDelay;
     }
 
     private static Measurement<long> MeasureRefusals(AdmissionLimiter limiter)

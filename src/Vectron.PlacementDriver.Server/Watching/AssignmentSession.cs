@@ -21,7 +21,7 @@ internal sealed class AssignmentSession(
     ulong workerId,
     ProgressConfirmer confirmer,
     ulong nodeId,
-    IServerStreamWriter<WatchResponse> output)
+    WatchOutput output)
 {
     /// <summary>Streams the list until the watch is cancelled or the worker no longer exists.</summary>
     /// <param name="afterRevision">The revision that the watcher already has; null for none.</param>
@@ -45,7 +45,8 @@ internal sealed class AssignmentSession(
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
             if (sentRevision is null)
             {
-                await output.WriteAsync(CreateSnapshotResponse(state, worker), cancellationToken);
+                await output.TakeTurnAsync(cancellationToken);
+                await output.WritePartAsync(CreateSnapshotResponse(state, worker), cancellationToken);
                 sentRevision = state.Revision;
             }
             else if (worker.AssignmentsRevision > sentRevision.Value)

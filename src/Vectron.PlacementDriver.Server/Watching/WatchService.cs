@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 
@@ -13,7 +14,8 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
-    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments, HealthReportCache health, CallGate gate, TimeProvider time)
+    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments,
+    HealthReportCache health, LargeReadMiddleware largeReads, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
@@ -31,7 +33,8 @@ internal sealed class WatchService(
             // Begin with a linearizable read. Otherwise a node that was cut off from the others could start the stream
             // with an outdated state.
             var snapshot = await calls.ReadAsync(context);
-            await RunAsync(request, FindResumeRevision(request, snapshot), responseStream, linkedSource.Token);
+            var output = new WatchOutput(responseStream, largeReads.Begin(context.GetHttpContext()));
+            await RunAsync(request, FindResumeRevision(request, snapshot), output, linkedSource.Token);
         }
         catch (OperationCanceledException) when (gate.ClosingToken.IsCancellationRequested)
         {
@@ -40,7 +43,7 @@ internal sealed class WatchService(
     }
 
     private Task RunAsync(
-        WatchRequest request, long? resumeRevision, IServerStreamWriter<WatchResponse> output, CancellationToken cancellationToken)
+        WatchRequest request, long? resumeRevision, WatchOutput output, CancellationToken cancellationToken)
     {
         var intervalMs = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
         var confirmer = new ProgressConfirmer(replication, time, TimeSpan.FromMilliseconds(intervalMs));

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using MessageKind = Vectron.PlacementDriver.Protocol.Admin.V1.WatchStep;
@@ -12,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// Progress confirms that the watcher is up to date.
 /// </summary>
 internal sealed class WatchSession(
-    WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
+    WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, WatchOutput output)
 {
     // This revision is older than any in the feed, so a watcher that starts from it first gets a snapshot.
     private const long NoRevision = -1;
@@ -43,7 +42,7 @@ internal sealed class WatchSession(
             var lookup = feed.FindStepsAfter(readRevision);
             if (lookup.NeedsSnapshot)
             {
-                await SendSnapshotAsync(lookup.LatestState, cancellationToken);
+                await SendSnapshotAsync(cancellationToken);
             }
             else if (!lookup.Steps.IsEmpty)
             {
@@ -66,33 +65,34 @@ internal sealed class WatchSession(
         }
     }
 
-    private async Task SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task SendSnapshotAsync(CancellationToken cancellationToken)
     {
-        // Each part is held back until the next part is known, because the last part must be flagged.
-        WatchResponse? heldPart = null;
-        foreach (var state in view.GetSnapshotParts(snapshot))
+        await output.TakeTurnAsync(cancellationToken);
+        var snapshot = feed.LatestState;
+        var isFirst = true;
+        foreach (var part in view.GetSnapshotParts(snapshot))
         {
-            var isFirst = heldPart is null;
-            if (heldPart is not null)
+            // No variable holds the message, so that a watcher keeps nothing large while it waits for its next turn.
+            await output.WritePartAsync(
+                new WatchResponse
+                {
+                    Step = MessageKind.Picture,
+                    Revision = snapshot.Revision,
+                    First = isFirst,
+                    Last = part.IsLast,
+                    ClusterUid = GetClusterUid(snapshot),
+                    NodeId = nodeId,
+                    ClockUnixMs = snapshot.ClockUnixMs,
+                    State = part.Build(),
+                },
+                cancellationToken);
+            isFirst = false;
+            if (!part.IsLast)
             {
-                await output.WriteAsync(heldPart, cancellationToken);
+                await output.TakeTurnAsync(cancellationToken);
             }
-
-            heldPart = new WatchResponse
-            {
-                Step = MessageKind.Picture,
-                Revision = snapshot.Revision,
-                First = isFirst,
-                ClusterUid = GetClusterUid(snapshot),
-                NodeId = nodeId,
-                ClockUnixMs = snapshot.ClockUnixMs,
-                State = state,
-            };
         }
 
-        // Every snapshot has at least one part.
-        heldPart!.Last = true;
-        await output.WriteAsync(heldPart, cancellationToken);
         readRevision = snapshot.Revision;
         sentRevision = snapshot.Revision;
     }

@@ -31,35 +31,28 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
     private bool ShowsAllWorkers => WorkerId == 0;
 
-    /// <summary>Splits the visible state into one or more messages of bounded size.</summary>
-    public IEnumerable<StateView> GetSnapshotParts(PlacementSnapshot snapshot)
+    /// <summary>Splits the visible state into one or more parts of bounded size.</summary>
+    public IEnumerable<SnapshotPart> GetSnapshotParts(PlacementSnapshot snapshot)
     {
-        var workerViews = ToVisibleMessages(snapshot.Workers.Values, ToWorkerView);
-        foreach (var workers in workerViews.Chunk(ObjectsPerPart))
+        var toShardView = ChooseShardConversion(snapshot);
+        foreach (var workers in snapshot.Workers.Values.Where(ShowsWorker).Chunk(ObjectsPerPart))
         {
-            yield return new StateView { Workers = { workers } };
+            yield return new SnapshotPart(() => new() { Workers = { ToVisibleMessages(workers, ToWorkerView) } });
         }
 
-        var collectionViews = ToVisibleMessages(snapshot.Collections.Values, ToCollectionView);
-        foreach (var collections in collectionViews.Chunk(ObjectsPerPart))
+        var visibleCollections = snapshot.Collections.Values.Where(collection => ShowsCollection(collection.Name));
+        foreach (var collections in visibleCollections.Chunk(ObjectsPerPart))
         {
-            yield return new StateView { Collections = { collections } };
+            yield return new SnapshotPart(() => new() { Collections = { collections.Select(StateMessages.Of) } });
         }
 
-        foreach (var shards in GetShardViews(snapshot).Chunk(ObjectsPerPart))
+        foreach (var shards in snapshot.Shards.Values.Where(ShowsShard).Chunk(ObjectsPerPart))
         {
-            yield return new StateView { Shards = { shards } };
+            yield return new SnapshotPart(() => new() { Shards = { ToVisibleMessages(shards, toShardView) } });
         }
 
         // The last part is returned even if it is empty, so that every snapshot has a part.
-        var lastPart = new StateView();
-        if (!ShowsOnlyRoutes)
-        {
-            lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
-            lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
-        }
-
-        yield return lastPart;
+        yield return new SnapshotPart(() => BuildLastPart(snapshot), IsLast: true);
     }
 
     /// <summary>Returns a log entry's changes that are visible in this view; null if there are none.</summary>
@@ -107,21 +100,32 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
-    private IEnumerable<ShardView> GetShardViews(PlacementSnapshot snapshot)
+    private StateView BuildLastPart(PlacementSnapshot snapshot)
     {
-        var shards = snapshot.Shards.Values;
+        var lastPart = new StateView();
+        if (!ShowsOnlyRoutes)
+        {
+            lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
+            lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
+        }
+
+        return lastPart;
+    }
+
+    private Func<Shard, ShardView?> ChooseShardConversion(PlacementSnapshot snapshot)
+    {
         if (ShowsOnlyRoutes)
         {
-            return ToVisibleMessages(shards, shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard)));
+            return shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard));
         }
 
         if (Health is null)
         {
-            return ToVisibleMessages(shards, ToShardView);
+            return ToShardView;
         }
 
         var evaluatedState = Health.GetOrCreate(snapshot);
-        return ToVisibleMessages(shards, shard => ToShardViewWithHealth(shard, evaluatedState));
+        return shard => ToShardViewWithHealth(shard, evaluatedState);
     }
 
     // Compares the messages, not the objects, so that nothing is sent for a change that the watcher cannot see.
@@ -165,8 +169,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
     private WorkerView? ToWorkerView(Worker worker)
     {
-        var isShown = ShowsAllWorkers || worker.Id == WorkerId;
-        if (!isShown)
+        if (!ShowsWorker(worker))
         {
             return null;
         }
@@ -200,6 +203,8 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return ShowsShard(route.Shard) ? StateMessages.ToRouteView(route) : null;
     }
 
+    private bool ShowsWorker(Worker worker) => ShowsAllWorkers || worker.Id == WorkerId;
+
     private bool ShowsCollection(string name) => ShowsAllCollections || name == Collection;
 
     private bool ShowsShard(Shard shard)
@@ -211,4 +216,9 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         return ShowsAllWorkers || shard.Replicas.Contains(WorkerId);
     }
+
+    /// <summary>A part of a snapshot.</summary>
+    /// <param name="Build">Builds its message, which is far larger than the part.</param>
+    /// <param name="IsLast">Whether no part follows.</param>
+    public sealed record SnapshotPart(Func<StateView> Build, bool IsLast = false);
 }

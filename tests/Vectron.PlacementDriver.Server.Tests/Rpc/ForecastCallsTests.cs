@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Tests.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -24,7 +25,11 @@ public sealed class ForecastCallsTests : ServiceFixture
         answers.Should().Equal(1, 2, 1, 3);
 
         Task<int> AskAsync(long revision, string workerId) => Runner.ShareAsync(
-            PlacementSnapshot.Empty with { Revision = revision }, new CanStopRequest { WorkerIds = { workerId } }, _ => ++answerCount, CancellationToken.None);
+            TestConnections.CreateCall(),
+            PlacementSnapshot.Empty with { Revision = revision },
+            new CanStopRequest { WorkerIds = { workerId } },
+            _ => ++answerCount,
+            CancellationToken.None);
     }
 
     [Fact]
@@ -35,7 +40,7 @@ public sealed class ForecastCallsTests : ServiceFixture
 
         await WhileAForecastRunsAsync(async () =>
         {
-            var waiting = Runner.RunAsync(_ => hasStarted = true, cancellation.Token);
+            var waiting = Runner.RunAsync(TestConnections.CreateCall(), _ => hasStarted = true, cancellation.Token);
             await cancellation.CancelAsync();
             await FluentActions.Awaiting(() => waiting).Should().ThrowAsync<OperationCanceledException>();
         });
@@ -85,6 +90,7 @@ public sealed class ForecastCallsTests : ServiceFixture
         using var end = new ManualResetEventSlim();
         var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var forecast = Task.Run(() => Runner.RunAsync(
+            TestConnections.CreateCall(),
             token =>
             {
                 start.SetResult();

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -30,16 +29,5 @@ public sealed class ListWorkersTests : ServiceFixture
         first.State.Should().Be(WorkerState.Ready);
         last.Metadata["role"].Should().Be("search_only");
         last.State.Should().Be(WorkerState.Joining);
-    }
-
-    [Fact]
-    public async Task ListWorkers_ResponseExceedsTheSizeLimit_OmitsTheCollections()
-    {
-        await AddWorkersAsync(3);
-        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-
-        var shortenedList = WorkerListing.Of(Replication.Current, maxBytes: 100);
-
-        shortenedList.Workers.Should().HaveCount(3).And.OnlyContain(worker => worker.Collections.Count == 0);
     }
 }

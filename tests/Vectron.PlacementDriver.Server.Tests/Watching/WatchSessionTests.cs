@@ -126,7 +126,8 @@ public sealed class WatchSessionTests
     {
         var progressConfirmer = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
         var feed = new WatchFeed(replication, maxBytes: FeedCapacity * 1_000);
-        return Task.Run(() => new WatchSession(feed, view, progressConfirmer, 1, writer).RunAsync(null, cancellationToken), CancellationToken.None);
+        var output = new WatchOutput(writer, read: null);
+        return Task.Run(() => new WatchSession(feed, view, progressConfirmer, 1, output).RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
     private static async Task CancelSessionAsync(Task session, CancellationTokenSource cancellation)
@@ -146,7 +147,7 @@ public sealed class WatchSessionTests
                 Step = WatchStep.Picture,
                 First = i == 0,
                 Last = i == parts.Length - 1,
-                State = parts[i],
+                State = parts[i].Build(),
             });
         }
 

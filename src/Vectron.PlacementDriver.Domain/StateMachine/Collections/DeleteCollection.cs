@@ -17,7 +17,8 @@ public sealed record DeleteCollection(string Name) : Command
     public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override bool IsLowPriority() => true;
+    /// <remarks>A deletion relieves an overloaded node.</remarks>
+    public override bool IsLowPriority() => false;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -64,8 +64,9 @@ internal sealed class DryRunContext(bool includePlan)
     /// <param name="before">The state, which is not changed.</param>
     /// <param name="nowUnixMs">The current wall-clock time, in Unix milliseconds.</param>
     /// <param name="forecasts">Runs the planning.</param>
-    /// <param name="cancellationToken">Stops the planning.</param>
-    public async Task<CommittedCommand> RunAsync(Command command, PlacementSnapshot before, long nowUnixMs, ForecastRunner forecasts, CancellationToken cancellationToken)
+    /// <param name="call">The call, whose end stops the planning.</param>
+    public async Task<CommittedCommand> RunAsync(
+        Command command, PlacementSnapshot before, long nowUnixMs, ForecastRunner forecasts, ServerCallContext call)
     {
         response.Revision = before.Revision;
         var (outcome, copy) = ApplyToCopy(command, before, nowUnixMs);
@@ -75,7 +76,9 @@ internal sealed class DryRunContext(bool includePlan)
             if (includePlan)
             {
                 var plan = await forecasts.RunAsync(
-                    token => MovePlan.DescribeChange(before, copy.Current, token), cancellationToken);
+                    call.GetHttpContext(),
+                    token => MovePlan.DescribeChange(before, copy.Current, token),
+                    call.CancellationToken);
                 response.Plan.AddRange(plan);
             }
         }

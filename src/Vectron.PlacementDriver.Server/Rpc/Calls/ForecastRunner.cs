@@ -1,51 +1,67 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Computes forecasts: the answers for which moves have to be planned. Forecasts are expensive, so they run one at a
-/// time and leave the other processors to lookups and Raft. Callers that ask the same question about the same revision
-/// share one answer.
+/// Computes forecasts, which are the answers for which moves have to be planned, and the state's hash. These can take
+/// seconds, so they have their own turns and their own thread, and hold up neither large reads nor the thread pool.
+/// Callers that ask the same question about the same revision share one answer.
 /// </summary>
-internal sealed class ForecastRunner : IDisposable
+internal sealed class ForecastRunner(HeavyCallers heavyCallers) : IDisposable
 {
     private const int MaxSharedAnswers = 16;
 
-    private readonly SemaphoreSlim turn = new(1);
+    // With half a core, there is one turn at a time.
+    private readonly TurnScheduler turns = new(cores: 0.5, TimeProvider.System);
 
     // The shared answers, and the state that they are all about. Only the holder of the turn uses these two fields.
     private readonly Dictionary<object, object> answersByQuestion = [];
     private (long Revision, long ClockUnixMs) answeredState;
 
     /// <summary>Computes an answer once no other is being computed.</summary>
+    /// <param name="context">The call that asks.</param>
     /// <param name="compute">Computes the answer, and stops if its token is cancelled.</param>
     /// <param name="cancellationToken">Ends the wait and the computation.</param>
-    public async Task<T> RunAsync<T>(Func<CancellationToken, T> compute, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(
+        HttpContext context, Func<CancellationToken, T> compute, CancellationToken cancellationToken)
     {
-        await turn.WaitAsync(cancellationToken);
-        try
+        if (ClientConnection.Of(context) is not { } connection)
         {
             return compute(cancellationToken);
         }
+
+        var turn = await turns.WaitAsync(HeavyCallers.GetMethod(context), connection, cancellationToken);
+        try
+        {
+            return await Task.Factory.StartNew(
+                () => compute(cancellationToken),
+                cancellationToken,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
         finally
         {
-            turn.Release();
+            heavyCallers.AddCost(context, turns.End(turn));
         }
     }
 
     /// <summary>Returns the earlier answer to an equal question about the same revision, or else computes one.</summary>
+    /// <param name="context">The call that asks.</param>
     /// <param name="state">The state that the question is about.</param>
     /// <param name="question">Identifies the question by its type and value.</param>
     /// <param name="compute">Computes the answer, which nobody may change afterwards.</param>
     /// <param name="cancellationToken">Ends the wait and the computation.</param>
     public Task<T> ShareAsync<T>(
+        HttpContext context,
         PlacementSnapshot state,
         object question,
         Func<CancellationToken, T> compute,
         CancellationToken cancellationToken)
         where T : notnull
     {
-        return RunAsync(GetOrComputeAnswer, cancellationToken);
+        return RunAsync(context, GetOrComputeAnswer, cancellationToken);
 
         T GetOrComputeAnswer(CancellationToken token)
         {
@@ -67,5 +83,5 @@ internal sealed class ForecastRunner : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => turn.Dispose();
+    public void Dispose() => turns.Dispose();
 }

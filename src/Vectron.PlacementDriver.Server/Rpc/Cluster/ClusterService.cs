@@ -21,8 +21,10 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
         // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
         // the members' reports most when there is no leader.
         var membersTask = replication.DescribeMembersAsync(calls.GetDeadlineToken(context));
-        var snapshot = await calls.ReadAsync(context);
-        return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, await membersTask);
+        _ = await calls.ReadAsync(context);
+        var members = await membersTask;
+        var snapshot = await calls.GetStateInTurnAsync(context);
+        return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, members);
     }
 
     /// <inheritdoc/>

@@ -35,7 +35,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var snapshot = asksForCurrentState ? current : GetArchivedState(current, request.Revision);
         var shard = GetShard(snapshot, request.ShardId);
         var worker = workerId is null ? null : GetWorker(snapshot, workerId.Value);
-        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
+        return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var explanation = ShardExplainer.Explain(snapshot, shard, worker, token);
             return OperationsResponses.Of(explanation);
@@ -51,7 +51,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
-        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
+        return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var isHypothetical = drainingIds.Count > 0 || downIds.Count > 0;
             if (isHypothetical)
@@ -162,7 +162,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
             throw RpcStatus.InvalidArgument("worker_ids or zone is required");
         }
 
-        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
+        return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var forecast = StopForecaster.Forecast(snapshot, allWorkerIds, token);
             return OperationsResponses.Of(forecast, snapshot.Revision);
@@ -173,7 +173,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
+        return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var progress = MoveProgress.Of(snapshot, token);
             return OperationsResponses.Of(progress, snapshot);
@@ -184,7 +184,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<GetHistoryResponse> GetHistory(GetHistoryRequest request, ServerCallContext context)
     {
         var filter = HistoryFilter.Of(request);
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await calls.ReadInTurnAsync(context);
         return filter.Apply(snapshot.History);
     }
 
@@ -211,7 +211,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await calls.ReadInTurnAsync(context);
         return OperationsResponses.DescribeScheduling(snapshot, health.GetOrCreate(snapshot).Report);
     }
 
@@ -229,6 +229,16 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         await calls.ProposeOrThrowAsync(new LeaveFreeze(request.Force), request, context);
         return new LeaveFreezeResponse();
+    }
+
+    // Even a shared answer must be encoded and sent for each caller, so the call takes a turn for that.
+    private async Task<T> AnswerWithForecastAsync<T>(
+        PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
+        where T : notnull
+    {
+        var answer = await calls.RunPlannerAsync(state, question, call, compute);
+        await calls.TakeTurnAsync(call);
+        return answer;
     }
 
     private PlacementSnapshot GetArchivedState(PlacementSnapshot current, long revision) =>

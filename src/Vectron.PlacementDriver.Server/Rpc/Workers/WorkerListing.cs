@@ -1,12 +1,12 @@
+using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
 using WorkerState = Vectron.PlacementDriver.Domain.Workers.WorkerState;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
-/// <summary>Builds the response to ListWorkers.</summary>
+/// <summary>Describes workers for the response to ListWorkers.</summary>
 internal static class WorkerListing
 {
     /// <summary>The largest message that existing clients accept, minus room for framing.</summary>
@@ -14,32 +14,18 @@ internal static class WorkerListing
 
     private const string RoleKey = "role";
 
-    /// <summary>
-    /// Lists all workers, sorted by id. The call must succeed, because clients use it to find a working node. So if the
-    /// response would be too large for clients, it omits each worker's collections and keeps only the role in the
-    /// worker's metadata.
-    /// </summary>
-    /// <param name="snapshot">The state.</param>
-    /// <param name="maxBytes">The largest message that clients accept.</param>
-    public static ListWorkersResponse Of(PlacementSnapshot snapshot, int maxBytes = MaxResponseBytes)
+    /// <summary>Describes a worker without its collections, and with only its role in the metadata.</summary>
+    public static WorkerInfo DescribeBriefly(Worker worker)
     {
-        var response = new ListWorkersResponse();
-        response.Workers.AddRange(snapshot.Workers.Values.Select(worker => Describe(worker, snapshot)));
-        if (response.CalculateSize() > maxBytes)
-        {
-            foreach (var worker in response.Workers)
-            {
-                worker.Collections.Clear();
-                var role = worker.Metadata[RoleKey];
-                worker.Metadata.Clear();
-                worker.Metadata.Add(RoleKey, role);
-            }
-        }
-
-        return response;
+        var info = Describe(worker, collections: []);
+        var role = info.Metadata[RoleKey];
+        info.Metadata.Clear();
+        info.Metadata.Add(RoleKey, role);
+        return info;
     }
 
-    private static WorkerInfo Describe(Worker worker, PlacementSnapshot snapshot)
+    /// <summary>Describes a worker that holds shards of the given collections.</summary>
+    public static WorkerInfo Describe(Worker worker, ImmutableArray<string> collections)
     {
         var info = new WorkerInfo
         {
@@ -69,7 +55,7 @@ internal static class WorkerListing
 
         var role = worker.IsSearchOnly ? WorkerCapability.SearchOnly : WorkerCapability.Write;
         info.Metadata.Add(RoleKey, role);
-        info.Collections.AddRange(WorkerCollections.GetNames(snapshot, worker));
+        info.Collections.AddRange(collections);
         return info;
     }
 }

@@ -52,7 +52,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {WorkerDescriptions.MaxPerPage}");
         }
 
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await calls.ReadInTurnAsync(context);
         return WorkerDescriptions.BuildPage(snapshot, afterWorkerId, request.Limit, request.Absent);
     }
 
@@ -60,7 +60,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<DescribeCopiesResponse> DescribeCopies(
         DescribeCopiesRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await calls.ReadInTurnAsync(context);
         return CopyDescriptions.BuildResponse(snapshot, request, replication.NowUnixMs);
     }
 
