@@ -43,6 +43,11 @@ internal sealed class CallLog(string name)
 
             return null;
         }
+        catch (ObjectDisposedException)
+        {
+            failures.Enqueue(new Status(StatusCode.Unavailable, "the connection was closed"));
+            return null;
+        }
         finally
         {
             // Unanswered calls count too, or a node that hangs would look fast.

@@ -1,11 +1,11 @@
 using System.Diagnostics;
+using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Fleets;
 
 /// <summary>Creates collections, and asks for their routes at a constant rate without waiting for answers.</summary>
-internal sealed class FleetGateway(PlacementService.PlacementServiceClient client, int collectionCount)
-    : IAsyncDisposable
+internal sealed class FleetGateway(string nodeAddress, int collectionCount) : IAsyncDisposable
 {
     private const int ConcurrentCreations = 32;
     private const int MaxCreationAttempts = 20;
@@ -13,6 +13,7 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
     private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource stopSource = new();
+    private volatile GrpcChannel channel = GrpcChannel.ForAddress($"http://{nodeAddress}");
     private Task asking = Task.CompletedTask;
 
     /// <summary>Raised for each answer with routes, possibly on several threads at once.</summary>
@@ -23,6 +24,16 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
 
     /// <summary>The calls that ask for routes.</summary>
     public CallLog Routes { get; } = new("calls for routes");
+
+    private PlacementService.PlacementServiceClient Client => new(channel);
+
+    /// <summary>Changes to another node, and fails the calls in flight, as a proxy does.</summary>
+    public void Reconnect(string address)
+    {
+        var former = channel;
+        channel = GrpcChannel.ForAddress($"http://{address}");
+        former.Dispose();
+    }
 
     /// <summary>Creates all collections.</summary>
     public Task CreateCollectionsAsync(CancellationToken cancellationToken) => Parallel.ForAsync(
@@ -45,6 +56,7 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
+        channel.Dispose();
         stopSource.Dispose();
     }
 
@@ -56,7 +68,7 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
         for (var attempt = 0; attempt < MaxCreationAttempts; attempt++)
         {
             var created = await Creations.MeasureAsync(
-                options => client.CreateCollectionAsync(request, options), cancellationToken);
+                options => Client.CreateCollectionAsync(request, options), cancellationToken);
             if (created is not null)
             {
                 return;
@@ -65,7 +77,7 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
             // A call that failed during an election may still have taken effect.
             await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
             var list = await Creations.MeasureAsync(
-                options => client.ListCollectionsAsync(new ListCollectionsRequest(), options), cancellationToken);
+                options => Client.ListCollectionsAsync(new ListCollectionsRequest(), options), cancellationToken);
             if (list is not null && list.Collections.Contains(request.Name))
             {
                 return;
@@ -99,7 +111,7 @@ internal sealed class FleetGateway(PlacementService.PlacementServiceClient clien
     {
         var request = new GetCollectionStatusRequest { Name = GetName(Random.Shared.Next(collectionCount)) };
         var response = await Routes.MeasureAsync(
-            options => client.GetCollectionStatusAsync(request, options), stopSource.Token);
+            options => Client.GetCollectionStatusAsync(request, options), stopSource.Token);
         if (response is not null)
         {
             Answered?.Invoke(response);

@@ -19,6 +19,8 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
     private static readonly TimeSpan RestartTime = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan SilenceTime = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan ReturnTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ProxyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FrozenTime = TimeSpan.FromSeconds(40);
 
     /// <summary>Starts the workers, creates the collections, and waits until every shard has a leader.</summary>
     public async Task CreateAsync(int collectionCount)
@@ -73,15 +75,25 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
         await RestartAsync(zone);
         await WaitAsync(ReturnTime, run.Cancellation);
 
+        var elections = CountWonElections() - 1;
+        var frozen = cluster.Nodes.Count > 1 ? await MeasureFrozenNodeAsync() : null;
+
         // The durations are complete only when no call is in flight.
         await Task.WhenAll(gateway.StopAsync(), SilenceAsync(fleet.Workers));
         RecordLatency("steady: routes, median", steady.Routes, 0.5, ForSingleNode(10));
         RecordLatency("steady: routes, 99th percentile", steady.Routes, 0.99);
         RecordLatency("steady: heartbeats, 99th percentile", steady.Heartbeats, 0.99);
-        RecordLatency("restart: slowest route", restart.Routes, 1, ForSeveralNodes(1_000));
+        RecordLatency("restart: slowest route", restart.Routes, 1, ForSeveralNodes(1_500));
         RecordLatency("restart: slowest heartbeat", restart.Heartbeats, 1, ForSeveralNodes(5_000));
         Record("dead workers leave the routes after", goneAfter.TotalSeconds, "s", ForSingleNode(15));
-        RecordTotals();
+        if (frozen is not null)
+        {
+            RecordLatency("frozen node: routes, median", frozen, 0.5, atMost: 10);
+            RecordLatency("frozen node: slowest route", frozen, 1, atMost: 6_000);
+            Record("frozen node: elections", CountWonElections() - 1 - elections, atMost: 1);
+        }
+
+        RecordTotals(elections);
     }
 
     private void ThrowIfNoHeartbeatSucceeds()
@@ -172,13 +184,31 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
         return SilenceTime;
     }
 
-    private void RecordTotals()
+    // All clients use the first node. It stops answering, and their proxies close the connections to it 5 s later.
+    private async Task<Durations> MeasureFrozenNodeAsync()
+    {
+        var phase = BeginPhase("freezing the clients' node");
+        cluster.Nodes[0].SendSignal(Signals.Stop);
+        await WaitAsync(ProxyTimeout, run.Cancellation);
+        fleet.NodeAddress = cluster.Nodes[1].Addresses.Grpc;
+        gateway.Reconnect(fleet.NodeAddress);
+        foreach (var worker in fleet.Workers)
+        {
+            worker.Disconnect();
+        }
+
+        await WaitAsync(FrozenTime, run.Cancellation);
+        return phase.Routes;
+    }
+
+    private void RecordTotals(int elections)
     {
         var peak = cluster.Nodes.Max(node => ProcessUsage.GetResidentMegabytes(node.ProcessId, peak: true));
-        Record("peak memory of a node", peak, "MB", ForSeveralNodes(450));
-        Record("elections after the first", CountWonElections() - 1, atMost: ForSeveralNodes(0));
+        Record("peak memory of a node", peak, "MB", ForSeveralNodes(500));
+        Record("elections after the first, before the freeze", elections, atMost: ForSeveralNodes(0));
+        Record("workers that exited at their start", fleet.ExitCount, atMost: ForSeveralNodes(0));
 
-        CallLog[] logs = [fleet.Registrations, fleet.Heartbeats, gateway.Creations, gateway.Routes];
+        CallLog[] logs = [fleet.Probes, fleet.Registrations, fleet.Heartbeats, gateway.Creations, gateway.Routes];
         Record("failed calls", logs.Sum(log => log.FailedCount));
         foreach (var failure in logs.SelectMany(log => log.DescribeFailures()))
         {

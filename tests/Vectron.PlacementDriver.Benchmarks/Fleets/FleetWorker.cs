@@ -7,13 +7,29 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Benchmarks.Fleets;
 
-/// <summary>A fake worker with its own connection. It runs the replicas that it is given, and reports them.</summary>
+/// <summary>
+/// A fake worker with its own connection. It runs the replicas that it is given, and reports them. It makes the calls of
+/// Vectron's worker, with their deadlines and retries.
+/// </summary>
 internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyncDisposable
 {
     private const ulong HeartbeatsPerMembershipReport = 3;
+    private const int MaxRegistrationAttempts = 5;
+
+    private static readonly TimeSpan FirstProbeTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RegistrationTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);
+
+    // The worker ignores the list, so this program need not parse it.
+    private static readonly Method<ListWorkersRequest, object> ProbeMethod = new(
+        MethodType.Unary,
+        PlacementService.Descriptor.FullName,
+        nameof(PlacementService.PlacementServiceClient.ListWorkers),
+        Marshallers.Create(request => request.ToByteArray(), bytes => ListWorkersRequest.Parser.ParseFrom(bytes)),
+        Marshallers.Create((_, _) => throw new NotSupportedException(), (DeserializationContext _) => new object()));
 
     private CancellationTokenSource stopSource = new();
-    private GrpcChannel? channel;
+    private volatile GrpcChannel? channel;
     private Task running = Task.CompletedTask;
     private volatile bool isEnrolled;
 
@@ -31,9 +47,11 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
     {
         await CloseAsync();
         stopSource = new CancellationTokenSource();
-        channel = GrpcChannel.ForAddress($"http://{fleet.NodeAddress}");
-        running = RunAsync(channel.CreateCallInvoker(), stopSource.Token);
+        running = RunAsync(stopSource.Token);
     }
+
+    /// <summary>Closes the connection, as a proxy does when its node stops answering.</summary>
+    public void Disconnect() => channel?.Dispose();
 
     /// <summary>Stops the replicas and the heartbeats, but leaves the connection open, as a power cut does.</summary>
     public async Task SilenceAsync()
@@ -66,10 +84,10 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
         stopSource.Dispose();
     }
 
-    private async Task RunAsync(CallInvoker invoker, CancellationToken cancellationToken)
+    private async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(SteadyWorkers.HeartbeatInterval * Random.Shared.NextDouble(), cancellationToken);
-        var id = await RegisterAsync(invoker, cancellationToken);
+        var id = await StartAsync(cancellationToken);
         var method = CreateHeartbeatMethod();
         using var timer = new PeriodicTimer(SteadyWorkers.HeartbeatInterval);
         try
@@ -79,8 +97,12 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
             {
                 var heartbeat = fleet.Shards.Advance(id, includesMembers: number % HeartbeatsPerMembershipReport == 0);
 
-                // Real workers repeat a failed heartbeat once.
-                if ((await SendAsync(heartbeat) ?? await SendAsync(heartbeat)) is { } assignments)
+                var answer = await CallWithRetryAsync(
+                    fleet.Heartbeats,
+                    (invoker, options) => invoker.AsyncUnaryCall(method, host: null, options, heartbeat),
+                    deadline: null,
+                    cancellationToken);
+                if (answer is { } assignments)
                 {
                     fleet.Shards.Assign(id, assignments);
                     isEnrolled = true;
@@ -93,18 +115,72 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
         {
             fleet.Shards.Assign(id, []);
         }
+    }
 
-        Task<IReadOnlyList<AssignedShard>?> SendAsync(HeartbeatRequest heartbeat)
+    // A worker exits unless it finds a node and registers. Its supervisor then starts it again.
+    private async Task<ulong> StartAsync(CancellationToken cancellationToken)
+    {
+        while (true)
         {
+            var hasFoundNode = await ProbeAsync(GetDeadline(FirstProbeTimeout), cancellationToken);
+            if (hasFoundNode && await RegisterAsync(cancellationToken) is { } id)
+            {
+                return id;
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
-            return fleet.Heartbeats.MeasureAsync(
-                options => invoker.AsyncUnaryCall(method, host: null, options, heartbeat), cancellationToken);
+            fleet.CountExit();
+            Disconnect();
+            await Task.Delay(RestartDelay, cancellationToken);
         }
     }
 
-    private async Task<ulong> RegisterAsync(CallInvoker invoker, CancellationToken cancellationToken)
+    private static DateTime GetDeadline(TimeSpan timeout) => TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
+
+    private async Task<bool> ProbeAsync(DateTime? deadline, CancellationToken cancellationToken)
     {
-        var client = new PlacementService.PlacementServiceClient(invoker);
+        Disconnect();
+        channel = GrpcChannel.ForAddress($"http://{fleet.NodeAddress}");
+        var list = await CallAsync(
+            fleet.Probes,
+            (invoker, options) => invoker.AsyncUnaryCall(ProbeMethod, host: null, options, new ListWorkersRequest()),
+            deadline,
+            cancellationToken);
+        return list is not null;
+    }
+
+    // After a failed call, a worker looks for a node on a new connection, and repeats the call once.
+    private async Task<T?> CallWithRetryAsync<T>(
+        CallLog log,
+        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> send,
+        DateTime? deadline,
+        CancellationToken cancellationToken)
+        where T : class
+    {
+        if (await CallAsync(log, send, deadline, cancellationToken) is { } response)
+        {
+            return response;
+        }
+
+        var hasFoundNode = await ProbeAsync(deadline, cancellationToken);
+        return hasFoundNode ? await CallAsync(log, send, deadline, cancellationToken) : null;
+    }
+
+    private Task<T?> CallAsync<T>(
+        CallLog log,
+        Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> send,
+        DateTime? deadline,
+        CancellationToken cancellationToken)
+        where T : class
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return log.MeasureAsync(
+            options => send(channel!.CreateCallInvoker(), deadline is { } end ? options.WithDeadline(end) : options),
+            cancellationToken);
+    }
+
+    private async Task<ulong?> RegisterAsync(CancellationToken cancellationToken)
+    {
         var request = new RegisterWorkerRequest
         {
             GrpcAddress = Address,
@@ -114,10 +190,14 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
             Zone = zone,
             Rack = "default-rack",
         };
-        while (true)
+        for (var attempt = 0; attempt < MaxRegistrationAttempts; attempt++)
         {
-            var response = await fleet.Registrations.MeasureAsync(
-                options => client.RegisterWorkerAsync(request, options), cancellationToken);
+            var response = await CallWithRetryAsync(
+                fleet.Registrations,
+                (invoker, options) =>
+                    new PlacementService.PlacementServiceClient(invoker).RegisterWorkerAsync(request, options),
+                GetDeadline(RegistrationTimeout),
+                cancellationToken);
             if (response is not null)
             {
                 return ulong.Parse(response.WorkerId, CultureInfo.InvariantCulture);
@@ -125,5 +205,7 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
 
             await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
         }
+
+        return null;
     }
 }
