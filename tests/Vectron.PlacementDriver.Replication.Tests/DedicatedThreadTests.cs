@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared;
+
 namespace Vectron.PlacementDriver.Replication.Tests;
 
 /// <summary>Long work stays off the thread pool, unless no other thread can be had.</summary>

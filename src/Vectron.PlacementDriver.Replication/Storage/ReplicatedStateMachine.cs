@@ -3,6 +3,7 @@ using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -35,11 +36,10 @@ internal sealed class ForecastRunner(HeavyCallers heavyCallers) : IDisposable
         var turn = await turns.WaitAsync(HeavyCallers.GetMethod(context), connection, cancellationToken);
         try
         {
-            return await Task.Factory.StartNew(
-                () => compute(cancellationToken),
-                cancellationToken,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default);
+            cancellationToken.ThrowIfCancellationRequested();
+            T answer = default!;
+            await DedicatedThread.Run(() => answer = compute(cancellationToken));
+            return answer;
         }
         finally
         {

@@ -1,4 +1,4 @@
-namespace Vectron.PlacementDriver.Replication;
+namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
 /// Runs work that scans the whole state. That can take seconds, and the thread pool of a small machine has so few
@@ -15,8 +15,8 @@ internal static class DedicatedThread
         }
         catch (TaskSchedulerException)
         {
-            // The process has reached its limit of threads. The callers apply log entries, so a failure would stop the
-            // node, whereas the pool's threads can still do the work.
+            // The process has reached its limit of threads. Some callers apply log entries, so a failure would stop
+            // the node, whereas the pool's threads can still do the work.
             return Task.Run(work);
         }
     }
