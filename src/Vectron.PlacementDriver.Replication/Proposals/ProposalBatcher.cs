@@ -117,8 +117,8 @@ internal sealed partial class ProposalBatcher(
         return WaitWhileTendingQueueAsync(doneOrOtherProposal.WaitAsync(cancellationToken), cancellationToken);
     }
 
-    // Waits for a task. Meanwhile it refuses proposals that have waited too long for a leader, and starts extra batches.
-    // The token must also cancel the awaited task.
+    // Waits for a task. Meanwhile it refuses proposals that have waited too long for a leader, and starts extra
+    // batches. The token must also cancel the awaited task.
     private async Task WaitWhileTendingQueueAsync(Task task, CancellationToken cancellationToken)
     {
         while (!task.IsCompleted)

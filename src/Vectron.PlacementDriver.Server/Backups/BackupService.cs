@@ -15,7 +15,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads, ILogger<BackupService> logger)
+    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
+    ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     // A backup keeps a buffer of twice this size while it waits for its next turn.

@@ -39,7 +39,7 @@ internal sealed class LargeRead(
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
 
     private readonly string method = HeavyCallers.GetMethod(context);
-    private TurnScheduler.Turn? turn;
+    private TurnScheduler.GrantedTurn? turn;
 
     // What this call has added to the scheduler's bytes.
     private long sendingBytes;

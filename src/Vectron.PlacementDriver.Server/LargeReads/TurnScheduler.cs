@@ -52,7 +52,7 @@ internal sealed class TurnScheduler : IDisposable
 
     /// <summary>Waits for a turn, which the caller must <see cref="End">end</see> before it waits again.</summary>
     /// <exception cref="OperationCanceledException">The caller has gone, and holds no turn.</exception>
-    public async ValueTask<Turn> WaitAsync(
+    public async ValueTask<GrantedTurn> WaitAsync(
         string method, ClientConnection connection, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -69,13 +69,13 @@ internal sealed class TurnScheduler : IDisposable
         // Go to the end of the thread pool's global queue, behind the heartbeats and routes that are waiting there.
         // Otherwise one thread could run turn after turn.
         await Task.Yield();
-        return new Turn(method, Now);
+        return new GrantedTurn(method, Now);
     }
 
     /// <summary>Ends a turn, and returns its cost.</summary>
     /// <param name="turn">The turn.</param>
     /// <param name="laterCost">The processor time that sending the turn's result will take.</param>
-    public TimeSpan End(Turn turn, TimeSpan laterCost = default)
+    public TimeSpan End(GrantedTurn turn, TimeSpan laterCost = default)
     {
         lock (sync)
         {
@@ -148,7 +148,7 @@ internal sealed class TurnScheduler : IDisposable
     /// <summary>The right to compute.</summary>
     /// <param name="Method">The method that is charged.</param>
     /// <param name="Start">When the turn began, by the scheduler's clock.</param>
-    public readonly record struct Turn(string Method, TimeSpan Start);
+    public readonly record struct GrantedTurn(string Method, TimeSpan Start);
 
     private sealed class Lane
     {

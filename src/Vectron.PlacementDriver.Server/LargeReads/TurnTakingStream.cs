@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.LargeReads;
 
 /// <summary>
-/// A response body for a writer that computes between its writes, such as a serializer. Each write ends the call's turn,
-/// and returns with the next one.
+/// A response body for a writer that computes between its writes, such as a serializer. Each write ends the call's
+/// turn, and returns with the next one.
 /// </summary>
 internal sealed class TurnTakingStream(Stream inner, LargeRead read) : Stream
 {
@@ -14,9 +14,14 @@ internal sealed class TurnTakingStream(Stream inner, LargeRead read) : Stream
 
     public override long Length => throw new NotSupportedException();
 
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
 
-    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    public override async ValueTask WriteAsync(
+        ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await read.SendAsync(inner.WriteAsync(buffer, cancellationToken).AsTask(), buffer.Length);
         await read.TakeTurnAsync(cancellationToken);

@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>Recognizes the changes that end the rest of balancing. Heartbeats and restarts are not among them.</summary>
+/// <summary>
+/// Recognizes the changes that end the rest of balancing. Heartbeats and restarts are not among them.
+/// </summary>
 internal static class UrgentChanges
 {
     /// <summary>Whether such a change lies between two states. The cost grows only with what has changed.</summary>

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Estimates which callers and methods have caused the most work in the last 10 to 20 s. Most calls cost about the same,
-/// so a sample of them is counted. Large reads add what they really cost.
+/// Estimates which callers and methods have caused the most work in the last 10 to 20 s. Most calls cost about the
+/// same, so a sample of them is counted. Large reads add what they really cost.
 /// </summary>
 internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCallers> logger)
 {

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Benchmarks.Fleets;
 
 /// <summary>
-/// A fake worker with its own connection. It runs the replicas that it is given, and reports them. It makes the calls of
-/// Vectron's worker, with their deadlines and retries.
+/// A fake worker with its own connection. It runs the replicas that it is given, and reports them. It makes the calls
+/// of Vectron's worker, with their deadlines and retries.
 /// </summary>
 internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyncDisposable
 {

@@ -62,9 +62,10 @@ public sealed class LargeReadTests : ServiceFixture
     public async Task ListWorkers_WhileManyReadersHaveStalled_ArrivesWhole()
     {
         // Each list needs several chunks, and all of them together exceed what may be on its way.
+        var label = new string('w', 59);
         for (var id = 1UL; id <= 1_000; id++)
         {
-            Replication.Apply(BusyFleet.CreateRegistration(id) with { GrpcAddress = $"{new string('w', 59)}.{new string('w', 59)}.w{id}:1" });
+            Replication.Apply(BusyFleet.CreateRegistration(id) with { GrpcAddress = $"{label}.{label}.w{id}:1" });
         }
 
         using var stalledClient = new HttpClient(new SocketsHttpHandler { UseProxy = false });

@@ -77,6 +77,6 @@ public sealed class TurnSchedulerTests : IDisposable
         await waiting;
     }
 
-    private Task<TurnScheduler.Turn> WaitAsync(string method = "method") =>
+    private Task<TurnScheduler.GrantedTurn> WaitAsync(string method = "method") =>
         scheduler.WaitAsync(method, connection, CancellationToken.None).AsTask().WaitAsync(Eventually.Limit);
 }

@@ -126,8 +126,8 @@ public sealed class WatchSessionTests
     {
         var progressConfirmer = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
         var feed = new WatchFeed(replication, maxBytes: FeedCapacity * 1_000);
-        var output = new WatchOutput(writer, read: null);
-        return Task.Run(() => new WatchSession(feed, view, progressConfirmer, 1, output).RunAsync(null, cancellationToken), CancellationToken.None);
+        var session = new WatchSession(feed, view, progressConfirmer, 1, new WatchOutput(writer, read: null));
+        return Task.Run(() => session.RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
     private static async Task CancelSessionAsync(Task session, CancellationTokenSource cancellation)

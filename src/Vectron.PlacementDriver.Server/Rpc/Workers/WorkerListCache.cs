@@ -62,7 +62,8 @@ internal sealed class WorkerListCache(int maxBytes = WorkerListing.MaxResponseBy
         var hasSameShards = known is not null
             && ReferenceEquals(known.Worker.Shards, worker.Shards)
             && ReferenceEquals(known.Worker.RetiringShards, worker.RetiringShards);
-        return new Entry(worker, hasSameShards ? known!.Names : new Names(WorkerCollections.GetNames(snapshot, worker)));
+        var names = hasSameShards ? known!.Names : new Names(WorkerCollections.GetNames(snapshot, worker));
+        return new Entry(worker, names);
     }
 
     private sealed class Names(ImmutableArray<string> collections)
