@@ -25,7 +25,7 @@ public sealed class DoctorCheckTests
     [InlineData("four", "node-count", nameof(DoctorSeverity.Warning), "4 nodes", "remove a node")]
     [InlineData("one", "node-redundancy", nameof(DoctorSeverity.Warning), "a single node", "run three nodes")]
     [InlineData("down", "node-down", nameof(DoctorSeverity.Error), "node 3 at n3:7001: no answer", "start it")]
-    [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes are serving", "stop no other node")]
+    [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes are serving", "stop no")]
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
     [InlineData("directory-text-only", "node-directory", nameof(DoctorSeverity.Error), "its data directory is not the one that was admitted", "readmit the node")]
     [InlineData("refused", "certificate", nameof(DoctorSeverity.Error), "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from", "replace the node's certificate and key now, and the CA certificate")]

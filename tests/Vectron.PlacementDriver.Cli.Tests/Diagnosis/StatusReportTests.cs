@@ -96,7 +96,8 @@ public sealed class StatusReportTests
     [InlineData("degraded", 0, true, "worker-down shards-no-majority node-down advertised")]
     [InlineData("degraded", 1, false, "worker-down shards-no-majority node-down advertised")]
     [InlineData("unavailable", 0, false, "node-down worker-down shards-no-majority advertised")]
-    public void Report_WithDeadWorkers_PutsTheCauseFirstAndKeepsTheReleasedStatus(string status, int fullShards, bool servesNoShard, string order)
+    public void Report_WithDeadWorkers_PutsTheCauseFirstAndKeepsTheReleasedStatus(
+        string status, int fullShards, bool servesNoShard, string order)
     {
         static HealthFinding Error(string check) => new() { Check = check, Severity = "error", Degrades = true };
 

@@ -40,7 +40,8 @@ public sealed class EmptyReplicaWarningTests
         cluster.MarkDown(1);
         SendHeartbeats(appliedIndex: 151, 2, 3);
 
-        Explain()[^1].Should().EndWith("Bring worker 1 back. If its disk is lost, run 'vectron-pd worker disk-lost 1'.");
+        Explain()[^1].Should()
+            .EndWith("Bring worker 1 back. If its disk is lost, run 'vectron-pd worker disk-lost 1'.");
         cluster.Apply(new RemoveWorker(1)).Message.ToString().Should()
             .Contain("Bring the worker back").And.EndWith("'vectron-pd worker disk-lost 1'");
     }

@@ -86,7 +86,9 @@ internal static partial class EnglishMessages
             "worker '{0}' still holds {1:replica}, including one of shard {2}: it is down, so wait until its replicas are replaced. If 'vectron-pd doctor' finds no eligible worker for them, add one"),
         // The driver does not replace a replica whose copy may still be needed, so here waiting would not help.
         (MessageCode.HoldsCopiesDown,
-            "worker '{0}' still holds {1:replica}, including one of shard {2}. It is down, but its disk may hold complete copies, whereas new replicas might be empty. Bring the worker back. If its disk is lost for good, run 'vectron-pd worker disk-lost {0}'"),
+            "worker '{0}' still holds {1:replica}, including one of shard {2}. It is down, but its disk may hold "
+            + "complete copies, whereas new replicas might be empty. Bring the worker back. "
+            + "If its disk is lost for good, run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.HoldsReplicas,
             "worker '{0}' still holds {1:replica}, including one of shard {2}: drain it first. " + DeadWorkerAdvice),
 
