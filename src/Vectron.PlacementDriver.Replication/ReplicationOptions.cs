@@ -74,6 +74,9 @@ public sealed record ReplicationOptions
     /// <summary>Optional. Returns how many calls this node has answered slowly or shed since its start.</summary>
     public Func<long>? GetLateCallCount { get; init; }
 
+    /// <summary>Optional. Describes who has recently caused the most work on this node, heaviest first.</summary>
+    public Func<IReadOnlyList<string>>? DescribeHeaviestCallers { get; init; }
+
     /// <summary>Optional. Returns recent problems on this node that an operator has to fix.</summary>
     public Func<ImmutableArray<string>>? GetOperatorNotices { get; init; }
 

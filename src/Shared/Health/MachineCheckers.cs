@@ -62,8 +62,8 @@ internal static class MachineCheckers
         {
             var (resource, advice) = node.Overload.LacksMemory
                 ? ("memory", "give the node more memory, or raise the limit of its container or its heap")
-                : ("processor time", "give the node more or faster cores, raise its container's CPU limit, "
-                    + "or move other programs off its machine");
+                : ("processor time", "slow down a caller that stands out, give the node more or faster cores, "
+                    + "raise its container's CPU limit, or move other programs off its machine");
             yield return Findings.Warning(
                 $"{node.Describe()} is overloaded, and lacks {resource}: {node.Overload.Measurements}",
                 advice,

@@ -7,7 +7,9 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 /// Decides whether this node is overloaded: its work is repeatedly late, and it lacks processor time or memory
 /// meanwhile. Neither is enough alone, because a slow disk also delays work, and a busy node may still keep up.
 /// </summary>
-internal sealed partial class OverloadMonitor(Func<ResourceUsage> measure, TimeProvider time, ILogger logger)
+internal sealed partial class OverloadMonitor(
+    Func<ResourceUsage> measure, TimeProvider time, ILogger logger,
+    Func<IReadOnlyList<string>>? describeHeaviestCallers = null)
 {
     // One stall delays many calls at once, so the delays must also be spread over several samples.
     private const int MinDelays = 10;
@@ -70,6 +72,12 @@ internal sealed partial class OverloadMonitor(Func<ResourceUsage> measure, TimeP
         if (newest.Usage.FindShortageSince(oldest.Usage, elapsed) is not { } shortage)
         {
             return;
+        }
+
+        // As a part of the measurements, the callers are also shown by older nodes and command lines.
+        if (describeHeaviestCallers?.Invoke() is { Count: > 0 } callers)
+        {
+            shortage.Measurements += $". Its heaviest callers: {string.Join("; ", callers)}";
         }
 
         if (overload is null || overload.LacksMemory != shortage.LacksMemory)

@@ -64,6 +64,7 @@ internal static class ReplicationWiring
             GetOperatorNotices = notices.GetRecent,
             AddOperatorNotice = text => notices.Add(text),
             GetLateCallCount = () => slowCalls.Count + limiters.All.Sum(limiter => limiter.RefusedCount),
+            DescribeHeaviestCallers = services.GetRequiredService<HeavyCallers>().Describe,
             ListenerProblem = raftListenerProblem,
         };
         if (services.GetService<PeerTls>() is not { } tls)

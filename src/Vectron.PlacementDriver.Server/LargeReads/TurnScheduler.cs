@@ -18,6 +18,10 @@ internal sealed class TurnScheduler : IDisposable
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinRest = TimeSpan.FromMilliseconds(1);
 
+    // A turn runs on the thread that has ended the one before. After this much work, the next goes to the end of the
+    // thread pool's queue, behind heartbeats and routes. Doing so for each turn would starve lists on a busy node.
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(10);
+
     private readonly double cores;
     private readonly TimeProvider time;
     private readonly long startTimestamp;
@@ -27,6 +31,7 @@ internal sealed class TurnScheduler : IDisposable
     private readonly Dictionary<string, Lane> lanesByMethod = [];
     private int freeTurns;
     private long sendingBytes;
+    private TimeSpan usedOfSlice;
 
     // No turn begins before this time. It is in the past while the work stays within its share.
     private TimeSpan restUntil = -MaxBurst;
@@ -66,9 +71,11 @@ internal sealed class TurnScheduler : IDisposable
             }
         }
 
-        // Go to the end of the thread pool's global queue, behind the heartbeats and routes that are waiting there.
-        // Otherwise one thread could run turn after turn.
-        await Task.Yield();
+        if (TryStartNewSlice())
+        {
+            await Task.Yield();
+        }
+
         return new GrantedTurn(method, Now);
     }
 
@@ -83,6 +90,7 @@ internal sealed class TurnScheduler : IDisposable
             var cost = now - turn.Start + laterCost;
             lanesByMethod[turn.Method].Used += cost;
             restUntil = Min(Max(restUntil, turn.Start - MaxBurst) + (cost / cores), now + MaxRest);
+            usedOfSlice += cost;
             freeTurns++;
             GrantTurns();
             return cost;
@@ -105,6 +113,20 @@ internal sealed class TurnScheduler : IDisposable
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 
     private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
+
+    private bool TryStartNewSlice()
+    {
+        lock (sync)
+        {
+            if (usedOfSlice < TimeSlice)
+            {
+                return false;
+            }
+
+            usedOfSlice = TimeSpan.Zero;
+            return true;
+        }
+    }
 
     private void Enqueue(TaskCompletionSource waiter, string method, ClientConnection connection)
     {

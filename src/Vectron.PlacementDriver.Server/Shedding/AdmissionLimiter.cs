@@ -12,10 +12,15 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 /// The rate is measured in windows of at least 50 ms. Only a finishing call ends a window, so the limiter costs nothing
 /// while idle. If no call finishes, as during an election, it neither starts shedding nor updates its measurements.
 /// When a window ends after more than 200 ms, its rate is ignored and any shedding stops.
+/// <para>
+/// On a <em>busy</em> node, calls wait for the processor and so delay all others, whereas waiting for a distant leader
+/// delays nobody. So a busy node halves the wait, and allows windows of a second, because reads finish in waves.
+/// </para>
 /// </remarks>
 /// <param name="callKind">The kind of calls that are limited, such as "writes". Used in messages.</param>
 /// <param name="time">The clock.</param>
-internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
+/// <param name="getProcessorTime">The processor time that the node has used per core; null if it is never busy.</param>
+internal sealed class AdmissionLimiter(string callKind, TimeProvider time, Func<TimeSpan>? getProcessorTime = null)
 {
     /// <summary>The target for how long a call waits behind other calls.</summary>
     public static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(100);
@@ -24,18 +29,21 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public const int MinLimit = 512;
 
     private const double SmoothingFactor = 0.25;
+    private const double BusyShareOfProcessor = 0.35;
     private const int NoLimit = int.MaxValue;
 
     private static readonly TimeSpan OverloadBeforeShedding = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TimeWithoutRefusalsBeforeStop = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MinWindowLength = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxWindowLength = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxBusyWindowLength = TimeSpan.FromSeconds(1);
 
     // Held by the thread that ends a measurement window.
     private readonly Lock sync = new();
 
     // Any call changes these counters, without the lock.
     private int inFlight;
+    private int peakInFlight;
     private int busyConnections;
     private int finishedInWindow;
     private long refusedCount;
@@ -50,6 +58,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     private TimeSpan overloadDuration;
     private TimeSpan timeWithoutRefusals;
     private double completionsPerSecond;
+    private TimeSpan processorTimeAtWindowStart;
+    private bool isBusy;
 
     /// <summary>The kind of calls that are limited, such as "writes".</summary>
     public string CallKind => callKind;
@@ -62,6 +72,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     /// <summary>An equal part of the limit for each connection that has calls in flight.</summary>
     public int FairShare => limit / Math.Max(1, Volatile.Read(ref busyConnections));
+
+    private TimeSpan AllowedWait => isBusy ? TargetWait / 2 : TargetWait;
 
     /// <summary>
     /// Counts a refusal and returns its status if too many calls are in flight. Otherwise returns null; the admitted
@@ -83,7 +95,13 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     /// <param name="connection">The counter of the call's connection, if it has one.</param>
     public void Enter(CallCounter? connection = null)
     {
-        Interlocked.Increment(ref inFlight);
+        // A race may lose a peak, which the next call then sets.
+        var count = Interlocked.Increment(ref inFlight);
+        if (count > peakInFlight)
+        {
+            peakInFlight = count;
+        }
+
         if (connection?.Increment() == 1)
         {
             Interlocked.Increment(ref busyConnections);
@@ -140,10 +158,14 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
         Volatile.Write(ref windowStartTimestamp, timestamp);
         var finishedCount = Interlocked.Exchange(ref finishedInWindow, 0);
+        var peak = Interlocked.Exchange(ref peakInFlight, Volatile.Read(ref inFlight));
         var measuredRate = finishedCount / windowLength.TotalSeconds;
         var refusedInWindow = RefusedCount - refusedCountAtWindowStart;
         refusedCountAtWindowStart += refusedInWindow;
-        if (windowLength > MaxWindowLength)
+        var processorTime = getProcessorTime?.Invoke() ?? TimeSpan.Zero;
+        isBusy = processorTime - processorTimeAtWindowStart >= windowLength * BusyShareOfProcessor;
+        processorTimeAtWindowStart = processorTime;
+        if (windowLength > (isBusy ? MaxBusyWindowLength : MaxWindowLength))
         {
             // No call finished for a long time: the node was paused or idle. So the earlier measurements are stale.
             StopShedding();
@@ -154,7 +176,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
         else
         {
-            StartSheddingIfOverloadLasts(measuredRate, windowLength);
+            StartSheddingIfOverloadLasts(measuredRate, windowLength, peak);
         }
     }
 
@@ -173,10 +195,13 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
     }
 
-    private void StartSheddingIfOverloadLasts(double measuredRate, TimeSpan windowLength)
+    private void StartSheddingIfOverloadLasts(double measuredRate, TimeSpan windowLength, int peak)
     {
-        var isOverloaded = Volatile.Read(ref inFlight) > ComputeLimit(measuredRate);
-        overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
+        var isOverloaded = (isBusy ? peak : Volatile.Read(ref inFlight)) > ComputeLimit(measuredRate);
+
+        // One long window is a stall, and no lasting overload.
+        var countedLength = windowLength < MaxWindowLength ? windowLength : MaxWindowLength;
+        overloadDuration = isOverloaded ? overloadDuration + countedLength : TimeSpan.Zero;
         if (overloadDuration >= OverloadBeforeShedding)
         {
             completionsPerSecond = measuredRate;
@@ -184,9 +209,9 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
     }
 
-    private static int ComputeLimit(double callsPerSecond)
+    private int ComputeLimit(double callsPerSecond)
     {
-        var callsPerTargetWait = (int)(callsPerSecond * TargetWait.TotalSeconds);
+        var callsPerTargetWait = (int)(callsPerSecond * AllowedWait.TotalSeconds);
         return Math.Max(MinLimit, callsPerTargetWait);
     }
 
@@ -203,7 +228,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
             $"{newLimit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, "
-            + $"so a new call would wait for more than {TargetWait.TotalMilliseconds:F0} ms; "
+            + $"so a new call would wait for more than {AllowedWait.TotalMilliseconds:F0} ms; "
             + "try again later, or reduce the call rate"));
 
         // The limit comes last, so that a call which exceeds it always finds the refusal.

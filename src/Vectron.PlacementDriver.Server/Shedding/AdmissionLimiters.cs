@@ -28,7 +28,8 @@ internal sealed class AdmissionLimiters
 
     public AdmissionLimiters(TimeProvider time)
     {
-        reads = new AdmissionLimiter("reads", time);
+        // Only reads are limited by the processor alone.
+        reads = new AdmissionLimiter("reads", time, GetProcessorTimePerCore);
         writes = new AdmissionLimiter("writes", time);
         All = [reads, writes];
 
@@ -54,6 +55,8 @@ internal sealed class AdmissionLimiters
         rule?.Limiter.Suspend(connectionCalls);
         return new Suspension(rule?.Limiter, connectionCalls);
     }
+
+    private static TimeSpan GetProcessorTimePerCore() => Environment.CpuUsage.TotalTime / Environment.ProcessorCount;
 
     // Bulk calls are those that can safely be retried later.
     private AdmissionRule CreateRule(string method)

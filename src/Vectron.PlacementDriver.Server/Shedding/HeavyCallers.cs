@@ -15,20 +15,22 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
     public const int MaxEntries = 1_024;
 
     /// <summary>About what an ordinary call costs.</summary>
-    public static readonly TimeSpan CallCost = TimeSpan.FromMicroseconds(50);
+    public static readonly TimeSpan CallCost = TimeSpan.FromMicroseconds(100);
 
     private const int CallsPerSample = 16;
     private const int MaxNamed = 3;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LogCheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock sync = new();
     private Dictionary<Source, Work> current = [];
     private Dictionary<Source, Work> previous = [];
     private long currentSince = time.GetTimestamp();
     private TimeSpan previousLength;
-    private long nextLogTimestamp = long.MinValue;
+    private long nextCheckTimestamp = long.MinValue;
+    private (Source Heaviest, long Timestamp)? lastLogged;
 
     /// <summary>Counts a call, whether it was answered or refused.</summary>
     public void Count(HttpContext context)
@@ -50,36 +52,37 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
     {
         lock (sync)
         {
-            StartNewPeriodIfDue();
-            var totals = new Dictionary<Source, Work>(previous);
-            foreach (var (source, work) in current)
-            {
-                totals[source] = totals.GetValueOrDefault(source).Plus(work);
-            }
-
-            var totalCost = TimeSpan.FromTicks(totals.Values.Sum(work => work.Cost.Ticks));
-            var seconds = Math.Max(1, (previousLength + time.GetElapsedTime(currentSince)).TotalSeconds);
-            var heaviest = totals.OrderByDescending(entry => entry.Value.Cost).Take(MaxNamed);
-            return [.. heaviest.Select(entry => Describe(entry.Key, entry.Value, totalCost, seconds))];
+            return [.. FindHeaviest().Select(caller => caller.Description)];
         }
     }
 
-    /// <summary>Logs the heaviest callers, unless they were logged in the last half minute.</summary>
-    /// <param name="symptom">What the node does for lack of time, such as "refuses writes".</param>
+    /// <summary>Logs the heaviest callers once a minute, and sooner if another one has become the heaviest.</summary>
+    /// <param name="symptom">What the node does for lack of time, such as "refuses calls".</param>
     public void LogIfDue(string symptom)
     {
+        // Every refused call gets here, so most must return without the lock.
         var now = time.GetTimestamp();
-        var due = Volatile.Read(ref nextLogTimestamp);
-        if (now < due)
+        if (now < Volatile.Read(ref nextCheckTimestamp))
         {
             return;
         }
 
-        var next = now + (long)(LogInterval.TotalSeconds * time.TimestampFrequency);
-        var isFirstToLog = Interlocked.CompareExchange(ref nextLogTimestamp, next, due) == due;
-        if (isFirstToLog && Describe() is { Count: > 0 } callers)
+        lock (sync)
         {
-            LogHeaviest(logger, symptom, string.Join("; ", callers));
+            nextCheckTimestamp = now + (long)(LogCheckInterval.TotalSeconds * time.TimestampFrequency);
+            if (FindHeaviest() is not [var heaviest, ..] callers)
+            {
+                return;
+            }
+
+            var isRepetition = lastLogged is { } last
+                && last.Heaviest == heaviest.Source
+                && time.GetElapsedTime(last.Timestamp) < RepeatInterval;
+            if (!isRepetition)
+            {
+                lastLogged = (heaviest.Source, now);
+                LogHeaviest(logger, symptom, string.Join("; ", callers.Select(caller => caller.Description)));
+            }
         }
     }
 
@@ -111,6 +114,21 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
     // A call that is refused before access control has only the identity of its connection.
     private static Identity? FindIdentity(HttpContext context) =>
         context.Features.Get<Identity>() ?? context.Features.Get<TlsHandshakeResult>()?.AuthenticationResult.Identity;
+
+    private (Source Source, string Description)[] FindHeaviest()
+    {
+        StartNewPeriodIfDue();
+        var totals = new Dictionary<Source, Work>(previous);
+        foreach (var (source, work) in current)
+        {
+            totals[source] = totals.GetValueOrDefault(source).Plus(work);
+        }
+
+        var totalCost = TimeSpan.FromTicks(totals.Values.Sum(work => work.Cost.Ticks));
+        var seconds = Math.Max(1, (previousLength + time.GetElapsedTime(currentSince)).TotalSeconds);
+        var heaviest = totals.OrderByDescending(entry => entry.Value.Cost).Take(MaxNamed);
+        return [.. heaviest.Select(entry => (entry.Key, Describe(entry.Key, entry.Value, totalCost, seconds)))];
+    }
 
     private void Add(HttpContext context, Work work)
     {

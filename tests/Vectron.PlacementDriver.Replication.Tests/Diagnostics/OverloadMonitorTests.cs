@@ -12,10 +12,11 @@ public sealed class OverloadMonitorTests : IDisposable
     private readonly RecordingLogger log = new();
     private readonly OverloadMonitor monitor;
     private (double Cores, double WaitShare, double PauseShare, int HeapMebibytes) load = (2, 0, 0, 10);
+    private string[] callers = [];
     private long delayCount;
     private int measurementCount;
 
-    public OverloadMonitorTests() => monitor = new OverloadMonitor(Measure, time, log);
+    public OverloadMonitorTests() => monitor = new OverloadMonitor(Measure, time, log, () => callers);
 
     public void Dispose() => log.Dispose();
 
@@ -36,6 +37,15 @@ public sealed class OverloadMonitorTests : IDisposable
         var lacksMemory = Run(seconds: 40, delaysPerSecond: 1)?.LacksMemory;
 
         lacksMemory.Should().Be(expectedToLackMemory);
+    }
+
+    [Fact]
+    public void Overload_NamesTheHeaviestCallers()
+    {
+        callers = ["a calls ListWorkers", "b calls Heartbeat"];
+
+        Run(seconds: 40, delaysPerSecond: 1)!.Measurements.Should()
+            .EndWith(". Its heaviest callers: a calls ListWorkers; b calls Heartbeat");
     }
 
     [Fact]

@@ -38,6 +38,31 @@ public sealed class AdmissionLimiterTests
             "1000 writes are in progress and this node completes 10000 per second, so a new call would wait for more than 100 ms; try again later, or reduce the call rate");
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(0.1, false)] // They wait for a distant leader.
+    public void Calls_ThatFinishInSlowWaves_AreLimitedOnlyOnABusyNode(double processorShare, bool isLimited)
+    {
+        var start = time.GetTimestamp();
+        var reads = new AdmissionLimiter("reads", time, () => time.GetElapsedTime(start) * processorShare);
+        for (var wave = 0; wave < 3; wave++)
+        {
+            reads.IsShedding.Should().BeFalse();
+            for (var i = 0; i < 2_000; i++)
+            {
+                reads.Enter();
+            }
+
+            time.Advance(TimeSpan.FromMilliseconds(300));
+            for (var i = 1; i <= 2_000; i++)
+            {
+                reads.Exit(i == 2_000 ? time.GetTimestamp() : 0);
+            }
+        }
+
+        reads.IsShedding.Should().Be(isLimited);
+    }
+
     [Fact]
     public void BulkCalls_AreRefusedAtHalfOfTheLimit()
     {

@@ -52,17 +52,24 @@ public sealed class HeavyCallersTests
     }
 
     [Fact]
-    public void TheLog_NamesThemAtMostTwiceAMinute()
+    public void TheLog_RepeatsItselfOnceAMinute_ButNamesANewHeaviestCallerSoon()
     {
-        for (var second = 0; second < 60; second++)
+        RefuseCalls("10.0.0.1", milliseconds: 100, seconds: 61);
+        log.Lines.Should().HaveCount(2).And.AllSatisfy(line => line.Message.Should().Be(
+            "This node refuses calls. Its heaviest callers: 10.0.0.1 calls ListWorkers (100 % of the work)"));
+
+        RefuseCalls("10.0.0.2", milliseconds: 1_000, seconds: 5);
+        log.Lines.Should().HaveCount(3).And.Subject.Last().Message.Should().Contain("callers: 10.0.0.2 calls");
+    }
+
+    private void RefuseCalls(string address, int milliseconds, int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
         {
-            AddCost("ListWorkers", "10.0.0.1", milliseconds: 100);
+            AddCost("ListWorkers", address, milliseconds);
             callers.LogIfDue("refuses calls");
             time.Advance(TimeSpan.FromSeconds(1));
         }
-
-        log.Lines.Should().HaveCount(2).And.AllSatisfy(line => line.Message.Should().EndWith(
-            "This node refuses calls. Its heaviest callers: 10.0.0.1 calls ListWorkers (100 % of the work)"));
     }
 
     private void AddCost(string method, string address, int milliseconds) =>
