@@ -50,6 +50,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>Total size of that disk in bytes.</summary>
     public long DiskTotalBytes { get; init; }
 
+    /// <summary>The most memory that its heap may take; 0 if it did not answer, or is too old to say.</summary>
+    public long HeapLimitBytes { get; init; }
+
     /// <summary>
     /// The earliest expiry time in its certificate chain, in Unix milliseconds; 0 without a certificate.
     /// </summary>

@@ -66,6 +66,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     /// <summary>The highest feature level that the node claims to support.</summary>
     public int MaxFeatureLevel { get; set; } = FeatureLevels.Newest;
 
+    /// <summary>The heap limit that the node reports; 0 for none.</summary>
+    public long HeapLimitBytes { get; set; }
+
     /// <summary>The idempotency key of the last proposal.</summary>
     public IdempotencyKey? LastIdempotencyKey { get; private set; }
 
@@ -130,8 +133,13 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     }
 
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<ImmutableArray<MemberReport>>(
-            [new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32)) { Status = Status, Version = "0.0.0", MaxFeatureLevel = MaxFeatureLevel }]);
+        Task.FromResult(ImmutableArray.Create(new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32))
+        {
+            Status = Status,
+            Version = "0.0.0",
+            MaxFeatureLevel = MaxFeatureLevel,
+            HeapLimitBytes = HeapLimitBytes,
+        }));
 
     /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>

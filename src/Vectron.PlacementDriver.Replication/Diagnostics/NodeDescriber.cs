@@ -13,6 +13,7 @@ internal sealed class NodeDescriber(
     TimeProvider time, ILogger logger)
 {
     private readonly Volume disk = new(options.DataDirectory);
+    private readonly long heapLimitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     private readonly ThreadPoolProbe threadPool = new(options.Timings.SlowWriteThreshold, time);
     private readonly OverloadMonitor overload = new(ResourceUsage.Measure, time, logger);
 
@@ -34,6 +35,7 @@ internal sealed class NodeDescriber(
             UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             DiskFreeBytes = disk.FreeBytes,
             DiskTotalBytes = disk.TotalBytes,
+            HeapLimitBytes = heapLimitBytes,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
             WantsNewLeader = unreachableLeader.WantsNewLeader,

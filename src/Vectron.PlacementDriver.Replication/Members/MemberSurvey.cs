@@ -150,6 +150,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             RoundTrip = roundTrip,
             DiskFreeBytes = response.DiskFreeBytes,
             DiskTotalBytes = response.DiskTotalBytes,
+            HeapLimitBytes = response.HeapLimitBytes,
             CertificateExpiryUnixMs = response.CertificateEndUnixMs,
             ExpiringAuthority = response.ExpiringAuthority,
             // A node that reports no level (0) supports only the first level.

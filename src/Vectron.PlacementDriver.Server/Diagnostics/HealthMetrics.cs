@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -47,6 +48,24 @@ internal sealed class HealthMetrics
             ObserveClientCertificates,
             unit: "{client}",
             "Clients whose certificates need renewal, by state: expiring or refused.");
+        meter.CreateObservableGauge(
+            "vectron.pd.limit.usage",
+            ObserveLimits,
+            description: "The share of each limit that is in use, by limit; 1 at the limit.");
+    }
+
+    private IEnumerable<Measurement<double>> ObserveLimits()
+    {
+        var state = reports.GetRecent(replication.Current);
+        foreach (var limit in state.Report.Limits)
+        {
+            yield return new Measurement<double>(limit.Share, CreateTag("limit", limit.Name));
+        }
+
+        if (MemoryUse.Find(state.Snapshot, members.Reports) is { } memory)
+        {
+            yield return new Measurement<double>(memory.Share, CreateTag("limit", MemoryUse.LimitName));
+        }
     }
 
     private IEnumerable<Measurement<int>> ObserveClientCertificates()

@@ -501,6 +501,23 @@ tests:
               description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
               runbook_url: docs/troubleshooting.md#vectronscruboverdue
 
+  - name: a state that nears the nodes' memory, until collections are deleted
+    interval: 1m
+    input_series:
+      - series: 'vectron_pd_limit_usage{job="vectron-pd",instance="pd1:8001",limit="memory"}'
+        values: '0.79x9 0.85x10 0.5x10'
+    alert_rule_test:
+      - {eval_time: 9m, alertname: VectronLimitNear, exp_alerts: []}
+      - {eval_time: 25m, alertname: VectronLimitNear, exp_alerts: []}
+      - eval_time: 17m
+        alertname: VectronLimitNear
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd, limit: memory}
+            exp_annotations:
+              summary: "vectron-pd uses 85% of its limit memory"
+              description: "At the limit, new collections or workers are refused. vectron-pd doctor says what to do."
+              runbook_url: docs/troubleshooting.md#vectronlimitnear
+
   - name: clients whose certificates are expiring, until they are renewed
     interval: 1m
     input_series:

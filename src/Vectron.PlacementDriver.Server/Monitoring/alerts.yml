@@ -212,6 +212,15 @@ groups:
           description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
           runbook_url: docs/troubleshooting.md#vectronscruboverdue
 
+      - alert: VectronLimitNear
+        expr: max by (job, limit) (vectron_pd_limit_usage) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} uses {{ $value | humanizePercentage }} of its limit {{ $labels.limit }}"
+          description: "At the limit, new collections or workers are refused. vectron-pd doctor says what to do."
+          runbook_url: docs/troubleshooting.md#vectronlimitnear
+
       - alert: VectronClientCertificateExpiring
         expr: max by (job) (vectron_pd_client_certificates{state="expiring"}) > 0
         # The nodes forget a client after ten minutes, so a longer wait would miss a job that connects now and then.

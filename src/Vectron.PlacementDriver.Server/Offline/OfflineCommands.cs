@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Offline;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Offline;
@@ -63,6 +64,11 @@ internal static class OfflineCommands
             }
 
             return await DispatchAsync(args, output, error, cancellationToken);
+        }
+        catch (Exception e) when (LackOfMemory.IsCauseOf(e))
+        {
+            await error.WriteLineAsync($"{command}: {LackOfMemory.Message}");
+            return ServerExitCode.Broken;
         }
         catch (FormatException e)
         {
@@ -216,7 +222,16 @@ internal static class OfflineCommands
     {
         await using var target = new FileStream(
             file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
-        SnapshotCodec.Write(loaded.State, target);
+        try
+        {
+            SnapshotCodec.Write(loaded.State, target);
+        }
+        catch
+        {
+            // Half a backup would later be reported as damaged, and would keep this command from running again.
+            File.Delete(file);
+            throw;
+        }
     }
 
     private static Task ReportEmptyNodeAsync(OfflineState loaded, string outcome, TextWriter error) =>

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
@@ -65,6 +66,7 @@ internal static class RpcSetup
             .AddSingleton<InterceptingBinder>()
             .AddSingleton<IServiceMethodProvider<InterceptingBinder>>(provider => provider.GetRequiredService<InterceptingBinder>())
             .AddSingleton<ReplicationCalls>()
+            .AddSingleton<GrowthGuard>()
             .AddSingleton<ForecastRunner>()
             .AddSingleton<StaleReads>()
             .AddHostedService(provider => provider.GetRequiredService<StaleReads>())

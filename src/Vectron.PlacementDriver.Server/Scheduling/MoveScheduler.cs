@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -16,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Planning reads one snapshot and runs concurrently with the state machine. Each proposal includes the epochs that it
 /// is based on, and is checked again when it is applied.
 /// </remarks>
-internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider time) : IScheduledTask
+internal sealed class MoveScheduler(IReplicationHost replication, GrowthGuard growth, TimeProvider time) : IScheduledTask
 {
     // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
     // number of shards. Repairs, drains and other urgent moves are still planned at each check, and some changes
@@ -172,9 +173,9 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         return moves.IsEmpty ? null : new StartMoves(moves);
     }
 
-    private static Command? PlanReshapesOrLeaders(PlacementSnapshot snapshot, LoadMap loads)
+    private Command? PlanReshapesOrLeaders(PlacementSnapshot snapshot, LoadMap loads)
     {
-        var reshapes = ReshapePlanner.Plan(snapshot, loads);
+        var reshapes = ReshapePlanner.Plan(snapshot, loads, allowsSplits: growth.AllowsGrowth);
         if (!reshapes.IsEmpty)
         {
             return new StartReshapes(reshapes);

@@ -3,14 +3,17 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 /// <summary>Tests which moves wait while balancing rests. With 2,000 shards, it rests for two seconds.</summary>
 [Trait("Category", "Long")]
-public sealed class MoveSchedulerTests
+public sealed class MoveSchedulerTests : IDisposable
 {
     private const int WorkerCount = 12;
 
@@ -18,16 +21,26 @@ public sealed class MoveSchedulerTests
 
     private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeMilliseconds(Balanced.ClockUnixMs));
     private readonly InMemoryReplicationHost replication;
+    private readonly MemberMonitor members;
+    private readonly GrowthGuard growth;
     private readonly MoveScheduler scheduler;
 
     public MoveSchedulerTests()
     {
         replication = new InMemoryReplicationHost(time);
         replication.Restore(Balanced);
-        scheduler = new MoveScheduler(replication, time);
+        members = new MemberMonitor(replication, new ClientCertificateTracker(time), time);
+        growth = new GrowthGuard(replication, members);
+        scheduler = new MoveScheduler(replication, growth, time);
         _ = scheduler.GetNextCommand();
         time.Advance(TimeSpan.FromHours(1));
         scheduler.GetNextCommand().Should().BeNull();
+    }
+
+    public void Dispose()
+    {
+        growth.Dispose();
+        members.Dispose();
     }
 
     [Fact]

@@ -15,11 +15,13 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using CollectionDescription = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionDescription;
 using ImportService = Vectron.PlacementDriver.Server.Rpc.Cluster.ImportService;
@@ -191,6 +193,8 @@ public sealed class VirtualDriver : IDisposable
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton<CallGate>()
+            .AddSingleton<ClientCertificateTracker>()
+            .AddSingleton<MemberMonitor>()
             .AddMetrics()
             .AddPlacementRpc()
             .AddScheduling()

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
@@ -47,6 +48,7 @@ internal static class ClusterDescription
         }
 
         // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
+        response.Health.NodeFindings.AddRange(MemoryUse.Find(snapshot, members)?.Check(snapshot) ?? []);
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         RefusedWorkers.RelateFindings(response, snapshot);
         return response;

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
@@ -30,10 +31,10 @@ internal sealed class CollectionStatusCache
 
     /// <summary>Subscribes to this node's state changes.</summary>
     /// <param name="replication">The source of the state changes.</param>
-    /// <param name="maxBytes">The limit of <see cref="Bytes"/>.</param>
+    /// <param name="maxBytes">The limit of <see cref="Bytes"/>. A small heap lowers it.</param>
     public CollectionStatusCache(IReplicationHost replication, long maxBytes = DefaultMaxBytes)
     {
-        this.maxBytes = maxBytes;
+        this.maxBytes = Math.Min(maxBytes, LackOfMemory.HeapLimitBytes / 12);
         replication.Observe(Invalidate);
     }
 

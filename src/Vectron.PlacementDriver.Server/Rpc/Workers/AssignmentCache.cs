@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
@@ -12,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 /// Keeps each worker's assignment list in UTF-8, so that a heartbeat need not rebuild it while it is unchanged. A full
 /// cache keeps the lists that it has: workers ask in turn, so any list that it evicted would be needed next.
 /// </summary>
-/// <param name="maxBytes">The limit of <see cref="Bytes"/>.</param>
+/// <param name="maxBytes">The limit of <see cref="Bytes"/>. A small heap lowers it.</param>
 internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
 {
     // Lists that nobody has asked for during this time are dropped. Their workers are gone, or call another node.
@@ -24,6 +25,7 @@ internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? reusedBuffer;
 
+    private readonly long maxBytes = Math.Min(maxBytes, LackOfMemory.HeapLimitBytes / 6);
     private readonly ConcurrentDictionary<ulong, Entry> entries = new();
 
     // Guards all changes of entries, nextPruningUnixMs and Bytes. Lookups take no lock.
