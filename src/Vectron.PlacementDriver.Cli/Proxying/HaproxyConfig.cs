@@ -47,9 +47,6 @@ internal sealed class HaproxyConfig
         servers = HaproxyServer.List(targets, options);
     }
 
-    // An abstract socket needs no writable folder. Its name must be unique on the host, and fit into 107 bytes.
-    private string InternalAddress => $"abns@vectron-pd-{string.Concat(options.ListenAddress.TakeLast(90))}";
-
     // A node that has restarted without a majority is running, but has no stale routes.
     private string RunningCheckPath => options.Client == ProxyClient.Gateway ? "/healthz?stale-routes" : "/healthz";
 
@@ -126,19 +123,24 @@ internal sealed class HaproxyConfig
             mode http
             http-reuse always
             retries 0
+            # A shared connection counts as open once a node has answered on it, which may take four attempts.
+            timeout connect 5s
             # Leaves room for the shared connections.
             maxconn 3900
             # Lets a node limit the waiting calls of each client connection, and not those of the shared one.
             http-request set-header vectron-client-connection %[src]:%[src_port]
-            server shared {InternalAddress} proto h2
+            server shared {options.InternalAddress} proto h2
 
         # Finds a node for each shared connection. In HTTP mode, HAProxy 3.2 and 3.4 would not try a second node.
         listen vectron-pd
-            bind {InternalAddress}
+            # Derived from --listen. No other proxy on this host may have the same address.
+            bind {options.InternalAddress}
             mode tcp
             retries 3
             option redispatch 1
             option allbackups
+            # Resets a connection that reaches no node. HAProxy 2.6 and 3.0 would not notice a plain close above.
+            option nolinger
             timeout client-fin 5s
             timeout server-fin 5s
             # The gateway's pings end at this proxy. These probes find a lost connection while all calls are waiting.
@@ -225,9 +227,12 @@ internal sealed class HaproxyConfig
                 log-format "%t connection to %s failed (%ts): %[bc_err_str] %[ssl_bc_err_str]"
                 stick-table type integer size 1 store gpc0,gpc0_rate(30s)
                 acl may_log sc0_gpc0_rate lt 5
+                # A client that hangs up without sending anything, as a probe does, is neither logged nor counted.
+                acl has_sent req.len gt 0
+                tcp-request inspect-delay 1s
                 tcp-request content track-sc0 int(1)
-                tcp-request content set-log-level silent unless may_log
-                tcp-request content sc-inc-gpc0(0) if may_log
+                tcp-request content set-log-level silent unless has_sent may_log
+                tcp-request content sc-inc-gpc0(0) if has_sent may_log
                 tcp-response content set-log-level silent
                 # tcp-ut ends a lost connection. It is ignored on default-server, and for a name without ipv4@ or ipv6@.
             """;

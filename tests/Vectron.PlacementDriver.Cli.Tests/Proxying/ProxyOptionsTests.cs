@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -121,6 +123,34 @@ public sealed class ProxyOptionsTests
         HaproxyConfig.Write([new(1, host, 6001, 8001) { HasOnlyIPv6 = hasOnlyIPv6 }], options)
             .Should().Contain($"server pd1 {expected}:6001 ");
     }
+
+    [Fact]
+    public void InternalAddress_HasTheClientsPort_AndALoopbackAddressOfItsOwn()
+    {
+        string[] hosts = ["127.0.0.1", "127.0.0.2", "0.0.0.0", "::", "::1", "localhost"];
+
+        hosts.Select(host => new ProxyOptions($"{host}:6000").InternalAddress).Should().OnlyHaveUniqueItems()
+            .And.AllSatisfy(address => address.Should().MatchRegex(@"^127(\.\d+){3}:6000$"));
+    }
+
+    [Fact]
+    public void SharedConnection_HasTimeForEveryAttemptToReachANode()
+    {
+        var options = new ProxyOptions("127.0.0.1:6000") { Client = ProxyClient.Gateway, TlsFiles = new("/a", "/b") };
+        var config = HaproxyConfig.Write(Targets, options);
+
+        var attempts = 1 + Read("listen vectron-pd", "retries");
+        Read("listen calls", "timeout connect").Should().BeGreaterThan(attempts * Read("defaults", "timeout connect"));
+
+        int Read(string section, string setting) => int.Parse(
+            Regex.Match(config, $@"\n{section}\n(?:    .*\n)*?    {setting} (\d+)s?\n").Groups[1].Value,
+            CultureInfo.InvariantCulture);
+    }
+
+    // During a reload, the process of an earlier configuration must find the new one at the same address.
+    [Fact]
+    public void InternalAddress_StaysTheSame() =>
+        new ProxyOptions("127.0.0.1:6000").InternalAddress.Should().Be("127.242.106.187:6000");
 
     [Fact]
     public void Path_ThatHaproxyWouldTakeForAKeyword_StaysAFile() =>

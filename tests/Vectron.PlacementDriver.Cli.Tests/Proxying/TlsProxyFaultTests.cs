@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Proxying;
@@ -163,6 +164,40 @@ public sealed class TlsProxyFaultTests : IAsyncLifetime, IDisposable
         proxy.Output.Should().NotContain("connection to");
     }
 
+    [SkippableTheory]
+    [InlineData(Worker)]
+    [InlineData(Gateway)]
+    public async Task ClientsThatOnlyHangUp_AreNotLogged_AndHideNoFailure(string kind)
+    {
+        first.Certificate = second.Certificate = Issue("pd.tset");
+        await using var proxy = await StartProxyAsync(kind);
+        for (var i = 0; i < 10; i++)
+        {
+            using var probe = new TcpClient();
+            await probe.ConnectAsync(IPEndPoint.Parse(address));
+        }
+
+        (await CallAsync()).Should().Be(Failed);
+
+        await proxy.SoftStopAsync();
+        proxy.Output.Split('\n').Where(line => line.Contains("connection to", StringComparison.Ordinal))
+            .Should().NotBeEmpty().And.AllSatisfy(line => line.Should().Contain("different from the configured one"));
+    }
+
+    [SkippableTheory]
+    [InlineData(Worker)]
+    [InlineData(Gateway)]
+    public async Task Proxy_AfterAReloadThatCannotBind_GoesOnServing(string kind)
+    {
+        await using var proxy = await StartProxyAsync(kind);
+        using var otherProgram = new TcpListener(IPAddress.Loopback, 0);
+        otherProgram.Start();
+
+        await proxy.FailToReloadAsync($"{otherProgram.LocalEndpoint}");
+
+        await Eventually.ResultAsync(CallAsync, answer => answer == "node 1");
+    }
+
     private X509Certificate2 Issue(string host) => authority.IssueCertificate(uri: null, host: host);
 
     private async Task LoseMajorityAsync(HaproxyProcess proxy, int staleNodeCount)
@@ -174,7 +209,7 @@ public sealed class TlsProxyFaultTests : IAsyncLifetime, IDisposable
 
     private async Task<HaproxyProcess> StartProxyAsync(string kind)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "needs Linux, because it uses abstract sockets and TCP user timeouts");
+        Skip.IfNot(OperatingSystem.IsLinux(), "needs Linux, because it uses other loopback addresses and tcp-ut");
         Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
         var (certificate, _) = authority.IssueCertificateFiles("proxy", uri: null);
         var files = new ProxyTlsFiles(

@@ -89,6 +89,19 @@ public sealed class HaproxyProcess : IAsyncDisposable
             () => Task.FromResult(Output.Contains(stopNotice, StringComparison.Ordinal)), () => Output);
     }
 
+    /// <summary>
+    /// Reloads with another listener, whose address is taken. The new process makes the old one pause its listeners,
+    /// then makes it resume them, and ends.
+    /// </summary>
+    public async Task FailToReloadAsync(string takenAddress)
+    {
+        await File.AppendAllTextAsync(ConfigPath, $"\nlisten taken\n    bind {takenAddress}\n");
+        var newProcess = Start(["-x", SocketPath, "-sf", $"{process.Id}"]);
+        replacedProcesses.Add(newProcess);
+        await newProcess.WaitForExitAsync().WaitAsync(Eventually.Limit);
+        Output.Should().Contain("cannot bind");
+    }
+
     /// <summary>Returns what <c>vectron-pd haproxy-config</c> prints for a proxy that listens on an address.</summary>
     public static async Task<string> WriteConfigAsync(
         IReadOnlyList<DriverProcess> nodes, string address, string[] arguments)
