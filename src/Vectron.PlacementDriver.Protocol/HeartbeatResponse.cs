@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Google.Protobuf;
 
 namespace Vectron.PlacementDriver.Protocol.V1;
@@ -9,6 +10,7 @@ public sealed partial class HeartbeatResponse
     /// Creates a response whose <see cref="Message"/> is already encoded, so that sending it merely copies the bytes.
     /// The result and its clones hold them as an unknown field, so use them only as a server's responses.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public static HeartbeatResponse WithUtf8Message(ReadOnlyMemory<byte> message)
     {
         var value = UnsafeByteOperations.UnsafeWrap(message);

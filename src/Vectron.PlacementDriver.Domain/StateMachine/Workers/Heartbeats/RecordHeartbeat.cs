@@ -71,6 +71,10 @@ public sealed record RecordHeartbeat(
     }
 
     /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
+    /// <remarks>
+    /// A new or changed rule also concerns <c>SteadyHeartbeatShortcut</c>, which accepts common heartbeats without
+    /// running the rules. Make it decline every heartbeat that the rule would act on, or the rule never sees them.
+    /// </remarks>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // This check comes first, because even a rejected heartbeat can freeze the cluster.
