@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// Limits the log lines that every call can cause. It passes on the first few of each kind in a minute, and then
 /// reports how many more there were. All other lines, such as audit lines, always pass.
 /// </summary>
-internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : ILogEventSink, IDisposable
+internal sealed class CallLogLimiter : ILogEventSink, IDisposable
 {
     /// <summary>The messages that are limited, besides those of the gRPC library and the web server.</summary>
     public static readonly ImmutableArray<int> EventIds =
@@ -25,25 +25,32 @@ internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : 
     private const int MaxKinds = 100;
     private const string SummaryPrefix = "Suppressed more lines ({Suppressed}) in the last minute, such as: ";
 
-    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+    private readonly ILogEventSink output;
+    private readonly TimeProvider time;
+    private readonly LogWindow<LineKind, (long Count, LogEvent Last)> window;
 
-    private readonly Lock sync = new();
-    private readonly Dictionary<LineKind, (long Count, LogEvent Last)> linesByKind = [];
-
-    // Ends the current window. It is null until a line starts a window.
-    private ITimer? windowTimer;
+    public CallLogLimiter(ILogEventSink output, TimeProvider time)
+    {
+        this.output = output;
+        this.time = time;
+        window = new(time, (_, lines) => ReportSuppressed(lines.Count, lines.Last));
+    }
 
     /// <inheritdoc/>
     public void Emit(LogEvent logEvent)
     {
-        if (!IsLimited(logEvent) || CountLine(logEvent) <= MaxLinesPerKind)
+        if (!IsLimited(logEvent) || TryReserveLine(logEvent))
         {
             output.Emit(logEvent);
         }
     }
 
     /// <summary>Reports the lines that were suppressed in the unfinished minute.</summary>
-    public void Dispose() => EndWindow();
+    public void Dispose()
+    {
+        window.End();
+        window.Dispose();
+    }
 
     private static bool IsLimited(LogEvent line)
     {
@@ -62,15 +69,13 @@ internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : 
     private static string? GetText(LogEvent line, string property) =>
         (line.Properties.GetValueOrDefault(property) as ScalarValue)?.Value as string;
 
-    // Returns the number of lines of this kind in the current window.
-    private long CountLine(LogEvent line)
+    private bool TryReserveLine(LogEvent line)
     {
         var subject = GetText(line, "Method") ?? GetText(line, "Reason");
         var kind = new LineKind(
             line.MessageTemplate.Text, subject, line.Exception?.GetType(), line.Exception?.StackTrace);
-        lock (sync)
+        return window.TryReserveLine(linesByKind =>
         {
-            windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
             if (linesByKind.Count >= MaxKinds && !linesByKind.ContainsKey(kind))
             {
                 // A reason can quote the caller, so there can be any number of them.
@@ -79,22 +84,13 @@ internal sealed class CallLogLimiter(ILogEventSink output, TimeProvider time) : 
 
             var count = linesByKind.GetValueOrDefault(kind).Count + 1;
             linesByKind[kind] = (count, line);
-            return count;
-        }
+            return count <= MaxLinesPerKind;
+        });
     }
 
-    private void EndWindow()
+    private void ReportSuppressed(long count, LogEvent last)
     {
-        (long Count, LogEvent Last)[] overLimit;
-        lock (sync)
-        {
-            overLimit = [.. linesByKind.Values.Where(lines => lines.Count > MaxLinesPerKind)];
-            linesByKind.Clear();
-            windowTimer?.Dispose();
-            windowTimer = null;
-        }
-
-        foreach (var (count, last) in overLimit)
+        if (count > MaxLinesPerKind)
         {
             output.Emit(CreateSummary(last, count - MaxLinesPerKind));
         }

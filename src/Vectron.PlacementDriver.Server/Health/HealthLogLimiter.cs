@@ -1,16 +1,17 @@
+using Vectron.PlacementDriver.Server.Diagnostics;
+
 namespace Vectron.PlacementDriver.Server.Health;
 
 /// <summary>
 /// Limits how many lines <see cref="WorkerHealthLog"/> writes per minute for each status, such as "down". The lines
 /// beyond the limit are suppressed, and counted for a summary.
 /// </summary>
-internal sealed class HealthLogLimiter(int maxLinesPerMinute, TimeProvider time)
+internal sealed class HealthLogLimiter(int maxLinesPerMinute, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<string, int> linesThisMinute = [];
+    private readonly LogWindow<string, int> window = new(time);
     private readonly Dictionary<string, int> suppressedCounts = [];
-    private long minuteStartTimestamp = time.GetTimestamp();
     private long firstSuppressedTimestamp;
 
     /// <summary>For each status, the number of lines that were suppressed since the last summary.</summary>
@@ -22,22 +23,19 @@ internal sealed class HealthLogLimiter(int maxLinesPerMinute, TimeProvider time)
     /// <summary>Call this after logging a summary.</summary>
     public void ClearSuppressedCounts() => suppressedCounts.Clear();
 
-    public void StartNewMinuteIfDue()
-    {
-        if (time.GetElapsedTime(minuteStartTimestamp) >= TimeSpan.FromMinutes(1))
-        {
-            linesThisMinute.Clear();
-            minuteStartTimestamp = time.GetTimestamp();
-        }
-    }
+    /// <inheritdoc/>
+    public void Dispose() => window.Dispose();
 
     /// <summary>Counts a line, and returns whether it may be logged.</summary>
     public bool TryReserveLine(string status)
     {
-        var lineCount = linesThisMinute.GetValueOrDefault(status);
-        if (lineCount < maxLinesPerMinute)
+        var isWithinLimit = window.TryReserveLine(counts =>
         {
-            linesThisMinute[status] = lineCount + 1;
+            counts[status] = counts.GetValueOrDefault(status) + 1;
+            return counts[status] <= maxLinesPerMinute;
+        });
+        if (isWithinLimit)
+        {
             return true;
         }
 

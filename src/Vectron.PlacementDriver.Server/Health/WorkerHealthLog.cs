@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// <param name="time">The clock.</param>
 /// <param name="logger">The logger.</param>
 internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, TimeProvider time, ILogger logger)
+    : IDisposable
 {
     /// <summary>The maximum number of workers that are named per minute, for each status.</summary>
     public const int MaxNamedWorkersPerMinute = 20;
@@ -42,7 +43,6 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     /// <summary>Logs the changes since the previous state.</summary>
     public void Update(PlacementSnapshot state)
     {
-        limiter.StartNewMinuteIfDue();
         foreach (var (previous, current) in state.Workers.FindChangesSince(previousState.Workers))
         {
             if (current is null)
@@ -58,6 +58,9 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         previousState = state;
         LogSummaryIfDue();
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => limiter.Dispose();
 
     private static IEnumerable<ulong> FindUnhealthyWorkerIds(PlacementSnapshot state) =>
         state.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id);

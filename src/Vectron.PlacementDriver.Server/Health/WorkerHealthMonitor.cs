@@ -15,7 +15,7 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         {
             using var timer = new PeriodicTimer(Period, time);
             var initialState = await CatchUpAsync(timer, stoppingToken);
-            var log = new WorkerHealthLog(initialState, time, logger);
+            using var log = new WorkerHealthLog(initialState, time, logger);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
                 log.Update(replication.Current);

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Server.Diagnostics;
+
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
@@ -14,52 +16,36 @@ internal sealed class RefusalQuotas(TimeProvider time, Action<string, long> repo
     private const int MaxQuotas = 200;
     private const string OtherAddresses = "other addresses";
 
-    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
-
-    // Guards quotas and windowTimer.
-    private readonly Lock sync = new();
-
-    // The quotas of the current window, by source.
-    private readonly Dictionary<string, Quota> quotas = new(StringComparer.Ordinal);
-
-    // Ends the current window. It is null until a refusal starts a window.
-    private ITimer? windowTimer;
+    private readonly LogWindow<string, Quota> window = new(time, (source, quota) =>
+    {
+        if (quota.SuppressedCount > 0)
+        {
+            reportSuppressed(source, quota.SuppressedCount);
+        }
+    });
 
     /// <summary>
     /// Returns false if the source has already logged a line with this key in this minute, or has used up its quota.
     /// </summary>
-    public bool TryReserveLine(string source, string lineKey)
-    {
-        lock (sync)
-        {
-            EnsureWindowStarted();
-            return GetOrAddQuota(source).TryReserveLine(lineKey);
-        }
-    }
+    public bool TryReserveLine(string source, string lineKey) =>
+        window.TryReserveLine(quotas => GetOrAdd(quotas, source).TryReserveLine(lineKey));
 
     /// <summary>
     /// Like <see cref="TryReserveLine"/>, for a source that is named after a client's address. There can be any number
     /// of such sources, so those beyond <see cref="MaxQuotas"/> share one quota.
     /// </summary>
-    public bool TryReserveClientLine(string source, string lineKey)
+    public bool TryReserveClientLine(string source, string lineKey) => window.TryReserveLine(quotas =>
     {
-        lock (sync)
-        {
-            EnsureWindowStarted();
-            var getsOwnQuota = quotas.ContainsKey(source) || quotas.Count < MaxQuotas;
-            return getsOwnQuota
-                ? GetOrAddQuota(source).TryReserveLine(lineKey)
-                : GetOrAddQuota(OtherAddresses).TryReserveLine($"{source} {lineKey}");
-        }
-    }
+        var getsOwnQuota = quotas.ContainsKey(source) || quotas.Count < MaxQuotas;
+        return getsOwnQuota
+            ? GetOrAdd(quotas, source).TryReserveLine(lineKey)
+            : GetOrAdd(quotas, OtherAddresses).TryReserveLine($"{source} {lineKey}");
+    });
 
     /// <inheritdoc/>
-    public void Dispose() => windowTimer?.Dispose();
+    public void Dispose() => window.Dispose();
 
-    private void EnsureWindowStarted() =>
-        windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-
-    private Quota GetOrAddQuota(string source)
+    private static Quota GetOrAdd(Dictionary<string, Quota> quotas, string source)
     {
         if (!quotas.TryGetValue(source, out var quota))
         {
@@ -68,23 +54,6 @@ internal sealed class RefusalQuotas(TimeProvider time, Action<string, long> repo
         }
 
         return quota;
-    }
-
-    private void EndWindow()
-    {
-        KeyValuePair<string, Quota>[] endedQuotas;
-        lock (sync)
-        {
-            endedQuotas = [.. quotas];
-            quotas.Clear();
-            windowTimer?.Dispose();
-            windowTimer = null;
-        }
-
-        foreach (var (source, quota) in endedQuotas.Where(entry => entry.Value.SuppressedCount > 0))
-        {
-            reportSuppressed(source, quota.SuppressedCount);
-        }
     }
 
     private sealed class Quota

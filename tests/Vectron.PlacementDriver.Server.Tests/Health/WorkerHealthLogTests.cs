@@ -20,7 +20,7 @@ public sealed class WorkerHealthLogTests
     [Fact]
     public void Update_WorkerFailsAndRecovers_LogsEachTransitionOnce()
     {
-        var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
+        using var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
         var silent = CreateHealthyWorker(1) with { Healthy = false, LastHeartbeatUnixMs = NowUnixMs - 30_000 };
         Worker[] workerStates =
         [
@@ -44,7 +44,7 @@ public sealed class WorkerHealthLogTests
     [Fact]
     public void Update_WorkerIsSuspectForAWhile_LogsItOnce()
     {
-        var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
+        using var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
 
         healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { Suspected = true }));
         healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { Suspected = true, LastHeartbeatUnixMs = NowUnixMs - 1 }));
@@ -58,7 +58,7 @@ public sealed class WorkerHealthLogTests
     [Fact]
     public void Update_WorkerKeepsRestarting_WarnsOnce()
     {
-        var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
+        using var healthLog = new WorkerHealthLog(CreateSnapshot(CreateHealthyWorker(1)), time, logger);
 
         healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { LastReturn = new WorkerRestartHistory(2, 0, 0, 0) }));
         healthLog.Update(CreateSnapshot(CreateHealthyWorker(1) with { LastReturn = new WorkerRestartHistory(3, NowUnixMs + 1, 0, 0) }));
@@ -71,7 +71,7 @@ public sealed class WorkerHealthLogTests
     public void Update_ThousandsOfWorkersFail_NamesAFewAndCountsTheRest()
     {
         Worker[] workers = [.. Enumerable.Range(1, 5_000).Select(id => CreateHealthyWorker((ulong)id))];
-        var healthLog = new WorkerHealthLog(CreateSnapshot(workers), time, logger);
+        using var healthLog = new WorkerHealthLog(CreateSnapshot(workers), time, logger);
         var silent = CreateSnapshot([.. workers.Select(worker => worker with { Healthy = false })]);
 
         healthLog.Update(silent);
@@ -81,6 +81,19 @@ public sealed class WorkerHealthLogTests
 
         logger.Lines.Should().HaveCount(WorkerHealthLog.MaxNamedWorkersPerMinute + 1)
             .And.EndWith((LogLevel.Warning, "More workers (4980) changed to silent: see 'vectron-pd workers'"));
+    }
+
+    [Fact]
+    public void Update_AMinuteAfterTheLimitWasReached_NamesWorkersAgain()
+    {
+        Worker[] workers = [.. Enumerable.Range(1, 50).Select(id => CreateHealthyWorker((ulong)id))];
+        using var healthLog = new WorkerHealthLog(CreateSnapshot(workers), time, logger);
+        healthLog.Update(CreateSnapshot([.. workers.Select(worker => worker with { Healthy = worker.Id > 30 })]));
+
+        time.Advance(TimeSpan.FromMinutes(1));
+        healthLog.Update(CreateSnapshot([.. workers.Select(worker => worker with { Healthy = false })]));
+
+        logger.Lines.Should().HaveCount((2 * WorkerHealthLog.MaxNamedWorkersPerMinute) + 1);
     }
 
     [Fact]
