@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -42,7 +43,10 @@ public sealed partial class PlacementDriverClient
         return PictureUpdate.FromResponsesAsync(responses, cancellationToken);
     }
 
-    /// <summary>Returns one snapshot of the cluster, including every write acknowledged before the call.</summary>
+    /// <summary>
+    /// Returns one snapshot of the cluster, including every write acknowledged before the call. If the call itself asks
+    /// for <see cref="Consistency.Local"/>, this is one node's own state instead, which needs no leader.
+    /// </summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
     /// <exception cref="PlacementDriverException">The driver refused the call, or no snapshot arrived before the timeout.</exception>
     public async Task<ClusterPicture> GetPictureAsync(
@@ -51,7 +55,8 @@ public sealed partial class PlacementDriverClient
         var timeout = call?.Timeout ?? options.CallTimeout;
         using var timeoutSource = new CancellationTokenSource(timeout, Time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeoutSource.Token, cancellationToken);
-        var stream = new WatchStream(runner.Nodes, options, Time);
+        var headers = CallMetadata.CreateHeaders(call?.Consistency ?? Consistency.Linearizable, idempotencyKey: "");
+        var stream = new WatchStream(runner.Nodes, options, Time) { Headers = headers };
         try
         {
             var responses = stream.RunAsync(request, linkedSource.Token);

@@ -46,6 +46,22 @@ internal static class CommandExtensions
         return command;
     }
 
+    /// <summary>Returns the exit code and the message for an expected exception; null for any other.</summary>
+    public static (ExitCode Code, string Message)? Explain(Exception failure, ParseResult parsed)
+    {
+        if (MapException(failure) is not { } error)
+        {
+            return null;
+        }
+
+        if (FindTlsHint(failure) is { } tlsHint && !GlobalOptions.UsesTls(parsed))
+        {
+            return (error.Code, error.Message + tlsHint);
+        }
+
+        return error;
+    }
+
     private static ExitCode RunOffline(
         ParseResult parsed, Func<ParseResult, CancellationToken, ExitCode> run, CancellationToken cancellationToken)
     {
@@ -69,6 +85,7 @@ internal static class CommandExtensions
     {
         try
         {
+            GlobalOptions.WarnIfAddressIsEmpty(parsed);
             await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
             WarnIfCertificateExpires(parsed);
             var session = await WorkerReference.ResolveAsync(new Session(parsed, client), cancellationToken);
@@ -78,16 +95,9 @@ internal static class CommandExtensions
         {
             return ExitCode.Interrupted;
         }
-        catch (Exception failure) when (MapException(failure) is { } error)
+        catch (Exception failure) when (Explain(failure, parsed) is { } error)
         {
-            var message = error.Message;
-            var tlsHint = FindTlsHint(failure);
-            if (tlsHint is not null && !GlobalOptions.UsesTls(parsed))
-            {
-                message += tlsHint;
-            }
-
-            CommandOutput.WriteError(message);
+            CommandOutput.WriteError(error.Message);
             return error.Code;
         }
     }

@@ -73,6 +73,7 @@ internal static class CommandTree
             BackupCommand.Build(),
             RestoreCommand.Build(),
             DoctorCommand.Build(),
+            DebugCommand.Build(),
             VerifyCommand.Build(),
             ScrubCommand.Build(),
             PlacementCommand.Build(),

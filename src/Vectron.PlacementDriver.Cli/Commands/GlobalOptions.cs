@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Shared;
 
@@ -69,13 +70,23 @@ internal static class GlobalOptions
     /// <summary>The driver's addresses, from the command line, the environment or the default.</summary>
     public static ImmutableArray<string> GetAddresses(ParseResult parsed)
     {
-        var text = parsed.GetValue(Address) ?? Environment.GetEnvironmentVariable(AddressVariable);
+        var text = GetAddressText(parsed);
         if (string.IsNullOrWhiteSpace(text))
         {
             return [DefaultAddress];
         }
 
         return [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+    }
+
+    /// <summary>Warns if the address is given but empty, as when a script's variable is not set.</summary>
+    public static void WarnIfAddressIsEmpty(ParseResult parsed)
+    {
+        if (GetAddressText(parsed) is { } text && string.IsNullOrWhiteSpace(text))
+        {
+            var source = parsed.GetValue(Address) is null ? AddressVariable : Address.Name;
+            CommandOutput.WriteNote($"warning: {source} is empty, so {DefaultAddress} is used");
+        }
     }
 
     /// <summary>The TLS and identity settings; null for plain text.</summary>
@@ -112,6 +123,9 @@ internal static class GlobalOptions
 
     /// <summary>Whether to write JSON, for scripts.</summary>
     public static bool IsJsonOutput(ParseResult parsed) => parsed.GetValue(Output) == JsonFormat;
+
+    private static string? GetAddressText(ParseResult parsed) =>
+        parsed.GetValue(Address) ?? Environment.GetEnvironmentVariable(AddressVariable);
 
     private static Option<string> CreateFileOption(string name, string description, string variable) => new(name)
     {

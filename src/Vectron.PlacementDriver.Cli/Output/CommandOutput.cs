@@ -32,6 +32,14 @@ internal static class CommandOutput
     /// <summary>Shows a report.</summary>
     public static void Show(Report report, bool asJson) => Show(report, asJson, Console.Out, Terminal.StandardOutput);
 
+    /// <summary>Returns what <see cref="Show(Report, bool)"/> would write to a pipe.</summary>
+    public static string Format(Report report, bool asJson)
+    {
+        using var writer = new StringWriter();
+        Show(report, asJson, writer, Terminal.Create(writer, isRedirected: true));
+        return writer.ToString();
+    }
+
     /// <summary>Shows one of a stream of reports, as a line of JSON.</summary>
     public static void ShowAsJsonLine(Report report) => WriteJson(report, JsonLineOptions, Console.Out);
 

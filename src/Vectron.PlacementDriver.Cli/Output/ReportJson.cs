@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(CertificatesReport))]
 [JsonSerializable(typeof(CollectionsReport))]
+[JsonSerializable(typeof(DebugReport))]
 [JsonSerializable(typeof(DoctorReport))]
 [JsonSerializable(typeof(DryRunReport))]
 [JsonSerializable(typeof(HaproxyConfigReport))]

@@ -39,6 +39,9 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     /// </summary>
     public Action<PlacementDriverException>? OnRefusedAndRetrying { get; init; }
 
+    /// <summary>The headers of each attempt; null for none.</summary>
+    public Metadata? Headers { get; init; }
+
     /// <summary>Watches until cancelled.</summary>
     public async IAsyncEnumerable<WatchResponse> RunAsync(
         WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -52,7 +55,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             lastNodeAddress = node.Address;
             attempts++;
             using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            using var call = node.Watch.Watch(position.Request, cancellationToken: silenceTimeout.Token);
+            using var call = node.Watch.Watch(position.Request, Headers, cancellationToken: silenceTimeout.Token);
             while (await ReadNextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
             {
                 if (!position.TryAdvance(response))

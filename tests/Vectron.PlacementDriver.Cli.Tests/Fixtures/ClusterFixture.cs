@@ -24,6 +24,9 @@ public sealed class ClusterFixture : IAsyncLifetime
     /// <summary>The addresses of all nodes, for --address.</summary>
     public string Addresses => string.Join(',', Nodes.Select(node => node.Addresses.Grpc));
 
+    /// <summary>The HTTP ports of all nodes, for --http-port.</summary>
+    public string HttpPorts => string.Join(',', Nodes.Select(node => node.Addresses.Http.Split(':')[1]));
+
     public async Task InitializeAsync()
     {
         // With the default election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.

@@ -20,7 +20,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
         "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion", "haproxy-config",
         "certs-create-ca", "certs-create-node", "certs-create-worker", "certs-create-gateway", "certs-create-operator",
-        "certs-list", "certs-renew",
+        "certs-list", "certs-renew", "debug",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.
@@ -93,7 +93,9 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
     {
         await CheckTableAndJsonAsync("leader");
         await CheckJsonAsync("members");
-        await CheckTableAndJsonAsync("haproxy-config", "haproxy-config", "--http-port", string.Join(',', cluster.Nodes.Select(node => node.Addresses.Http.Split(':')[1])));
+        await CheckTableAndJsonAsync("haproxy-config", "haproxy-config", "--http-port", cluster.HttpPorts);
+        await CheckTableAsync("debug", "debug", Path.Combine(directory, "1.zip"), "--http-port", cluster.HttpPorts);
+        await CheckJsonAsync("debug", "debug", Path.Combine(directory, "2.zip"), "--http-port", cluster.HttpPorts);
         await CheckTableAndJsonAsync("explain", "explain", "1");
         await CheckTableAndJsonAsync("can-stop", "can-stop", "1");
         ShouldMatchGolden("watch", await ReadFirstLineAsync("watch", "--collection", "docs"));

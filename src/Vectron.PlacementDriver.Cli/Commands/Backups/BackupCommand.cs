@@ -58,68 +58,25 @@ internal static class BackupCommand
     private static async Task<Report> WriteToFileAsync(
         Session session, string path, CancellationToken cancellationToken)
     {
-        ValidateNewFilePath(path);
-
-        // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
-        // name is random to prevent symlink attacks.
-        var temporaryPath = $"{path}.{Path.GetRandomFileName()}.unfinished";
-        var output = new FileStream(temporaryPath, CreateOwnerOnlyFileOptions());
-        try
-        {
-            await using (output)
-            {
-                await DownloadWithProgressAsync(session, output, cancellationToken);
-            }
-
-            // Check throws if the file is damaged, so a damaged file never gets the final name.
-            _ = BackupFile.Check(temporaryPath);
-            File.Move(temporaryPath, path, overwrite: false);
-        }
-        catch
-        {
-            File.Delete(temporaryPath);
-            throw;
-        }
-
-        // The summary of the first check names the temporary file, but the report must name the final file.
-        return new BackupReport(BackupFile.Check(path));
-    }
-
-    private static void ValidateNewFilePath(string path)
-    {
         if (File.Exists(path))
         {
             throw new UsageException($"{path} exists, and backups never overwrite a file");
         }
 
-        if (Directory.Exists(path))
+        using (var file = new PrivateFile(path))
         {
-            throw new UsageException($"{path} cannot be written: it is a folder");
+            await using (var output = file.Create())
+            {
+                await DownloadWithProgressAsync(session, output, cancellationToken);
+            }
+
+            // Check throws if the file is damaged, so a damaged file never gets the final name.
+            _ = BackupFile.Check(file.TemporaryPath);
+            file.Complete();
         }
 
-        var folder = Path.GetDirectoryName(Path.GetFullPath(path));
-        if (!Directory.Exists(folder))
-        {
-            throw new UsageException($"{path} cannot be written: its folder does not exist");
-        }
-    }
-
-    // A backup contains the whole state, so other users of this machine must not read it.
-    private static FileStreamOptions CreateOwnerOnlyFileOptions()
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            Share = FileShare.None,
-            BufferSize = 64 * 1024,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return options;
+        // The summary of the first check names the temporary file, but the report must name the final file.
+        return new BackupReport(BackupFile.Check(path));
     }
 
     // Checks the backup while it is written, because standard output cannot be read back.

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -14,11 +13,12 @@ internal static class DoctorCommand
     /// <summary>Builds the command. The exit code is 7 if an error is found. Warnings alone give exit code 0.</summary>
     public static Command Build() =>
         new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them")
-            .WithReport(BuildReportAsync);
+            .WithReport(async (session, cancellationToken) =>
+                CreateReport(session, await FetchStatusWithHealthAsync(session, cancellationToken)));
 
-    private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
+    /// <summary>Lists the findings of a status, and those about the operator's own certificate.</summary>
+    public static DoctorReport CreateReport(Session session, GetClusterStatusResponse status)
     {
-        var status = await FetchStatusWithHealthAsync(session, cancellationToken);
         var findings = ClusterVerdict.GetFindings(status.Health).Select(DoctorFinding.Of).ToList();
 
         var certificateFile = GlobalOptions.GetSecurity(session.ParseResult)?.CertificateFile;
@@ -34,7 +34,8 @@ internal static class DoctorCommand
         return new DoctorReport([.. findings]);
     }
 
-    private static async Task<GetClusterStatusResponse> FetchStatusWithHealthAsync(
+    /// <summary>Fetches the status with all findings. This works without a leader.</summary>
+    public static async Task<GetClusterStatusResponse> FetchStatusWithHealthAsync(
         Session session, CancellationToken cancellationToken)
     {
         // Without a leader a linearizable read would only time out, but the nodes still report their own status.

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
@@ -19,7 +18,7 @@ internal static class HaproxyConfigCommand
             "haproxy-config",
             "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes");
         return options.AddTo(command).WithReport((session, cancellationToken) =>
-            RunAsync(session, options.GetHttpPorts(session), options.GetProxyOptions(session), cancellationToken));
+            RunAsync(session, HttpPorts.Parse(session), options.GetProxyOptions(session), cancellationToken));
     }
 
     private static async Task<Report> RunAsync(
@@ -117,16 +116,7 @@ internal static class HaproxyConfigCommand
             throw new RefusedException($"node {status.AnsweringNodeId} does not know the members yet: ask another node, or retry once the cluster has formed");
         }
 
-        var isOnePortForAll = httpPorts.Length == 1;
-        if (!isOnePortForAll && httpPorts.Length != members.Length)
-        {
-            throw new UsageException($"--http-port has {httpPorts.Length} ports for {Plural.Of(members.Length, "member")}: give one port, or one for each member");
-        }
-
-        var memberPorts = isOnePortForAll ? Enumerable.Repeat(httpPorts[0], members.Length) : httpPorts;
-        var targets = members.OrderBy(member => member.NodeId).Zip(memberPorts, CreateTarget).ToArray();
-        EnsureDistinctHealthAddresses(targets);
-        return targets;
+        return [.. HttpPorts.Assign(members, httpPorts).Select(node => CreateTarget(node.Member, node.Port))];
     }
 
     private static ProxyTarget CreateTarget(NodeStatus member, int httpPort)
@@ -135,19 +125,5 @@ internal static class HaproxyConfigCommand
             ?? throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: "
                 + "retry a few seconds after it has started, or remove it");
         return new ProxyTarget(member.NodeId, host, port, httpPort);
-    }
-
-    private static void EnsureDistinctHealthAddresses(ProxyTarget[] targets)
-    {
-        foreach (var sameAddress in targets.GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort)))
-        {
-            if (sameAddress.ToArray() is [var first, var second, ..])
-            {
-                throw new UsageException(
-                    $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, "
-                    + $"so port {first.HttpPort} cannot check both: "
-                    + "give --http-port one port for each member, for example 8001,8002,8003");
-            }
-        }
     }
 }

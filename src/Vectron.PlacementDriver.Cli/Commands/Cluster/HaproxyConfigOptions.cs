@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Shared;
 
@@ -36,13 +35,6 @@ internal sealed class HaproxyConfigOptions
         Description = "Keeps the health checks of nodes with TLS on TLS, as a downgrade below 1.5.0 needs",
     };
 
-    private readonly Option<string> httpPorts = new("--http-port")
-    {
-        Description = "The port of the nodes' -http-addr, or one port for each member in the order of their ids",
-        DefaultValueFactory = _ => "8001",
-        HelpName = "port,...",
-    };
-
     private readonly Option<string> listen = new("--listen")
     {
         Description = "The address at which HAProxy accepts clients",
@@ -59,32 +51,12 @@ internal sealed class HaproxyConfigOptions
     /// <summary>Adds the options to a command, and returns it.</summary>
     public Command AddTo(Command command)
     {
-        foreach (var option in new Option[] { client, certificate, ca, tlsChecks, httpPorts, listen, user })
+        foreach (var option in new Option[] { client, certificate, ca, tlsChecks, HttpPorts.Option, listen, user })
         {
             command.Add(option);
         }
 
         return command;
-    }
-
-    /// <summary>Returns the health ports.</summary>
-    /// <exception cref="UsageException">A port is wrong.</exception>
-    public int[] GetHttpPorts(Session session)
-    {
-        var text = session.Get(httpPorts)!;
-        var ports = new List<int>();
-        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
-        {
-            if (!ushort.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var port) || port == 0)
-            {
-                throw new UsageException(
-                    $"--http-port is '{text}', must be one or more ports from 1 to 65535, separated by commas");
-            }
-
-            ports.Add(port);
-        }
-
-        return [.. ports];
     }
 
     /// <summary>Returns the proxy's settings. Its checks use TLS only if the operator has asked for that.</summary>

@@ -1,0 +1,53 @@
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>
+/// A new file that other users of this machine cannot read. It has a temporary name until it is complete, and is
+/// deleted if it never is.
+/// </summary>
+internal sealed class PrivateFile(string path) : IDisposable
+{
+    /// <summary>The path until <see cref="Complete"/>. It is random, to prevent symlink attacks.</summary>
+    public string TemporaryPath { get; } = $"{path}.{Path.GetRandomFileName()}.unfinished";
+
+    /// <summary>Creates the file. Dispose of the stream before <see cref="Complete"/>.</summary>
+    /// <exception cref="UsageException">The path is a folder, or its folder does not exist.</exception>
+    public FileStream Create()
+    {
+        if (Directory.Exists(path))
+        {
+            throw new UsageException($"{path} cannot be written: it is a folder");
+        }
+
+        if (!Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
+        {
+            throw new UsageException($"{path} cannot be written: its folder does not exist");
+        }
+
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = FileShare.None,
+            BufferSize = 64 * 1024,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new FileStream(TemporaryPath, options);
+    }
+
+    /// <summary>Gives the file its name.</summary>
+    /// <exception cref="IOException">A file of that name exists.</exception>
+    public void Complete() => File.Move(TemporaryPath, path, overwrite: false);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        if (File.Exists(TemporaryPath))
+        {
+            File.Delete(TemporaryPath);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Debugging;
+
+/// <summary>Reads the nodes' metrics, with the certificate or token that the calls to the driver use.</summary>
+internal sealed class MetricsClient : IDisposable
+{
+    // A wrong port may lead to a server whose answer never ends.
+    private const int MaxResponseBytes = 64 * 1024 * 1024;
+
+    private readonly HttpClient client;
+    private readonly string scheme;
+
+    /// <summary>Creates the client.</summary>
+    /// <param name="security">The files of TLS, which are known to be valid; null for plain text.</param>
+    /// <param name="timeout">The time for each node.</param>
+    public MetricsClient(ClientSecurity? security, TimeSpan timeout)
+    {
+        scheme = security is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps;
+        client = new HttpClient(CreateHandler(security))
+        {
+            Timeout = timeout,
+            MaxResponseContentBufferSize = MaxResponseBytes,
+        };
+        if (security?.TokenFile is { } tokenFile)
+        {
+            client.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(tokenFile).Trim());
+        }
+    }
+
+    /// <summary>Asks a node once.</summary>
+    /// <exception cref="HttpRequestException">The node gave no metrics. The message says why.</exception>
+    public async Task<string> ReadAsync(string host, int port, CancellationToken cancellationToken)
+    {
+        var url = new UriBuilder(scheme, host, port, "metrics").Uri;
+        try
+        {
+            var text = await client.GetStringAsync(url, cancellationToken);
+
+            // Whatever else listens on that port does not belong in a bug report.
+            return text.Contains("vectron_pd_", StringComparison.Ordinal)
+                ? text
+                : throw new HttpRequestException("the answer is not a node's metrics; check --http-port");
+        }
+        catch (HttpRequestException failure)
+        {
+            throw new HttpRequestException($"{url}: {failure.GetBaseException().Message}", failure);
+        }
+        catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new HttpRequestException($"{url}: no answer within {client.Timeout.TotalSeconds:0.###} s", failure);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => client.Dispose();
+
+    private static SocketsHttpHandler CreateHandler(ClientSecurity? security) => new()
+    {
+        ConnectCallback = Dialer.DialAsync,
+        UseProxy = false,
+        AllowAutoRedirect = false,
+        SslOptions = security is null ? new() : CreateTlsOptions(security),
+    };
+
+    private static SslClientAuthenticationOptions CreateTlsOptions(ClientSecurity security)
+    {
+        var trust = TlsConnector.CreateOfflinePolicy();
+        trust.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
+        var options = new SslClientAuthenticationOptions { CertificateChainPolicy = trust };
+        if (security is { CertificateFile: { } certificateFile, KeyFile: { } keyFile })
+        {
+            var certificates = PemFile.Read(certificateFile);
+            var issuers = new X509Certificate2Collection(trust.CustomTrustStore);
+            issuers.ImportFromPem(certificates);
+            var leaf = X509Certificate2.CreateFromPem(certificates, PemFile.Read(keyFile));
+            options.ClientCertificateContext = SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+        }
+
+        return options;
+    }
+}
