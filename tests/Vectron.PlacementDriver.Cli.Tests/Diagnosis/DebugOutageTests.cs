@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
@@ -14,15 +16,14 @@ public sealed class DebugOutageTests : IDisposable
 
     public void Dispose() => file.Dispose();
 
-    [LinuxFact("sends signals")]
+    [Fact]
     public async Task WithoutAMajority_TheLastNodesStateIsSaved_AndWhatIsMissingIsListed()
     {
         await using var cluster = await ProcessCluster.StartAsync(3);
         await cluster.EnrollWorkerAsync(cluster.Nodes[2]);
-        await cluster.Nodes[0].KillAsync();
-        cluster.Nodes[1].SendSignal(Signals.Stop);
+        await Task.WhenAll(cluster.Nodes.Take(2).Select(node => node.KillAsync()));
 
-        var run = await InProcessCli.RunAsync(file.GetArguments(cluster.Nodes));
+        var run = await InProcessCli.RunAsync([.. file.GetArguments(cluster.Nodes), "--timeout", "20s"]);
 
         run.ExitCode.Should().Be(0, run.ToString());
         var entries = file.Read();
@@ -30,13 +31,22 @@ public sealed class DebugOutageTests : IDisposable
         entries["status.txt"].Should().Contain("unavailable");
         entries["workers.json"].Should().Contain("raftAddress");
         entries["README.txt"].Should().ContainAll("missing metrics/node-1", "missing metrics/node-2", "outdated");
+    }
 
-        file.Folder.GetFiles().Single().Delete();
-        await Task.WhenAll(cluster.Nodes.Skip(1).Select(node => node.KillAsync()));
-        run = await InProcessCli.RunAsync([.. file.GetArguments(cluster.Nodes), "--timeout", "1s"]);
+    [Fact]
+    public async Task NodeThatHangs_IsNotAwaited_AndTheFileSaysWhyItIsEmpty()
+    {
+        using var node = new TcpListener(IPAddress.Loopback, 0);
+        node.Start();
+        var port = ((IPEndPoint)node.LocalEndpoint).Port;
+
+        var run = await InProcessCli.RunAsync(
+            "debug", file.FullPath, "--address", $"127.0.0.1:{port}", "--http-port", $"{port}", "--timeout", "1s");
 
         run.ExitCode.Should().Be((int)ExitCode.Unreachable);
-        file.Read().Keys.Should().BeEquivalentTo("README.txt", "versions.txt");
+        var entries = file.Read();
+        entries.Keys.Should().BeEquivalentTo("README.txt", "versions.txt");
+        entries["README.txt"].Should().ContainAll("missing status", "missing metrics/address-1");
     }
 
     [Fact]
