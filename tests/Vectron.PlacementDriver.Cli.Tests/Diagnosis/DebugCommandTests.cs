@@ -99,7 +99,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
             return context.Response.WriteAsync(body);
         });
         await server.StartAsync();
-        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.PermissionDenied, "only for operators");
+        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.PermissionDenied, "operators only");
 
         var run = await InProcessCli.RunAsync(
             "debug", file.FullPath, "--address", node.Address, "--http-port", $"{httpPort}", "--timeout", "50s");
@@ -107,7 +107,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
         run.ExitCode.Should().Be((int)ExitCode.Forbidden);
         requests.Should().Be(1);
         var entries = file.Read();
-        entries["README.txt"].Should().Match("*missing status, doctor*: only for operators*").And.Contain(outcome);
+        entries["README.txt"].Should().Match("*missing status, doctor*: operators only*").And.Contain(outcome);
         entries.ContainsValue(body).Should().Be(outcome.StartsWith("saved", StringComparison.Ordinal));
     }
 }
