@@ -15,7 +15,8 @@ internal sealed class NodeDescriber(
     private readonly Volume disk = new(options.DataDirectory);
     private readonly long heapLimitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     private readonly ThreadPoolProbe threadPool = new(options.Timings.SlowWriteThreshold, time);
-    private readonly OverloadMonitor overload = new(ResourceUsage.Measure, time, logger);
+    private readonly OverloadMonitor overload =
+        new(ResourceUsage.Measure, time, logger, options.DescribeHeaviestCallers);
 
     /// <summary>Builds this node's status response.</summary>
     public DescribeResponse DescribeThisNode()

@@ -315,7 +315,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", what: reads}
             exp_annotations:
               summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
-              description: "Find the client that causes the load, or give the nodes faster machines."
+              description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
               runbook_url: docs/troubleshooting.md#vectronoverloaded
 
   - name: shards with fewer live replicas than asked for

@@ -124,7 +124,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} {{ $labels.what }} a second: it cannot keep up"
-          description: "Find the client that causes the load, or give the nodes faster machines."
+          description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
           runbook_url: docs/troubleshooting.md#vectronoverloaded
 
       - alert: VectronCallsFailing
