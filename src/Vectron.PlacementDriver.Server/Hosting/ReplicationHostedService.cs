@@ -62,7 +62,7 @@ internal sealed partial class ReplicationHostedService(
 
     private static partial class Log
     {
-        [LoggerMessage(3030, LogLevel.Critical, "The Raft log, the state machine or a loop failed; the process is exiting")]
+        [LoggerMessage(3030, LogLevel.Critical, "The log, the state machine or a loop failed; the process is exiting")]
         public static partial void Broken(ILogger logger, Exception reason);
     }
 }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Memory;
 
-/// <summary>Recognizes and describes a failure for lack of memory. Such a failure says nothing about the data.</summary>
+/// <summary>Recognizes and describes a failure for lack of memory, which says nothing about the data.</summary>
 internal static class LackOfMemory
 {
     /// <summary>The most that the heap may take: 75 % of a container's memory, or else all of the machine's.</summary>

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Memory;
 
 /// <summary>
-/// Ends the process when its heap is exhausted. Any thread can be the one that finds no memory, and libraries catch that
+/// Ends the process when its heap is exhausted. That can hit any thread, and libraries catch the
 /// exception. A node would then stay without its listener, its timers or Raft, and still pass <c>/healthz</c>.
 /// </summary>
 /// <remarks>The watchdog has its own thread, which allocates nothing.</remarks>

@@ -17,7 +17,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Planning reads one snapshot and runs concurrently with the state machine. Each proposal includes the epochs that it
 /// is based on, and is checked again when it is applied.
 /// </remarks>
-internal sealed class MoveScheduler(IReplicationHost replication, GrowthGuard growth, TimeProvider time) : IScheduledTask
+internal sealed class MoveScheduler(IReplicationHost replication, GrowthGuard growth, TimeProvider time)
+    : IScheduledTask
 {
     // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
     // number of shards. Repairs, drains and other urgent moves are still planned at each check, and some changes

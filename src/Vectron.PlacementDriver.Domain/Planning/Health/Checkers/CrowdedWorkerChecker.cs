@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Warns of workers that have many replicas for their cores. Even an idle replica costs processor time.</summary>
+/// <summary>Warns of workers that have many replicas for their cores. Even idle ones cost processor time.</summary>
 internal sealed class CrowdedWorkerChecker : ClusterChecker
 {
     // An idle replica costs Vectron's worker about a thousandth of a core, so these take a quarter of it.
