@@ -29,8 +29,9 @@ public sealed class BareUserTests
         try
         {
             using var client = new HttpClient(authority.CreateHttpHandler(clientCertificate: null));
+            var readiness = new Uri($"https://{web}/readyz");
             await Eventually.TrueAsync(
-                async () => node.HasExited || await client.GetStringAsync(new Uri($"https://{web}/readyz")) == "ready\n",
+                async () => node.HasExited || await client.GetStringAsync(readiness) == "ready\n",
                 () => "the node should become ready");
 
             node.HasExited.Should().BeFalse();

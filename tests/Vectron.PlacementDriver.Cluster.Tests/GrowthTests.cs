@@ -15,7 +15,8 @@ public sealed class GrowthTests : IAsyncLifetime
     private const int WorkerCount = 24;
 
     private readonly ProcessCluster cluster = ProcessCluster.Create(
-        3, "-shards-per-collection", "256", "-unhealthy-after", "30m", "-down-after", "40m", "-first-routes-wait", "0s");
+        3, "-shards-per-collection", "256", "-unhealthy-after", "30m", "-down-after", "40m",
+        "-first-routes-wait", "0s");
 
     // The JSON of each worker's latest assignment list.
     private readonly ConcurrentDictionary<string, string> lists = new(StringComparer.Ordinal);

@@ -82,8 +82,8 @@ public sealed class LimitTests
         cluster.Apply(creation).IsAccepted.Should().BeTrue();
 
         var finding = cluster.Current.GetFinding("worker-crowded");
-        finding?.DegradesCluster.Should().BeFalse();
         (finding is not null).Should().Be(isCrowded);
+        (finding is { DegradesCluster: true }).Should().BeFalse();
         ChangeWarnings.Of(creation, cluster.Current, cluster.Current)
             .Any(warning => warning.Contains("500 replicas on 2 cores", StringComparison.Ordinal))
             .Should().Be(isCrowded);

@@ -19,5 +19,5 @@ internal static class SilenceAdvice
     private const int ManyShards = 32;
 
     /// <summary>Whether a worker's last heartbeat points to an overload as the cause of its silence.</summary>
-    public static bool HadManyShardsToStart(Worker worker) => worker.StoppedShards.Length >= ManyShards;
+    public static bool HadManyShardsToStart(Worker worker) => worker.StoppedShardCount >= ManyShards;
 }

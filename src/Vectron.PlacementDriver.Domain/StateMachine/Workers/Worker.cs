@@ -311,6 +311,9 @@ public sealed partial record Worker
     /// <summary>The <see cref="Shards"/> as an array, for code that reads all of them.</summary>
     internal ImmutableArray<ulong> ShardIds => shards.Ascending;
 
+    /// <summary>How many of its shards the worker's last heartbeat lacked.</summary>
+    internal int StoppedShardCount => StoppedShards.Length;
+
     /// <summary>Whether a shard is among the <see cref="ShardIds"/>.</summary>
     internal bool Hosts(ulong shardId) => ShardIds.AsSpan().BinarySearch(shardId) >= 0;
 

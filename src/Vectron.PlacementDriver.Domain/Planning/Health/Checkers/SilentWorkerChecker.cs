@@ -64,7 +64,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 
         var replicas = Plural.Of(worker.Shards.Count, "replica");
         return SilenceAdvice.HadManyShardsToStart(worker)
-            ? InvariantText.Of($"{replicas}, of which it had yet to start {worker.StoppedShards.Length}")
+            ? InvariantText.Of($"{replicas}, of which it had yet to start {worker.StoppedShardCount}")
             : replicas;
     }
 
