@@ -21,7 +21,9 @@ internal sealed partial class BackupService(
 {
     // A backup keeps a buffer of twice this size while it waits for its next turn.
     private const int PartBytes = 16 * 1024;
-    private const int MaxMessageBytes = 256 * 1024;
+    private const int BytesPerTurn = 256 * 1024;
+
+    private static readonly WriteOptions WithoutFlush = new(WriteFlags.BufferHint);
 
     /// <inheritdoc/>
     public override async Task TakeBackup(
@@ -42,21 +44,35 @@ internal sealed partial class BackupService(
             LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
         }
 
-        await SendAndTakeTurnAsync(new TakeBackupResponse { Description = description });
-        foreach (var part in SnapshotCodec.Encode(snapshot, formatLevel, PartBytes))
+        await read.SendAsync(responseStream, new TakeBackupResponse { Description = description }, cancellationToken);
+        await read.TakeTurnAsync(cancellationToken);
+        var bufferedBytes = 0;
+        foreach (var part in SnapshotCodec.Encode(snapshot, formatLevel, PartBytes).SelectMany(SplitLongPart))
         {
-            // A long line makes a long part, which clients might not accept as one message.
-            for (var start = 0; start < part.Length; start += MaxMessageBytes)
+            bufferedBytes += part.Length;
+            var endsTurn = bufferedBytes >= BytesPerTurn;
+            responseStream.WriteOptions = endsTurn ? null : WithoutFlush;
+            var write = responseStream.WriteAsync(
+                new TakeBackupResponse { Data = UnsafeByteOperations.UnsafeWrap(part) }, cancellationToken);
+            if (!endsTurn)
             {
-                var data = part[start..Math.Min(part.Length, start + MaxMessageBytes)];
-                await SendAndTakeTurnAsync(new TakeBackupResponse { Data = UnsafeByteOperations.UnsafeWrap(data) });
+                // Without a flush, a write does not wait for the reader.
+                await write;
+                continue;
             }
-        }
 
-        async Task SendAndTakeTurnAsync(TakeBackupResponse message)
-        {
-            await read.SendAsync(responseStream, message, cancellationToken);
+            await read.SendAsync(write, bufferedBytes);
             await read.TakeTurnAsync(cancellationToken);
+            bufferedBytes = 0;
+        }
+    }
+
+    // A long line makes a long part, which clients might not accept as one message.
+    private static IEnumerable<ReadOnlyMemory<byte>> SplitLongPart(ReadOnlyMemory<byte> part)
+    {
+        for (var start = 0; start < part.Length; start += BytesPerTurn)
+        {
+            yield return part[start..Math.Min(part.Length, start + BytesPerTurn)];
         }
     }
 

@@ -59,12 +59,21 @@ internal static class DiagnosticsSetup
         var read = context.RequestServices.GetRequiredService<LargeReadMiddleware>().Begin(context)!;
         await read.TakeTurnAsync(context.RequestAborted);
 
-        // The exporter has collected everything when it begins to write, and may then wait for the reader.
-        context.Response.OnStarting(() =>
+        // The exporter waits for its earlier readers before it collects, so it must never write to a client directly.
+        var body = context.Response.Body;
+        using var text = new MemoryStream();
+        context.Response.Body = text;
+        try
         {
-            read.EndTurn();
-            return Task.CompletedTask;
-        });
-        await next(context);
+            await next(context);
+            await context.Response.BodyWriter.FlushAsync(CancellationToken.None);
+        }
+        finally
+        {
+            context.Response.Body = body;
+        }
+
+        var write = body.WriteAsync(text.GetBuffer().AsMemory(0, (int)text.Length), context.RequestAborted);
+        await read.SendAsync(write.AsTask(), text.Length);
     }
 }

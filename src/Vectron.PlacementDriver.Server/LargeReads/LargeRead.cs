@@ -36,6 +36,9 @@ internal sealed class LargeRead(
     // A reader that takes longer for one write has stalled, and no longer holds up the others.
     private static readonly TimeSpan StallTime = TimeSpan.FromMilliseconds(500);
 
+    // Slow readers must not hold up the others for long either, even if they keep reading.
+    private static readonly TimeSpan MaxSendingTime = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
 
     private readonly string method = HeavyCallers.GetMethod(context);
@@ -43,6 +46,7 @@ internal sealed class LargeRead(
 
     // What this call has added to the scheduler's bytes.
     private long sendingBytes;
+    private long sendingSinceTimestamp;
 
     private (PipeWriter Output, ImmutableArray<byte[]> Parts)? sharedAnswer;
 
@@ -164,6 +168,11 @@ internal sealed class LargeRead(
     // stream is then reset.
     private async Task<bool> FlushChunkAsync(PipeWriter output)
     {
+        if (TimeProvider.System.GetElapsedTime(sendingSinceTimestamp) > MaxSendingTime)
+        {
+            EndSending();
+        }
+
         var bytes = output.UnflushedBytes;
         await WaitForReaderAsync(output.FlushAsync().AsTask(), bytes);
         if (!context.RequestAborted.IsCancellationRequested)
@@ -179,6 +188,7 @@ internal sealed class LargeRead(
     {
         // The bytes must count before the next turn can begin.
         sendingBytes = Math.Max(bufferedBytes, MinSendingBytes);
+        sendingSinceTimestamp = TimeProvider.System.GetTimestamp();
         turns.AddSendingBytes(sendingBytes);
         EndTurn(answerBytes);
     }

@@ -8,11 +8,14 @@ namespace Vectron.PlacementDriver.Server.LargeReads;
 /// </summary>
 internal sealed class LargeReadMiddleware(HeavyCallers heavyCallers, StalledReaders stalledReaders) : IDisposable
 {
-    /// <summary>The turns of all large reads. They measure real work, so they follow the real clock.</summary>
-    public TurnScheduler Turns { get; } = new(Math.Max(0.5, Environment.ProcessorCount / 4.0), TimeProvider.System);
+    // Routes must not wait behind a flood of other reads.
+    private readonly TurnScheduler routeTurns = CreateScheduler();
+
+    /// <summary>The turns of all large reads but routes.</summary>
+    public TurnScheduler Turns { get; } = CreateScheduler();
 
     /// <summary>Makes a call a large read, unless it is one already. Null for a call within this process.</summary>
-    public LargeRead? Begin(HttpContext context)
+    public LargeRead? Begin(HttpContext context, bool isRoute = false)
     {
         if (Find(context) is { } known)
         {
@@ -24,7 +27,7 @@ internal sealed class LargeReadMiddleware(HeavyCallers heavyCallers, StalledRead
             return null;
         }
 
-        var read = new LargeRead(context, connection, Turns, stalledReaders, heavyCallers);
+        var read = new LargeRead(context, connection, isRoute ? routeTurns : Turns, stalledReaders, heavyCallers);
         context.Features.Set(read);
         return read;
     }
@@ -35,22 +38,30 @@ internal sealed class LargeReadMiddleware(HeavyCallers heavyCallers, StalledRead
         try
         {
             await next(context);
+            heavyCallers.Count(context);
+            if (Find(context) is { } read)
+            {
+                await read.FinishAsync();
+            }
         }
         catch
         {
+            // A turn that is not ended would hold up all large reads for good.
             Find(context)?.EndTurn();
             throw;
-        }
-
-        heavyCallers.Count(context);
-        if (Find(context) is { } read)
-        {
-            await read.FinishAsync();
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => Turns.Dispose();
+    public void Dispose()
+    {
+        Turns.Dispose();
+        routeTurns.Dispose();
+    }
+
+    // Turns measure real work, so they follow the real clock.
+    private static TurnScheduler CreateScheduler() =>
+        new(cores: Math.Max(0.5, Environment.ProcessorCount / 4.0), TimeProvider.System);
 
     private static LargeRead? Find(HttpContext context) => (LargeRead?)context.Features[typeof(LargeRead)];
 }

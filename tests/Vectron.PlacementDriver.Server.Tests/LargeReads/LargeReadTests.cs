@@ -19,7 +19,6 @@ public sealed class LargeReadTests : ServiceFixture
     [Theory]
     [InlineData("ListWorkers")]
     [InlineData("ListCollections")]
-    [InlineData("routes of a large collection")]
     [InlineData("GetClusterStatus")]
     [InlineData("DescribeWorkers")]
     [InlineData("Watch")]
@@ -38,6 +37,7 @@ public sealed class LargeReadTests : ServiceFixture
         await Eventually.TrueAsync(() => LargeReads.Turns.WaitingCount == 1);
         (await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" })).Ok.Should().BeTrue();
         (await GetRoutesAsync("small")).Shards.Should().NotBeEmpty();
+        (await GetRoutesAsync("large")).Shards.Should().HaveCount(300);
         waiting.IsCompleted.Should().BeFalse();
 
         LargeReads.Turns.AddSendingBytes(-TurnScheduler.MaxSendingBytes);
@@ -106,7 +106,6 @@ public sealed class LargeReadTests : ServiceFixture
     {
         "ListWorkers" => Client.ListWorkersAsync(new()).ResponseAsync,
         "ListCollections" => Client.ListCollectionsAsync(new()).ResponseAsync,
-        "routes of a large collection" => GetRoutesAsync("large"),
         "GetClusterStatus" =>
             new ClusterService.ClusterServiceClient(Server.Channel).GetClusterStatusAsync(new()).ResponseAsync,
         "DescribeWorkers" =>
