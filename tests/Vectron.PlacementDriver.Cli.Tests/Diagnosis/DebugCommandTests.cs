@@ -33,7 +33,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
         entries["settings.json"].Should().Be((await cluster.RunAsync("settings", "get", "-o", "json")).Output);
         entries["workers.txt"].Should().ContainAll("worker-4:9190", "worker-4:9191");
         entries["versions.txt"].Should().MatchRegex(@"vectron-pd: \d+\.\d+").And.MatchRegex(@"node 3: \d+\.\d+");
-        entries["metrics/node-3.txt"].Should().Contain("vectron_pd_feature_level");
+        entries["metrics/node-3.txt"].Should().ContainAll("service_instance_id=\"1/3\"", "vectron_pd_");
         entries["README.txt"].Should().NotContain(file.Folder.Name);
     }
 
