@@ -9,7 +9,8 @@ internal static class CertificateExpiry
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
     public const string NodeAdvice =
-        "replace the node's certificate and key now, and the CA certificate if that is expiring: the node loads the new files within a second, without a restart";
+        "replace the node's certificate and key now, and the CA certificate if that is expiring or wrong: "
+        + "the node loads the new files within a second, without a restart";
 
     /// <summary>The advice if an authority expires before the certificates that it has signed.</summary>
     public const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "
