@@ -75,6 +75,11 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
         {
             return new ReadinessFailure($"a linearizable read took longer than {ReadTimeout.TotalSeconds} s");
         }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // Replication ends its waiting reads when it stops.
+            return new ReadinessFailure("the node is stopping");
+        }
     }
 
     private sealed record SharedRead(long StartTimestamp);

@@ -41,6 +41,14 @@ public static class NodeLog
             return null;
         }
 
+        // A release logs this if it stops while its readiness check waits for a read.
+        var isCancelledCheck = Get("@m").StartsWith("Health check ", StringComparison.Ordinal)
+            && Get("@x").StartsWith("System.Threading.Tasks.TaskCanceledException", StringComparison.Ordinal);
+        if (isReleased && isCancelledCheck)
+        {
+            return null;
+        }
+
         return $"{Get("@l")}: {Get("@m")} {Get("@x")}".TrimEnd();
 
         string Get(string name) => entry.RootElement.TryGetProperty(name, out var value) ? value.GetString()! : "";
