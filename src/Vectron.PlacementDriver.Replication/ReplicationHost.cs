@@ -97,8 +97,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public string Incarnation => node.Local.Identity.Incarnation.ToString("N");
 
     /// <summary>
-    /// Completes with the error if the log or the state machine fails. The process must then exit, because nothing that
-    /// this host reports can be trusted.
+    /// Completes with the error if the log, the state machine or a loop fails. The process must then exit, because
+    /// nothing that this host reports can be trusted.
     /// </summary>
     public Task<Exception> Failure => node.Failure;
 
@@ -143,6 +143,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         ReplicationMetrics.PublishInitialValues();
         await node.StartAsync(cancellationToken);
         batcher.Start();
+        node.Loops.Start(nameof(ProposalBatcher), batcher.MonitorAsync);
         node.Loops.Start(nameof(StateComparison), comparison.RunAsync);
         node.Loops.Start(nameof(WipedMemberMonitor), wipedMemberMonitor.RunAsync);
         node.Loops.Start(nameof(UnreachableLeaderMonitor), unreachableLeader.RunAsync);

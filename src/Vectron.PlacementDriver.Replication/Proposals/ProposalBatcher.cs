@@ -53,6 +53,9 @@ internal sealed partial class ProposalBatcher(
 
     public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
 
+    /// <summary>Waits until the send loop ends, and throws if it fails. No write could succeed after that.</summary>
+    public Task MonitorAsync(CancellationToken cancellationToken) => sendLoop.WaitAsync(cancellationToken);
+
     /// <summary>
     /// Finishes the waiting proposals, then stops. Proposals that are still waiting when the token is cancelled are
     /// refused.
@@ -170,11 +173,11 @@ internal sealed partial class ProposalBatcher(
     private async Task SendAndReleaseSlotAsync(
         List<PendingProposal> batch, SemaphoreSlim slot, CancellationToken cancellationToken)
     {
-        ReplicationMetrics.BatchSize.Record(batch.Count);
-        ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedTimestamp).TotalSeconds);
-        using var span = BatchTrace.Start(batch);
         try
         {
+            ReplicationMetrics.BatchSize.Record(batch.Count);
+            ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedTimestamp).TotalSeconds);
+            using var span = BatchTrace.Start(batch);
             while (batch.Count > 0)
             {
                 var result = await router.SendAsync(batch, cancellationToken);

@@ -1,7 +1,9 @@
 using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Members;
+using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
@@ -75,6 +77,27 @@ public sealed class NodeStopTests : IDisposable
         failure.Message.Should().Contain(nameof(LostFileMonitor)).And.Contain(FailingLoopClock.Reason);
         host.Role.Should().Be(RaftRole.Stopped);
         await host.DisposeAsync();
+        await ReopenAsync();
+    }
+
+    [Fact]
+    public async Task SendLoop_ThatFails_FailsTheNode()
+    {
+        var clock = new FailingLoopClock(nameof(ProposalBatcher)) { FailsAtOnce = true };
+        var host = ReplicationHost.Open(Options, log, clock);
+
+        // The loop needs a timer only when more batches are waiting than may be in flight.
+        for (var i = 0; i < 400; i++)
+        {
+            var creation = new CreateCollection($"docs-{i}", 4, Distance.Dot);
+            _ = host.ProposeAsync(creation, key: null, DateTime.MaxValue, CancellationToken.None);
+        }
+
+        await host.StartAsync(CancellationToken.None);
+
+        var failure = await host.Failure.WaitAsync(TestWait.Timeout);
+        failure.Message.Should().Contain(nameof(ProposalBatcher)).And.Contain(FailingLoopClock.Reason);
+        await Assert.ThrowsAsync<RpcException>(() => host.DisposeAsync().AsTask());
         await ReopenAsync();
     }
 
