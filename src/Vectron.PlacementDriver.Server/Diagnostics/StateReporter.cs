@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
@@ -5,15 +6,11 @@ using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>
-/// Builds the response for <c>/debug/state</c>. The state hash is computed by one caller at a time, and cached until
-/// the state changes.
-/// </summary>
+/// <summary>Builds the response for <c>/debug/state</c>.</summary>
 internal sealed class StateReporter(IReplicationHost replication, HeavyCallers heavyCallers)
 {
-    private readonly Lock sync = new();
-    private PlacementSnapshot? hashedSnapshot;
-    private string cachedHash = "";
+    // The table is weak, so that one request does not keep its state in memory until the next.
+    private readonly ConditionalWeakTable<PlacementSnapshot, string> hashes = [];
 
     /// <summary>Describes this node and its current state.</summary>
     public StateDescription Describe()
@@ -38,21 +35,7 @@ internal sealed class StateReporter(IReplicationHost replication, HeavyCallers h
             Collections: snapshot.Collections.Count,
             Shards: snapshot.Shards.Count,
             WaitingFor: status.WaitingFor,
-            StateHash: GetOrComputeHash(snapshot),
+            StateHash: hashes.GetValue(snapshot, static state => StateHash.Of(state).Hash),
             HeaviestCallers: heavyCallers.Describe());
-    }
-
-    private string GetOrComputeHash(PlacementSnapshot snapshot)
-    {
-        lock (sync)
-        {
-            if (!ReferenceEquals(hashedSnapshot, snapshot))
-            {
-                cachedHash = StateHash.Of(snapshot).Hash;
-                hashedSnapshot = snapshot;
-            }
-
-            return cachedHash;
-        }
     }
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Health;
 /// Shares one health report between the API, the page and the metrics. Building a report scans the whole state, so
 /// reports are built on demand and by one caller at a time.
 /// </summary>
-internal sealed class HealthReportCache(TimeProvider time)
+internal sealed class HealthReportCache(TimeProvider time) : IDisposable
 {
     // GetRecent reuses a report until it expires. A report's lifetime is the time that it took to build, multiplied by
     // this factor. This limits the time spent building reports to 5% of one core.
@@ -17,6 +17,9 @@ internal sealed class HealthReportCache(TimeProvider time)
 
     private readonly Lock sync = new();
     private Entry? latest;
+
+    // A report keeps its whole state in memory, and the next caller may come days later. So this timer drops it.
+    private ITimer? dropTimer;
 
     /// <summary>Returns the health report for exactly this snapshot.</summary>
     public EvaluatedState GetOrCreate(PlacementSnapshot snapshot)
@@ -37,6 +40,8 @@ internal sealed class HealthReportCache(TimeProvider time)
             }
 
             latest = new Entry(evaluated, time.GetTimestamp(), lifetime);
+            dropTimer?.Dispose();
+            dropTimer = time.CreateTimer(_ => Drop(), state: null, MaxLifetime, Timeout.InfiniteTimeSpan);
             return evaluated;
         }
     }
@@ -55,6 +60,18 @@ internal sealed class HealthReportCache(TimeProvider time)
             }
 
             return GetOrCreate(snapshot);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => Drop();
+
+    private void Drop()
+    {
+        lock (sync)
+        {
+            dropTimer?.Dispose();
+            latest = null;
         }
     }
 

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Vectron.PlacementDriver.Replication;
@@ -37,8 +38,8 @@ internal sealed class PageFeed(
 
     private readonly Lock sync = new();
 
-    // The state that all browsers are sent. GetCurrentState replaces it, under the lock, for each new health report.
-    private PageState? sharedState;
+    // Browsers share the state of each health report. The table is weak, so that it keeps nothing once they have left.
+    private readonly ConditionalWeakTable<EvaluatedState, PageState> sharedStates = [];
     private int browserCount;
 
     /// <summary>Serves one browser until it disconnects or the node stops.</summary>
@@ -97,12 +98,7 @@ internal sealed class PageFeed(
         lock (sync)
         {
             var stateWithHealth = healthReports.GetRecent(replication.Current);
-            if (sharedState is null || sharedState.Source != stateWithHealth)
-            {
-                sharedState = new PageState(stateWithHealth);
-            }
-
-            return sharedState;
+            return sharedStates.GetValue(stateWithHealth, static source => new PageState(source));
         }
     }
 

@@ -15,7 +15,7 @@ public sealed class HealthReportCacheTests
     [Fact]
     public void GetOrCreate_EvaluatesEachSnapshotOnce()
     {
-        var cache = new HealthReportCache(time);
+        using var cache = new HealthReportCache(time);
 
         cache.GetOrCreate(FirstSnapshot).Should().BeSameAs(cache.GetOrCreate(FirstSnapshot));
         cache.GetOrCreate(SecondSnapshot).Snapshot.Should().BeSameAs(SecondSnapshot);
@@ -24,7 +24,7 @@ public sealed class HealthReportCacheTests
     [Fact]
     public void GetRecent_ReusesAnExpensiveReportForALimitedTime()
     {
-        var cache = new HealthReportCache(time);
+        using var cache = new HealthReportCache(time);
         var firstReport = cache.GetRecent(FirstSnapshot);
 
         cache.GetRecent(SecondSnapshot).Should().BeSameAs(firstReport);
