@@ -16,4 +16,13 @@ MemoryWatchdog.Start(isOfflineCommand ? MemoryWatchdog.CommandGracePeriod : Memo
 HomeDirectory.EnsureKnown();
 PrivateFiles.RestrictNewFiles();
 using var output = Console.OpenStandardOutput();
-return (int)await EntryPoint.RunAsync(args, Console.Out, output, Console.Error);
+try
+{
+    return (int)await EntryPoint.RunAsync(args, Console.Out, output, Console.Error);
+}
+catch (Exception failure)
+{
+    // Reporting a lack of memory can run out of memory too, and the runtime would then abort the process.
+    _ = MemoryWatchdog.ExitIfOutOfMemory(failure);
+    throw;
+}

@@ -31,13 +31,11 @@ internal static class MemoryWatchdog
         var lastLine = LackOfMemory.LastLine;
         var exhausted = Exhausted;
         AppDomain.CurrentDomain.FirstChanceException += OnException;
-        AppDomain.CurrentDomain.UnhandledException += (_, unhandled) =>
-        {
-            if (LackOfMemory.IsCauseOf(unhandled.ExceptionObject as Exception))
-            {
-                FatalExit.Now(lastLine);
-            }
-        };
+
+        // The handler runs before the runtime allocates anything, but only the event covers the main thread.
+        ExceptionHandling.SetUnhandledExceptionHandler(ExitIfOutOfMemory);
+        AppDomain.CurrentDomain.UnhandledException +=
+            (_, unhandled) => ExitIfOutOfMemory(unhandled.ExceptionObject as Exception);
         new Thread(Watch) { IsBackground = true, Name = "Memory watchdog" }.Start();
 
         void Watch()
@@ -47,6 +45,17 @@ internal static class MemoryWatchdog
             _ = neverSet.WaitOne(gracePeriod);
             FatalExit.Now(lastLine);
         }
+    }
+
+    /// <summary>Ends the process if a failure is for lack of memory. Otherwise returns false.</summary>
+    public static bool ExitIfOutOfMemory(Exception? failure)
+    {
+        if (LackOfMemory.IsCauseOf(failure))
+        {
+            FatalExit.Now(LackOfMemory.LastLine);
+        }
+
+        return false;
     }
 
     /// <summary>Whether a process has done almost nothing but collect its whole heap, again and again.</summary>
