@@ -11,12 +11,29 @@ internal sealed class MemberMonitor(
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource firstSurvey = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool hasSurveyedWhileServing;
 
     /// <summary>The latest reports; empty until <see cref="FirstSurvey"/> has completed.</summary>
     public ImmutableArray<MemberReport> Reports { get; private set; } = [];
 
     /// <summary>Completes when the members have been asked once.</summary>
     public Task FirstSurvey => firstSurvey.Task;
+
+    /// <summary>
+    /// Returns reports on which a decision can rest. While a node starts, its <see cref="Reports"/> lack the members to
+    /// which it had no connection yet. This method then waits until the node serves, and asks the members again.
+    /// </summary>
+    public async ValueTask<ImmutableArray<MemberReport>> GetCompleteReportsAsync(
+        DateTime deadline, CancellationToken cancellationToken)
+    {
+        if (hasSurveyedWhileServing)
+        {
+            return Reports;
+        }
+
+        _ = await replication.ReadAsync(deadline, cancellationToken);
+        return await SurveyAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -26,7 +43,9 @@ internal sealed class MemberMonitor(
             using var timer = new PeriodicTimer(Period, time);
             do
             {
+                var isServing = replication.Status.WaitingFor.Length == 0;
                 Reports = await SurveyAsync(stoppingToken);
+                hasSurveyedWhileServing |= isServing;
                 certificates.WatchForRenewals(Reports.SelectMany(report => report.ClientCertificates));
                 firstSurvey.TrySetResult();
             }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
@@ -26,25 +27,20 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
     public static bool Guards(Command command) => command is CreateCollection or SetCollectionPlacement;
 
     /// <summary>Throws RESOURCE_EXHAUSTED if a member lacks the memory for what a command adds to a state.</summary>
-    public void ThrowIfRefused(Command command, IdempotencyKey? key, PlacementSnapshot state)
-    {
-        var addedBytes = GetAddedBytes(command, key, state);
-        if (addedBytes > 0 && MemoryUse.Find(state, members.Reports) is { } use && !use.HasRoomFor(addedBytes))
-        {
-            throw new RpcException(new Status(StatusCode.ResourceExhausted, use.DescribeRefusal(addedBytes)));
-        }
-    }
+    public void ThrowIfRefused(Command command, IdempotencyKey? key, PlacementSnapshot state) =>
+        ThrowIfRefused(command, key, state, members.Reports);
 
     /// <summary>Proposes a command like <see cref="IReplicationHost.ProposeAsync"/>, unless it is refused.</summary>
     public async Task<CommittedCommand> ProposeAsync(
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
+        var reports = await members.GetCompleteReportsAsync(deadline, cancellationToken);
         long? reservedBytes;
-        while ((reservedBytes = await TryReserveAsync(command, key, cancellationToken)) is null)
+        while ((reservedBytes = await TryReserveAsync(command, key, reports, cancellationToken)) is null)
         {
             // This node may not have seen a deletion, or the first attempt of this call. So only the latest state can
             // justify a refusal.
-            ThrowIfRefused(command, key, await replication.ReadAsync(deadline, cancellationToken));
+            ThrowIfRefused(command, key, await replication.ReadAsync(deadline, cancellationToken), reports);
         }
 
         try
@@ -60,12 +56,23 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
     /// <inheritdoc/>
     public void Dispose() => turn.Dispose();
 
+    private static void ThrowIfRefused(
+        Command command, IdempotencyKey? key, PlacementSnapshot state, ImmutableArray<MemberReport> reports)
+    {
+        var addedBytes = GetAddedBytes(command, key, state);
+        if (addedBytes > 0 && MemoryUse.Find(state, reports) is { } use && !use.HasRoomFor(addedBytes))
+        {
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, use.DescribeRefusal(addedBytes)));
+        }
+    }
+
     // A repeated key gets its stored outcome, and so adds nothing.
     private static long GetAddedBytes(Command command, IdempotencyKey? key, PlacementSnapshot state) =>
         key is not null && state.Idempotency.ByKey.ContainsKey(key.Value) ? 0 : MemoryEstimate.OfGrowth(command, state);
 
     // Returns null if there is no room.
-    private async Task<long?> TryReserveAsync(Command command, IdempotencyKey? key, CancellationToken cancellationToken)
+    private async Task<long?> TryReserveAsync(
+        Command command, IdempotencyKey? key, ImmutableArray<MemberReport> reports, CancellationToken cancellationToken)
     {
         await turn.WaitAsync(cancellationToken);
         try
@@ -76,7 +83,6 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
                 var released = Volatile.Read(ref nextRelease).Task;
                 var earlierBytes = Interlocked.Read(ref pendingBytes);
                 var state = replication.Current;
-                var reports = members.Reports;
                 var addedBytes = GetAddedBytes(command, key, state);
                 if (addedBytes == 0 || MemoryUse.Find(state, reports) is not { } use)
                 {

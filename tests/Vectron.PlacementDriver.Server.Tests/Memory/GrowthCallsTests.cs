@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using Vectron.PlacementDriver.Testing;
@@ -108,7 +109,7 @@ public sealed class GrowthCallsTests : ServiceFixture
     {
         await FillAsync();
         var state = Replication.Current;
-        await SetLimitAsync(MemoryEstimate.Of(state) + (5 * MemoryEstimate.OfDefaultCollection(state)));
+        await SetLimitAsync(MemoryEstimate.Of(state) + (long)(4.5 * MemoryEstimate.OfDefaultCollection(state)));
         Replication.Pause();
 
         var creations = Enumerable.Range(0, 20).Select(number => Guard.ProposeAsync(
@@ -117,6 +118,24 @@ public sealed class GrowthCallsTests : ServiceFixture
 
         await Assert.ThrowsAsync<RpcException>(() => Task.WhenAll(creations).WaitAsync(Eventually.Limit));
         Replication.Current.Collections.Should().HaveCount(1 + 5);
+    }
+
+    [Fact]
+    public async Task ANode_WhoseOnlySurveyPrecededItsStart_AsksAgainBeforeItGrows()
+    {
+        var starting = new InMemoryReplicationHost(Time);
+        starting.UpdateStatus(status => status with { WaitingFor = "a leader" });
+        using var members = new MemberMonitor(starting, new ClientCertificateTracker(Time), Time);
+        using var guard = new GrowthGuard(starting, members);
+        await members.StartAsync(CancellationToken.None);
+        await members.FirstSurvey;
+        starting.UpdateStatus(status => status with { WaitingFor = "" });
+        starting.HeapLimitBytes = 1 << 20;
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => guard.ProposeAsync(
+            new CreateCollection("docs", 4, Distance.Dot), key: null, DateTime.MaxValue, CancellationToken.None));
+
+        refusal.StatusCode.Should().Be(StatusCode.ResourceExhausted);
     }
 
     [Fact]
