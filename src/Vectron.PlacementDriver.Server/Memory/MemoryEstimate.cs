@@ -1,6 +1,7 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Collections;
 
 namespace Vectron.PlacementDriver.Server.Memory;
@@ -13,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Memory;
 /// The collector's own figures would not do. They include garbage, show a deletion only after a full collection, and
 /// know nothing of what the workers will report about new shards. The design notes say how the sizes were measured.
 /// </remarks>
-internal static class MemoryEstimate
+internal sealed class MemoryEstimate
 {
     private const long BaseBytes = 20 << 20;
 
@@ -21,47 +22,107 @@ internal static class MemoryEstimate
     private const long BytesPerWorker = 48 << 10;
     private const long BytesPerCollection = 2_000;
     private const long BytesPerShard = 2_600;
-    private const long BytesPerReplica = 1_100;
+    private const long BytesPerReplica = 250;
     private const long BytesPerSmallRecord = 600;
 
-    // A burst of creations asks about the same collections many times.
-    private static readonly ConditionalWeakTable<ImmutableSortedDictionary<string, Collection>, StrongBox<long>>
-        ReplicaCounts = [];
+    // When all workers ask at once, each assignment list is in a response and in its connection's buffer.
+    private const long CopiesOfEachList = 2;
 
-    /// <summary>The bytes that a node needs for a state.</summary>
-    public static long Of(PlacementSnapshot state)
+    // The buffers for lists, heartbeats and their log entries grow with the longest list.
+    private const long CopiesOfLongestList = 8;
+
+    // A burst of creations asks about the same state many times.
+    private static readonly ConditionalWeakTable<PlacementSnapshot, MemoryEstimate> Estimates = [];
+
+    private readonly long storageWorkerCount;
+    private readonly long meanAddressBytes;
+    private readonly long totalBytes;
+
+    private MemoryEstimate(PlacementSnapshot state)
     {
-        var replicaCount = ReplicaCounts.GetValue(state.Collections, CountReplicas).Value;
-        return BaseBytes
+        var (addressBytes, heldCount, longestCount) = (0L, 0L, 0L);
+        foreach (var worker in state.Workers.Values)
+        {
+            storageWorkerCount += worker.IsSearchOnly ? 0 : 1;
+            addressBytes += worker.RaftAddress.Length;
+            heldCount += worker.Shards.Count;
+            longestCount = Math.Max(longestCount, worker.IsSearchOnly ? state.Shards.Count : worker.Shards.Count);
+        }
+
+        meanAddressBytes = addressBytes / Math.Max(1, state.Workers.Count);
+        var (wantedCount, entryBytes) = MeasureCollections(state);
+
+        // A replica counts as soon as a factor asks for it. After a deletion, it counts until its worker releases it.
+        var entryCount = Math.Max(wantedCount, heldCount);
+        totalBytes = BaseBytes
             + (BytesPerWorker * state.Workers.Count)
             + (BytesPerCollection * state.Collections.Count)
             + (BytesPerShard * state.Shards.Count)
-            + (BytesPerReplica * replicaCount)
+            + (BytesPerReplica * wantedCount)
+            + OfLists(entryBytes * entryCount, entryBytes * longestCount)
             + (BytesPerSmallRecord * (state.Idempotency.ByKey.Count + state.Rerankers.Count));
     }
 
-    /// <summary>The bytes that a new collection or a higher factor adds; 0 for any other command.</summary>
-    public static long OfGrowth(Command command, PlacementSnapshot state) => command switch
-    {
-        CreateCollection creation when state.FindCollection(creation.Name) is null => OfCollection(
-            creation.Options is { Shards: > 0 } options ? options.Shards : state.Settings.ShardsPerCollection,
-            creation.CountReplicas(state)),
-        SetCollectionPlacement rules when state.FindCollection(rules.Name) is { } collection => BytesPerReplica
-            * collection.Routes.ShardIds.Length * Math.Max(0, rules.ReplicationFactor - collection.ReplicationFactor),
-        _ => 0,
-    };
+    /// <summary>The bytes that a node needs for a state.</summary>
+    public static long Of(PlacementSnapshot state) => For(state).totalBytes;
 
-    /// <summary>The bytes that a new collection with the cluster's settings adds.</summary>
-    public static long OfDefaultCollection(PlacementSnapshot state)
+    /// <summary>The bytes that a new collection or a higher factor adds; 0 for any other command.</summary>
+    public static long OfGrowth(Command command, PlacementSnapshot state)
     {
-        var settings = state.Settings;
-        return OfCollection(settings.ShardsPerCollection, settings.ShardsPerCollection * settings.ReplicationFactor);
+        if (command is CreateCollection creation && state.FindCollection(creation.Name) is null)
+        {
+            var shards = creation.Options is { Shards: > 0 } own ? own.Shards : state.Settings.ShardsPerCollection;
+            return For(state).OfCollection(creation.Name, shards, (int)(creation.CountReplicas(state) / shards));
+        }
+
+        if (command is SetCollectionPlacement rules && state.FindCollection(rules.Name) is { } collection)
+        {
+            var shards = collection.Routes.ShardIds.Length;
+            var before = For(state).OfCollection(collection.Name, shards, collection.ReplicationFactor);
+            var after = For(state).OfCollection(collection.Name, shards, rules.ReplicationFactor);
+            return Math.Max(0, after - before);
+        }
+
+        return 0;
     }
 
-    // Replicas count as soon as a factor asks for them, and no longer once their collection is deleted.
-    private static StrongBox<long> CountReplicas(ImmutableSortedDictionary<string, Collection> collections) =>
-        new(collections.Values.Sum(each => (long)each.Routes.ShardIds.Length * each.ReplicationFactor));
+    /// <summary>The bytes that a new collection with the cluster's settings and a short name adds.</summary>
+    public static long OfDefaultCollection(PlacementSnapshot state) =>
+        For(state).OfCollection(name: "", state.Settings.ShardsPerCollection, state.Settings.ReplicationFactor);
 
-    private static long OfCollection(int shardCount, long replicaCount) =>
-        BytesPerCollection + (BytesPerShard * shardCount) + (BytesPerReplica * replicaCount);
+    private static MemoryEstimate For(PlacementSnapshot state) => Estimates.GetValue(state, static key => new(key));
+
+    private static long OfLists(long allBytes, long longestBytes) =>
+        (CopiesOfEachList * allBytes) + (CopiesOfLongestList * longestBytes);
+
+    private (long ReplicaCount, long MeanEntryBytes) MeasureCollections(PlacementSnapshot state)
+    {
+        if (state.Collections.IsEmpty)
+        {
+            return (0, OfEntry(name: "", state.Settings.ReplicationFactor));
+        }
+
+        var (replicaCount, listBytes) = (0L, 0L);
+        foreach (var collection in state.Collections.Values)
+        {
+            var count = (long)collection.Routes.ShardIds.Length * collection.ReplicationFactor;
+            replicaCount += count;
+            listBytes += count * OfEntry(collection.Name, collection.ReplicationFactor);
+        }
+
+        return (replicaCount, listBytes / Math.Max(1, replicaCount));
+    }
+
+    private long OfCollection(string name, long shardCount, int factor)
+    {
+        var replicaCount = shardCount * factor;
+        var listBytes = replicaCount * OfEntry(name, factor);
+        return BytesPerCollection
+            + (BytesPerShard * shardCount)
+            + (BytesPerReplica * replicaCount)
+            + OfLists(listBytes, listBytes / Math.Max(1, storageWorkerCount));
+    }
+
+    private long OfEntry(string name, int factor) =>
+        AssignmentListSize.EstimateEntry(Encoding.UTF8.GetByteCount(name), factor, factor * meanAddressBytes);
 }

@@ -118,21 +118,30 @@ public static partial class AssignmentListSize
     internal static long EstimateEntry(IPlacementState state, Shard shard) =>
         EstimateEntry(state, shard.Collection, shard.Replicas);
 
-    private static long EstimateEntry(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
+    /// <summary>An upper bound for the size of a shard in a list, in bytes.</summary>
+    /// <param name="nameBytes">The length of its collection's name in JSON.</param>
+    /// <param name="replicaCount">The number of its replicas.</param>
+    /// <param name="addressBytes">The total length of their Raft addresses.</param>
+    public static long EstimateEntry(int nameBytes, int replicaCount, long addressBytes)
     {
         // A shard's JSON takes 236 bytes, not counting its collection name, numbers and members. The fields that
         // change over time take at most 40 bytes more.
         const int FixedBytesPerShard = 236 + 40;
 
         // An id appears in replicas, initial_members and bootstrap_members, with up to 10 digits and a separator.
-        const int BytesPerReplicaId = 3 * 11;
-        long bytes = FixedBytesPerShard + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
+        const long BytesPerReplicaId = 3 * 11;
+        return FixedBytesPerShard + nameBytes + (BytesPerReplicaId * replicaCount) + addressBytes;
+    }
+
+    private static long EstimateEntry(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
+    {
+        var addressBytes = 0L;
         foreach (var replica in replicas)
         {
-            var addressBytes = state.FindWorker(replica)?.RaftAddress.Length ?? 0;
-            bytes += BytesPerReplicaId + addressBytes;
+            addressBytes += state.FindWorker(replica)?.RaftAddress.Length ?? 0;
         }
 
-        return bytes;
+        var nameBytes = JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
+        return EstimateEntry(nameBytes, replicas.Length, addressBytes);
     }
 }

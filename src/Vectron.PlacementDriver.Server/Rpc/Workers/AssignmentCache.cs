@@ -19,10 +19,9 @@ internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
     // Lists that nobody has asked for during this time are dropped. Their workers are gone, or call another node.
     private const long MaxIdleMs = 60_000;
 
-    // A thread does not keep a larger buffer.
     private const int MaxReusedBufferBytes = 2 * 1024 * 1024;
 
-    [ThreadStatic]
+    // All threads share one buffer. With long lists, one for each thread would fill a small heap.
     private static ArrayBufferWriter<byte>? reusedBuffer;
 
     private readonly long maxBytes = Math.Min(maxBytes, LackOfMemory.HeapLimitBytes / 6);
@@ -53,11 +52,12 @@ internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
 
     private static HeartbeatResponse BuildList(PlacementSnapshot snapshot, Worker worker)
     {
-        var buffer = reusedBuffer ?? new ArrayBufferWriter<byte>();
+        var buffer = Interlocked.Exchange(ref reusedBuffer, null) ?? new ArrayBufferWriter<byte>();
         buffer.ResetWrittenCount();
         AssignmentList.Write(snapshot, worker, buffer);
-        reusedBuffer = buffer.Capacity <= MaxReusedBufferBytes ? buffer : null;
-        return HeartbeatResponse.WithUtf8Message(buffer.WrittenMemory);
+        var list = HeartbeatResponse.WithUtf8Message(buffer.WrittenMemory);
+        Volatile.Write(ref reusedBuffer, buffer.Capacity <= MaxReusedBufferBytes ? buffer : null);
+        return list;
     }
 
     private HeartbeatResponse GetList(PlacementSnapshot snapshot, Worker worker)

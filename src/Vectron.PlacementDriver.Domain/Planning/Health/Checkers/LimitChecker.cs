@@ -46,7 +46,7 @@ internal sealed class LimitChecker : ClusterChecker
             return use;
         }
 
-        var consequence = count + step > limit ? "no more fit" : "no more fit beyond that limit";
+        var consequence = count + step > limit ? "no more fit" : "any beyond that limit will be refused";
         var problem = InvariantText.Of(
             $"the cluster has {Plural.Of(count, noun)}, {FormatShare(use)} of {name}={limit}; {consequence}");
         var advice = $"raise the limit with 'vectron-pd settings set {name}=N', or {cure}";

@@ -1,0 +1,72 @@
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Memory;
+
+/// <summary>Holds the estimate to the sizes that real nodes must serve, and to those at which they ran out.</summary>
+public sealed class MemoryEstimateTests
+{
+    private const long Mebibyte = 1 << 20;
+
+    [Theory]
+    [InlineData(40, 8, 16)]
+    [InlineData(100, 36, 64)]
+    [InlineData(1_000, 36, 64)]
+    public void AHundredThousandShards_FitIntoOneGibibyte(int workers, int nameLength, int addressLength)
+    {
+        var bytes = Extrapolate(CreateCluster(workers, factor: 3, addressLength), collections: 6_250, nameLength);
+
+        bytes.Should().BeLessThan(768 * Mebibyte);
+    }
+
+    [Theory]
+    [InlineData(3, 3, 16, 606, 96)]
+    [InlineData(21, 7, 80, 200, 64)]
+    public void LongLists_AreRefusedBeforeTheyFillTheHeap(
+        int workers, int factor, int addressLength, int collections, int heapMebibytes)
+    {
+        var bytes = Extrapolate(CreateCluster(workers, factor, addressLength), collections, nameLength: 8);
+
+        bytes.Should().BeGreaterThan(heapMebibytes * Mebibyte);
+    }
+
+    [Theory]
+    [InlineData(3, 3)]
+    [InlineData(14, 7)]
+    public void Growth_IsWhatTheCreationThenAdds(int workers, int factor)
+    {
+        var cluster = CreateCluster(workers, factor, addressLength: 40);
+        var creation = new CreateCollection("docs", 4, Distance.Dot);
+        var expected = MemoryEstimate.Of(cluster.Current) + MemoryEstimate.OfGrowth(creation, cluster.Current);
+
+        cluster.Apply(creation).IsAccepted.Should().BeTrue();
+
+        MemoryEstimate.Of(cluster.Current).Should().Be(expected);
+    }
+
+    private static long Extrapolate(InMemoryReplicationHost cluster, int collections, int nameLength)
+    {
+        var creation = new CreateCollection(new string('c', nameLength), 4, Distance.Dot);
+        return MemoryEstimate.Of(cluster.Current) + (collections * MemoryEstimate.OfGrowth(creation, cluster.Current));
+    }
+
+    private static InMemoryReplicationHost CreateCluster(int workers, int factor, int addressLength)
+    {
+        var cluster = new InMemoryReplicationHost(new FakeTimeProvider());
+        cluster.Apply(new UpdateSettings([new("replication_factor", factor)])).IsAccepted.Should().BeTrue();
+        for (var id = 1; id <= workers; id++)
+        {
+            var host = $"{id}".PadLeft(addressLength - 2, 'w');
+            cluster.Apply(new RegisterWorker($"{host}:1", $"{host}:2", [], new(0, 0, 0), new("", "", ""), ""));
+            cluster.Apply(new RecordHeartbeat((ulong)id, WorkerLoad.None, [], [], [], [])).IsAccepted.Should().BeTrue();
+        }
+
+        return cluster;
+    }
+}
