@@ -1,5 +1,6 @@
 using System.Runtime;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Offline;
@@ -18,7 +19,14 @@ PrivateFiles.RestrictNewFiles();
 using var output = Console.OpenStandardOutput();
 try
 {
-    return (int)await EntryPoint.RunAsync(args, Console.Out, output, Console.Error);
+    var exitCode = await EntryPoint.RunAsync(args, Console.Out, output, Console.Error);
+    if (exitCode == ServerExitCode.Broken)
+    {
+        // The cause is reported already. Skip the libraries' exit handlers, which abort the process without memory.
+        FatalExit.Now(line: []);
+    }
+
+    return (int)exitCode;
 }
 catch (Exception failure)
 {

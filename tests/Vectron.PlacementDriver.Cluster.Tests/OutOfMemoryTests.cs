@@ -9,6 +9,7 @@ public sealed class OutOfMemoryTests
 {
     private const string HeapLimitVariable = "DOTNET_GCHeapHardLimit";
     private const string TwentyMebibytes = "1400000";
+    private const string TwelveMebibytes = "C00000";
     private const string LastLine = "*: out of memory, with a heap limit of 20 MiB. No damage was found: keep the *";
     private const int CollectionCount = 16;
 
@@ -26,6 +27,11 @@ public sealed class OutOfMemoryTests
         node.Start();
         (await node.WaitForExitAsync()).Should().Be(70, node.Output);
         node.Output.Should().NotContain("is damaged").And.Match(LastLine);
+
+        // This leaves no memory even for the libraries' exit handlers.
+        node.Environment[HeapLimitVariable] = TwelveMebibytes;
+        node.Start();
+        (await node.WaitForExitAsync()).Should().Be(70, node.Output);
 
         var directory = cluster.GetDataDirectory(node);
         var backup = directory + ".jsonl";
