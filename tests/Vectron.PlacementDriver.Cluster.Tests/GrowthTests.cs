@@ -12,8 +12,6 @@ namespace Vectron.PlacementDriver.Cluster.Tests;
 [Trait("Category", "Long")]
 public sealed class GrowthTests : IAsyncLifetime
 {
-    private const int WorkerCount = 24;
-
     private readonly ProcessCluster cluster = ProcessCluster.Create(
         3, "-shards-per-collection", "256", "-unhealthy-after", "30m", "-down-after", "40m",
         "-first-routes-wait", "0s");
@@ -39,16 +37,19 @@ public sealed class GrowthTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await cluster.DisposeAsync();
 
-    [LinuxFact("sends signals")]
-    public async Task Cluster_ThatRefusesGrowth_SurvivesRestartsAndGrowsAgainAfterDeletions()
+    // Three workers have long assignment lists.
+    [LinuxTheory("sends signals")]
+    [InlineData(24)]
+    [InlineData(3)]
+    public async Task Cluster_ThatRefusesGrowth_SurvivesRestartsAndGrowsAgainAfterDeletions(int workerCount)
     {
-        await StartWorkersAsync();
+        await StartWorkersAsync(workerCount);
         (await TryCreateAsync("old")).Should().BeNull();
         using var stop = new CancellationTokenSource();
         var gateway = AskForRoutesAsync(stop.Token);
 
         var count = await GrowUntilRefusedAsync();
-        await StartWorkersAsync();
+        await StartWorkersAsync(workerCount);
         await RestartEachNodeAsync();
         await Eventually.TrueAsync(async () => await FindLimitAsync() is { Degrades: true }, () => Node.Output);
         (await TryCreateAsync("more")).Should().Contain("node 3");
@@ -125,9 +126,9 @@ public sealed class GrowthTests : IAsyncLifetime
         return status.Health.NodeFindings.SingleOrDefault(finding => finding.Check == "limits");
     }
 
-    private async Task StartWorkersAsync()
+    private async Task StartWorkersAsync(int workerCount)
     {
-        await Task.WhenAll(Enumerable.Range(0, WorkerCount).Select(number => CallAsync(async () =>
+        await Task.WhenAll(Enumerable.Range(0, workerCount).Select(number => CallAsync(async () =>
         {
             var worker = await Node.Client.RegisterWorkerAsync(
                 new() { GrpcAddress = $"worker-{number}:1", RaftAddress = $"worker-{number}:2" });
