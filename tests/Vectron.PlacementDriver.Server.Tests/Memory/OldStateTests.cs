@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Memory;
 
 /// <summary>An old state can be as large as the current one, so no cache may keep it for good.</summary>
 [Collection(NonParallelCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class OldStateTests : ServiceFixture
 {
     [Theory]

@@ -33,6 +33,7 @@ public sealed class WorkerListCacheTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait("Category", "Long")]
     public void Parts_AfterRandomCommandsAndRestores_EqualAFreshlyBuiltList(int seed)
     {
         var random = new Random(seed);
