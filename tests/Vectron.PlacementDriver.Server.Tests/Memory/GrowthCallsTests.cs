@@ -109,11 +109,12 @@ public sealed class GrowthCallsTests : ServiceFixture
     {
         await FillAsync();
         var state = Replication.Current;
-        await SetLimitAsync(MemoryEstimate.Of(state) + (long)(4.5 * MemoryEstimate.OfDefaultCollection(state)));
+        var bytesOfEach = MemoryEstimate.OfGrowth(new CreateCollection("c000", 4, Distance.Dot), state);
+        await SetLimitAsync(MemoryEstimate.Of(state) + (5 * bytesOfEach));
         Replication.Pause();
 
         var creations = Enumerable.Range(0, 20).Select(number => Guard.ProposeAsync(
-            new CreateCollection($"c{number}", 4, Distance.Dot), key: null, DateTime.MaxValue, default)).ToArray();
+            new CreateCollection($"c{number:D3}", 4, Distance.Dot), key: null, DateTime.MaxValue, default)).ToArray();
         Replication.Resume();
 
         await Assert.ThrowsAsync<RpcException>(() => Task.WhenAll(creations).WaitAsync(Eventually.Limit));
