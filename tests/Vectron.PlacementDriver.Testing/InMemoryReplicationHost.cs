@@ -69,6 +69,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     /// <summary>The heap limit that the node reports; 0 for none.</summary>
     public long HeapLimitBytes { get; set; }
 
+    /// <summary>A survey of the members returns its report only when this task has completed.</summary>
+    public Task SurveyDelay { get; set; } = Task.CompletedTask;
+
     /// <summary>The idempotency key of the last proposal.</summary>
     public IdempotencyKey? LastIdempotencyKey { get; private set; }
 
@@ -132,14 +135,18 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         return current;
     }
 
-    public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(ImmutableArray.Create(new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32))
+    public async Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken)
+    {
+        var report = new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32))
         {
             Status = Status,
             Version = "0.0.0",
             MaxFeatureLevel = MaxFeatureLevel,
             HeapLimitBytes = HeapLimitBytes,
-        }));
+        };
+        await SurveyDelay.WaitAsync(cancellationToken);
+        return [report];
+    }
 
     /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>

@@ -4,16 +4,22 @@ using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
-/// <summary>Asks all members for their status every two seconds, so that the page and the metrics need not wait for them.</summary>
+/// <summary>
+/// Keeps the members' latest reports, so that the page, the metrics and writes need not wait for the members. It asks
+/// them every two seconds.
+/// </summary>
 internal sealed class MemberMonitor(
     IReplicationHost replication, ClientCertificateTracker certificates, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource firstSurvey = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock sync = new();
+    private long lastStartedSurvey;
+    private long lastRecordedSurvey;
     private volatile bool hasSurveyedWhileServing;
 
-    /// <summary>The latest reports; empty until <see cref="FirstSurvey"/> has completed.</summary>
+    /// <summary>The latest reports; may be empty until <see cref="FirstSurvey"/> has completed.</summary>
     public ImmutableArray<MemberReport> Reports { get; private set; } = [];
 
     /// <summary>Completes when the members have been asked once.</summary>
@@ -32,7 +38,31 @@ internal sealed class MemberMonitor(
         }
 
         _ = await replication.ReadAsync(deadline, cancellationToken);
-        return await SurveyAsync(cancellationToken);
+        await RefreshAsync(cancellationToken);
+        return Reports;
+    }
+
+    /// <summary>
+    /// Asks all members now, and updates <see cref="Reports"/>. So the node never decides on older reports than it has
+    /// shown to a caller.
+    /// </summary>
+    public async Task<ImmutableArray<MemberReport>> SurveyAsync(CancellationToken cancellationToken)
+    {
+        var survey = Interlocked.Increment(ref lastStartedSurvey);
+        var isServing = replication.Status.WaitingFor.Length == 0;
+        var reports = await replication.DescribeMembersAsync(cancellationToken);
+        lock (sync)
+        {
+            // A survey that waits for a silent member can end after a later one.
+            if (survey > lastRecordedSurvey)
+            {
+                lastRecordedSurvey = survey;
+                Reports = reports;
+                hasSurveyedWhileServing |= isServing;
+            }
+        }
+
+        return reports;
     }
 
     /// <inheritdoc/>
@@ -43,9 +73,7 @@ internal sealed class MemberMonitor(
             using var timer = new PeriodicTimer(Period, time);
             do
             {
-                var isServing = replication.Status.WaitingFor.Length == 0;
-                Reports = await SurveyAsync(stoppingToken);
-                hasSurveyedWhileServing |= isServing;
+                await RefreshAsync(stoppingToken);
                 certificates.WatchForRenewals(Reports.SelectMany(report => report.ClientCertificates));
                 firstSurvey.TrySetResult();
             }
@@ -57,18 +85,21 @@ internal sealed class MemberMonitor(
         }
     }
 
-    private async Task<ImmutableArray<MemberReport>> SurveyAsync(CancellationToken stoppingToken)
+    private async Task RefreshAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await replication.DescribeMembersAsync(stoppingToken);
+            _ = await SurveyAsync(cancellationToken);
         }
 #pragma warning disable CA1031 // A failed survey must neither stop the node nor keep outdated reports in use.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            stoppingToken.ThrowIfCancellationRequested();
-            return [.. Reports.Select(report => WithUnknownStatus(report, failure))];
+            cancellationToken.ThrowIfCancellationRequested();
+            lock (sync)
+            {
+                Reports = [.. Reports.Select(report => WithUnknownStatus(report, failure))];
+            }
         }
     }
 

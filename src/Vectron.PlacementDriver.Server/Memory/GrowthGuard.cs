@@ -27,8 +27,9 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
     public static bool Guards(Command command) => command is CreateCollection or SetCollectionPlacement;
 
     /// <summary>Throws RESOURCE_EXHAUSTED if a member lacks the memory for what a command adds to a state.</summary>
-    public void ThrowIfRefused(Command command, IdempotencyKey? key, PlacementSnapshot state) =>
-        ThrowIfRefused(command, key, state, members.Reports);
+    public async Task ThrowIfRefusedAsync(
+        Command command, PlacementSnapshot state, DateTime deadline, CancellationToken cancellationToken) =>
+        ThrowIfRefused(command, key: null, state, await members.GetCompleteReportsAsync(deadline, cancellationToken));
 
     /// <summary>Proposes a command like <see cref="IReplicationHost.ProposeAsync"/>, unless it is refused.</summary>
     public async Task<CommittedCommand> ProposeAsync(

@@ -87,6 +87,38 @@ public sealed class GrowthCallsTests : ServiceFixture
     }
 
     [Fact]
+    public async Task Refusals_AgreeWithTheLastStatus_BetweenTwoPeriodicSurveys()
+    {
+        await FillAsync();
+        await SetLimitAsync(0);
+
+        Replication.HeapLimitBytes = MemoryEstimate.Of(Replication.Current);
+        (await GetHealthAsync()).NodeFindings.Should().Contain(finding => finding.Check == "limits");
+        (await GetFailureStatusAsync(CreateAsync("new"))).StatusCode.Should().Be(StatusCode.ResourceExhausted);
+
+        Replication.HeapLimitBytes = 1 << 30;
+        (await GetHealthAsync()).NodeFindings.Should().NotContain(finding => finding.Check == "limits");
+        (await CreateAsync("new")).Success.Should().BeTrue();
+    }
+
+    [Fact]
+    public async Task ASurvey_ThatEndsAfterALaterOne_DoesNotReplaceItsReports()
+    {
+        var lateAnswer = new TaskCompletionSource();
+        var host = new InMemoryReplicationHost(Time) { SurveyDelay = lateAnswer.Task };
+        using var members = new MemberMonitor(host, new ClientCertificateTracker(Time), Time);
+        var earlier = members.SurveyAsync(CancellationToken.None);
+        host.SurveyDelay = Task.CompletedTask;
+        host.HeapLimitBytes = 1 << 20;
+        await members.SurveyAsync(CancellationToken.None);
+
+        lateAnswer.SetResult();
+
+        (await earlier).Single().HeapLimitBytes.Should().Be(0);
+        members.Reports.Single().HeapLimitBytes.Should().Be(1 << 20);
+    }
+
+    [Fact]
     public async Task NearTheLimit_ARiskAndTheMetricWarn_AndOnlyAHugeCollectionIsRefused()
     {
         await FillAsync();
@@ -121,8 +153,10 @@ public sealed class GrowthCallsTests : ServiceFixture
         Replication.Current.Collections.Should().HaveCount(1 + 5);
     }
 
-    [Fact]
-    public async Task ANode_WhoseOnlySurveyPrecededItsStart_AsksAgainBeforeItGrows()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ANode_WhoseOnlySurveyPrecededItsStart_AsksAgainBeforeItGrows(bool isDryRun)
     {
         var starting = new InMemoryReplicationHost(Time);
         starting.UpdateStatus(status => status with { WaitingFor = "a leader" });
@@ -132,9 +166,11 @@ public sealed class GrowthCallsTests : ServiceFixture
         await members.FirstSurvey;
         starting.UpdateStatus(status => status with { WaitingFor = "" });
         starting.HeapLimitBytes = 1 << 20;
+        var creation = new CreateCollection("docs", 4, Distance.Dot);
 
-        var refusal = await Assert.ThrowsAsync<RpcException>(() => guard.ProposeAsync(
-            new CreateCollection("docs", 4, Distance.Dot), key: null, DateTime.MaxValue, CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => isDryRun
+            ? guard.ThrowIfRefusedAsync(creation, starting.Current, DateTime.MaxValue, CancellationToken.None)
+            : guard.ProposeAsync(creation, key: null, DateTime.MaxValue, CancellationToken.None));
 
         refusal.StatusCode.Should().Be(StatusCode.ResourceExhausted);
     }

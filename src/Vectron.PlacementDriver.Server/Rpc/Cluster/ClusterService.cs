@@ -11,7 +11,8 @@ using SettingChange = Vectron.PlacementDriver.Domain.Settings.SettingChange;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls for the cluster's status and settings.</summary>
-internal sealed class ClusterService(IReplicationHost replication, ReplicationCalls calls, HealthReportCache health)
+internal sealed class ClusterService(
+    IReplicationHost replication, ReplicationCalls calls, HealthReportCache health, MemberMonitor monitor)
     : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
@@ -20,7 +21,7 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     {
         // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
         // the members' reports most when there is no leader.
-        var membersTask = replication.DescribeMembersAsync(calls.GetDeadlineToken(context));
+        var membersTask = monitor.SurveyAsync(calls.GetDeadlineToken(context));
         _ = await calls.ReadAsync(context);
         var members = await membersTask;
         var snapshot = await calls.GetStateInTurnAsync(context);
