@@ -112,7 +112,8 @@ internal sealed class FleetPhases(ScenarioRun run, ProcessCluster cluster, Fleet
 
     private (Durations Routes, Durations Heartbeats) BeginPhase(string description)
     {
-        run.ReportProgress(description);
+        var exitCount = fleet.ExitCount;
+        run.ReportProgress(exitCount == 0 ? description : $"{description} (exits of workers so far: {exitCount})");
         return (gateway.Routes.BeginPhase(), fleet.Heartbeats.BeginPhase());
     }
 
