@@ -40,16 +40,19 @@ internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
         await using var cluster = await FaultTestCluster.CreateInNamespacesAsync(tls, "-stale-routes", "10m");
         await EnrollWorkerAsync(cluster.Nodes[0].Process, tls);
         await cluster.Nodes[0].Process.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = Collection, Dimension = 4 });
-        await using var proxy = await HaproxyProcess.StartAsync(
-            [.. cluster.Nodes.Select(node => node.Process)],
-            tls is null ? [] : ["--for", "gateway", .. tls.CliArguments, .. tls.CreateProxyArguments("gateway/edge")]);
+        DriverProcess[] nodes = [.. cluster.Nodes.Select(node => node.Process)];
+        string[] proxyArguments =
+            tls is null ? [] : ["--for", "gateway", .. tls.CliArguments, .. tls.CreateProxyArguments("gateway/edge")];
         foreach (var outage in ListOutages(cluster))
         {
             var results = new List<(double Failing, double Stale, bool IsReconnected)>();
             while (results.Count < run.Rounds)
             {
                 await MakeLeaderAsync(cluster, outage.LeaderId, tls);
-                results.Add(await MeasureAsync(cluster, proxy, outage, [proxy.Address], Window, run));
+
+                // A proxy that adds TLS keeps its shared connections, so after an outage it would stay on another node.
+                await using var proxy = await HaproxyProcess.StartAsync(nodes, proxyArguments);
+                results.Add(await MeasureAsync(cluster, proxy, outage, Window, run));
             }
 
             run.Record(new Figure($"{outage.Name}: calls fail or wait", [.. results.Select(result => result.Failing)], "s") { AtMost = outage.LastsUntilRepair ? Goal : null });
@@ -70,7 +73,7 @@ internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
 
         var frozen = ListOutages(cluster).First();
         await MakeLeaderAsync(cluster, frozen.LeaderId, tls: null);
-        var direct = await MeasureAsync(cluster, proxy, frozen, [.. cluster.Nodes.Select(node => node.Process.Addresses.Grpc)], WindowWithoutProxy, run);
+        var direct = await MeasureAsync(cluster, proxy: null, frozen, WindowWithoutProxy, run);
         run.Record(new Figure($"without the proxy, {frozen.Name}: calls fail or wait, of {WindowWithoutProxy.TotalSeconds} s", [direct.Failing], "s") { AtLeast = 50 });
     }
 
@@ -111,13 +114,18 @@ internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
     }
 
     private static async Task<(double Failing, double Stale, bool IsReconnected)> MeasureAsync(
-        FaultTestCluster cluster, HaproxyProcess proxy, Outage outage, string[] addresses, TimeSpan window, ScenarioRun run)
+        FaultTestCluster cluster, HaproxyProcess? proxy, Outage outage, TimeSpan window, ScenarioRun run)
     {
-        await proxy.WaitUntilUpAsync("pd1", "pd2", "pd3", "pd1-stale", "pd2-stale", "pd3-stale");
+        var addresses = proxy is null ? cluster.Nodes.Select(node => node.Process.Addresses.Grpc) : [proxy.Address];
         using var gateway = new RouteWatcher(addresses, Collection);
 
         // The random part moves the fault against the proxy's checks.
         _ = await gateway.WatchAsync(TimeSpan.FromSeconds(1 + Random.Shared.NextDouble()), run.Cancellation);
+        if (proxy is not null && !await IsConnectedToFirstNodeAsync(proxy))
+        {
+            throw new InvalidOperationException($"'{outage.Name}' cannot be measured: the gateway does not use node 1");
+        }
+
         if (outage.Prepare is { } prepare)
         {
             await prepare();
@@ -136,8 +144,12 @@ internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
 
         await cluster.Network!.HealAsync();
         await cluster.RestartStoppedNodesAsync();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.Process.WaitUntilReadyAsync()));
         return (failing, stale, gateway.ConnectionCount > connectionCount);
     }
+
+    private static async Task<bool> IsConnectedToFirstNodeAsync(HaproxyProcess proxy) =>
+        (await proxy.ReadServersAsync()).Any(server => server is { Name: "pd1", Connections: > 0 });
 
     private static async Task MakeLeaderAsync(FaultTestCluster cluster, ulong nodeId, ClusterTls? tls)
     {
