@@ -159,6 +159,7 @@ internal static partial class EntryPoint
             // Standard error often shares its pipe with the log, and the process must exit even if nobody reads that pipe.
             var write = Task.Run(() => error.WriteLine($"{ProgramName}: {text}"));
             await write.WaitAsync(LogQueue.FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = MemoryWatchdog.ExitIfOutOfMemory(write.Exception);
             return exitCode;
         }
     }
