@@ -131,10 +131,17 @@ public sealed class GrowthTests : IAsyncLifetime
         return status;
     }
 
+    // Waits until all members answer, because a silent member's limit does not count.
     private async Task<HealthFinding?> FindLimitAsync()
     {
         var status = new GetClusterStatusResponse();
-        await CallAsync(async () => status = await Node.ClusterClient.GetClusterStatusAsync(new()));
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                await CallAsync(async () => status = await Node.ClusterClient.GetClusterStatusAsync(new()));
+                return status.Nodes.All(node => node.Problem.Length == 0);
+            },
+            () => $"all members should answer: {status.Nodes}");
         return status.Health.NodeFindings.SingleOrDefault(finding => finding.Check == "limits");
     }
 

@@ -131,8 +131,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             Interlocked.Decrement(ref pendingReadCount);
         }
 
+        var state = current;
         Interlocked.Increment(ref completedReads);
-        return current;
+        return state;
     }
 
     public async Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken)
