@@ -51,7 +51,8 @@ public sealed class GrowthTests : IAsyncLifetime
         var count = await GrowUntilRefusedAsync();
         await StartWorkersAsync(workerCount);
         await RestartEachNodeAsync();
-        (await WaitForRefusalAsync()).Should().Contain("node 3");
+        await Eventually.TrueAsync(async () => await FindLimitAsync() is { Degrades: true }, () => Node.Output);
+        (await TryCreateAsync("more")).Should().Contain("node 3");
         await TakeBackupAsync();
         for (var i = 0; i < count / 2; i++)
         {
@@ -87,19 +88,6 @@ public sealed class GrowthTests : IAsyncLifetime
 
         wasWarned.Should().BeTrue();
         return count;
-    }
-
-    // On a busy machine, node 3 can miss a survey, and its limit does not count then. So a creation may pass.
-    private async Task<string?> WaitForRefusalAsync()
-    {
-        string? refusal = null;
-        for (var attempt = 0; attempt < 3 && refusal is null; attempt++)
-        {
-            await Eventually.TrueAsync(async () => await FindLimitAsync() is { Degrades: true }, () => Node.Output);
-            refusal = await TryCreateAsync($"more{attempt}");
-        }
-
-        return refusal;
     }
 
     // Returns the refusal for lack of memory; null if the collection exists now.
