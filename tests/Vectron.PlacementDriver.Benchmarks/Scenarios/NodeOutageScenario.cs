@@ -144,7 +144,6 @@ internal sealed class NodeOutageScenario(string name, bool usesTls) : Scenario(
 
         await cluster.Network!.HealAsync();
         await cluster.RestartStoppedNodesAsync();
-        await Task.WhenAll(cluster.Nodes.Select(node => node.Process.WaitUntilReadyAsync()));
         return (failing, stale, gateway.ConnectionCount > connectionCount);
     }
 
