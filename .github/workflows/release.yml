@@ -1,4 +1,4 @@
-# A tag such as v1.7.0 makes a draft release. When a person publishes that draft, the image is pushed.
+# A tag such as v1.8.0 makes a draft release. When a person publishes that draft, the image is pushed.
 name: release
 
 on:
