@@ -10,9 +10,11 @@ public sealed partial class ManualStyleTests
 
     private static readonly string[] Pages = [Path.Combine(Repository.Root, "README.md"), .. Repository.GetFiles("docs", "*.md")];
 
+    // Split a page that outgrows the limit. The changelog is exempt, because it grows with every release.
     [Fact]
-    public void EveryPage_IsAtMost15Kilobytes() =>
-        Pages.Where(page => new FileInfo(page).Length > MaxPageBytes)
+    public void EveryPageButTheChangelog_IsAtMost15Kilobytes() =>
+        Pages.Where(page => Path.GetFileName(page) != "CHANGELOG.md")
+            .Where(page => new FileInfo(page).Length > MaxPageBytes)
             .Select(Repository.GetRelativePath).Should().BeEmpty();
 
     [Fact]
