@@ -5,16 +5,14 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 
-/// <summary>docs/troubleshooting.md has an entry for every alert and every check, and for nothing else.</summary>
+/// <summary>The manual has an entry for every alert and every check, and for nothing else.</summary>
 public sealed partial class TroubleshootingTests
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "troubleshooting.md"));
-
     // Each alert's text, starting with its name.
     private static readonly string[] Alerts = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "alerts.yml")).Split("- alert: ")[1..];
 
     [Fact]
-    public void EveryAlert_HasAnEntry() => ShouldHaveEntries(HeadingRegex(), Alerts.Select(GetName));
+    public void EveryAlert_HasAnEntry() => ShouldHaveEntries("troubleshooting.md", HeadingRegex(), Alerts.Select(GetName));
 
     [Fact]
     public void EveryAlert_LinksToItsEntry() => Alerts
@@ -24,15 +22,23 @@ public sealed partial class TroubleshootingTests
 
     [Fact]
     public void EveryCheck_HasAnEntry() => ShouldHaveEntries(
-        CheckRowRegex(), [.. HealthReport.CheckNames, .. NodeCheckerList.CheckNames, ReportedHealth.NoAnswerCheck, ReportedHealth.OldVersionCheck]);
+        "checks.md",
+        CheckRowRegex(),
+        [
+            .. HealthReport.CheckNames,
+            .. NodeCheckerList.CheckNames,
+            ReportedHealth.NoAnswerCheck,
+            ReportedHealth.OldVersionCheck,
+        ]);
 
-    private static void ShouldHaveEntries(Regex entry, IEnumerable<string> expected)
+    private static void ShouldHaveEntries(string page, Regex entry, IEnumerable<string> expected)
     {
+        var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, page));
         var names = expected.ToArray();
-        var entries = entry.Matches(Page).SelectMany(match => match.Groups[1].Captures).Select(capture => capture.Value).ToArray();
+        var entries = entry.Matches(text).SelectMany(match => match.Groups[1].Captures).Select(capture => capture.Value).ToArray();
 
-        names.Except(entries).Should().BeEmpty("each needs an entry in docs/troubleshooting.md");
-        entries.Except(names).Should().BeEmpty("docs/troubleshooting.md should describe only what exists");
+        names.Except(entries).Should().BeEmpty($"each needs an entry in {page}");
+        entries.Except(names).Should().BeEmpty($"{page} should describe only what exists");
     }
 
     private static string GetName(string alert) => alert.Split('\n')[0].Trim();
