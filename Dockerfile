@@ -2,7 +2,7 @@
 # without privileges.
 FROM mcr.microsoft.com/dotnet/sdk:10.0-noble-aot AS build
 WORKDIR /source
-COPY global.json Directory.Build.props .editorconfig ./
+COPY global.json Directory.Build.props Directory.Packages.props .editorconfig ./
 COPY .ci/native .ci/
 COPY protos protos
 COPY src src

@@ -40,7 +40,7 @@ internal static class BuiltPrograms
         // A killed node would leave the runtime's diagnostic sockets behind.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
 
-        // The tour is too short for eager optimization to pay off. tests/Jit.targets explains these values.
+        // The tour is too short for eager optimization to pay off. tests/run explains these values.
         start.Environment["DOTNET_TieredPGO"] = "0";
         start.Environment["DOTNET_TC_CallCountThreshold"] = "1000";
         return start;
