@@ -29,7 +29,7 @@ internal sealed partial class BackupService
             return ToResponse(snapshot, restoreId: 0);
         }
 
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return ToResponse(committed.Snapshot, committed.Outcome.Id);
     }
 
@@ -38,7 +38,7 @@ internal sealed partial class BackupService
     {
         var command = new RequestValidator().EnsureValid(
             new AddRestorePart(request.RestoreId, request.Number, ImmutableArray.Create(request.Data.Span)));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new AddRestorePartResponse();
     }
 
@@ -46,7 +46,7 @@ internal sealed partial class BackupService
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         var state = committed.Snapshot;
         return new FinishRestoreResponse
         {
@@ -64,10 +64,10 @@ internal sealed partial class BackupService
     public override async Task<AbandonRestoreResponse> AbandonRestore(AbandonRestoreRequest request, ServerCallContext context)
     {
         // The command carries the current number of parts, so that it is rejected if another part arrives first.
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var partCount = snapshot.IncomingBackup?.Parts.Length ?? 0;
         var command = new RequestValidator().EnsureValid(new AbandonRestore(request.RestoreId, partCount, request.Reason));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new AbandonRestoreResponse();
     }
 

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
+    StateReader reader, CommandProposer proposer, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
     ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
@@ -30,7 +30,7 @@ internal sealed partial class BackupService(
         TakeBackupRequest request, IServerStreamWriter<TakeBackupResponse> responseStream, ServerCallContext context)
     {
         // The state is immutable: even a slow reader gets a consistent state, as of one log index.
-        var snapshot = await calls.ReadInTurnAsync(context);
+        var snapshot = await reader.ReadInTurnAsync(context);
         var read = largeReads.Begin(context.GetHttpContext())!;
         var cancellationToken = context.CancellationToken;
 

@@ -16,7 +16,7 @@ internal sealed partial class PlacementService
     {
         // Read the state before looking up the leader. A successful read proves that the cluster has a leader and that
         // this node knows the leader's id.
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var leaderId = replication.Status.LeaderNodeId;
         if (snapshot.Peers.TryGetValue(leaderId, out var peer))
         {
@@ -35,7 +35,7 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<RebalanceResponse> Rebalance(RebalanceRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         if (snapshot.Freeze is { } freeze)
         {
             throw RpcStatus.Rejected(freeze.Reject(CodedMessage.FromText("nothing can be rebalanced")));
@@ -46,11 +46,11 @@ internal sealed partial class PlacementService
             throw RpcStatus.FailedPrecondition("rebalancing is paused: resume it first");
         }
 
-        var plan = await calls.RunPlannerAsync(
+        var plan = await forecasts.ShareAsync(
             snapshot, question: request, context, token => PlanRebalance(snapshot, token));
         if (plan.Command is { } command)
         {
-            _ = await calls.ProposeAsync(command, request, context);
+            _ = await proposer.ProposeAsync(command, request, context);
         }
 
         // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid

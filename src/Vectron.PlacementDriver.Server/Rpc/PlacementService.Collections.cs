@@ -19,9 +19,9 @@ internal sealed partial class PlacementService
     public override async Task<ListCollectionsResponse> ListCollections(
         ListCollectionsRequest request, ServerCallContext context)
     {
-        var collections = await calls.ReadRoutesAsync(context, snapshot => snapshot.Collections);
-        await calls.TakeTurnAsync(context);
-        return new ListCollectionsResponse { Collections = { collections.Keys } };
+        var snapshot = await routes.ReadAsync(context);
+        await reader.TakeTurnAsync(context);
+        return new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } };
     }
 
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ internal sealed partial class PlacementService
         DeleteCollectionRequest request, ServerCallContext context)
     {
         var command = CollectionRequests.ToCommand(request);
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new DeleteCollectionResponse { Success = true };
     }
 
@@ -38,6 +38,6 @@ internal sealed partial class PlacementService
         GetCollectionStatusRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Name);
-        return calls.ReadAllRoutesAsync(context, name, statusCache.GetStatus);
+        return routes.AnswerForAllShardsAsync(context, name, statusCache.GetStatus);
     }
 }

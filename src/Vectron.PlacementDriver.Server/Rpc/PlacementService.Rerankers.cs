@@ -13,7 +13,7 @@ internal sealed partial class PlacementService
         RegisterRerankerRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new RegisterRerankerResponse
         {
             RerankerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -26,7 +26,7 @@ internal sealed partial class PlacementService
         RerankerHeartbeatRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new RerankerHeartbeatResponse { Ok = true };
     }
 
@@ -34,15 +34,15 @@ internal sealed partial class PlacementService
     public override async Task<ListRerankersResponse> ListRerankers(
         ListRerankersRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadRoutesAsync(context, snapshot => snapshot);
-        await calls.TakeTurnAsync(context);
+        var snapshot = await routes.ReadAsync(context);
+        await reader.TakeTurnAsync(context);
         return RerankerListing.Of(snapshot);
     }
 
     /// <inheritdoc/>
     public override async Task<GetRerankerResponse> GetReranker(GetRerankerRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         if (rerankerPicker.PickNext(snapshot) is not { } reranker)
         {
             var reason = snapshot.Rerankers.IsEmpty

@@ -13,7 +13,7 @@ internal sealed partial class PlacementService
     public override Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);
-        return calls.ReadCollectionRoutesAsync(context, name, (snapshot, collection) =>
+        return routes.AnswerAsync(context, name, (snapshot, collection) =>
         {
             var (shard, worker) = ShardRouter.Find(snapshot, collection, request.VectorId);
             if (worker is null)
@@ -31,7 +31,7 @@ internal sealed partial class PlacementService
         ListWorkersForCollectionRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);
-        return calls.ReadAllRoutesAsync(context, name, (snapshot, collection) =>
+        return routes.AnswerForAllShardsAsync(context, name, (snapshot, collection) =>
         {
             var workers = ShardRouter.FindWorkers(snapshot, collection);
             if (workers.IsEmpty)

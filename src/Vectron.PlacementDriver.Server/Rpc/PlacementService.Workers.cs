@@ -19,7 +19,7 @@ internal sealed partial class PlacementService
         RegisterWorkerRequest request, ServerCallContext context)
     {
         var command = addressChecker.CheckAndNormalize(replication.Current, WorkerRequests.ToCommand(request));
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new RegisterWorkerResponse
         {
             WorkerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -31,7 +31,7 @@ internal sealed partial class PlacementService
     public override async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
     {
         var command = WorkerRequests.ToCommand(request);
-        var (outcome, snapshot) = await calls.ProposeAsync(command, request, context);
+        var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
         if (outcome.Reason == RejectionReason.NotFound)
         {
             return RefuseHeartbeat(outcome.Message, snapshot);
@@ -90,7 +90,7 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context)
     {
-        var parts = workerList.GetParts(await calls.ReadInTurnAsync(context));
+        var parts = workerList.GetParts(await reader.ReadInTurnAsync(context));
         if (largeReads.Begin(context.GetHttpContext()) is not { } read)
         {
             return ListWorkersResponse.Parser.ParseFrom([.. parts.SelectMany(part => part)]);
@@ -105,7 +105,7 @@ internal sealed partial class PlacementService
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new DrainWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new DrainWorkerResponse { Success = true };
     }
 
@@ -114,7 +114,7 @@ internal sealed partial class PlacementService
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new RemoveWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new RemoveWorkerResponse { Success = true };
     }
 

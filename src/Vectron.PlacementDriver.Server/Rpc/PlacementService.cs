@@ -13,8 +13,9 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// proposes a command through the replication layer, and builds the response. The class has one file per topic.
 /// </summary>
 internal sealed partial class PlacementService(
-    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache,
-    CollectionStatusCache statusCache, CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker,
-    WorkerListCache workerList, LargeReadMiddleware largeReads, WorkerAddressChecker addressChecker, TimeProvider time,
+    StateReader reader, RouteReader routes, CommandProposer proposer, ForecastRunner forecasts,
+    IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
+    CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker, WorkerListCache workerList,
+    LargeReadMiddleware largeReads, WorkerAddressChecker addressChecker, TimeProvider time,
     ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

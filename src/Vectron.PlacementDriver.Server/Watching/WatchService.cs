@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
-    WatchFeed feed, IReplicationHost replication, ReplicationCalls calls, AssignmentCache assignments,
+    WatchFeed feed, IReplicationHost replication, StateReader reader, AssignmentCache assignments,
     HealthReportCache health, LargeReadMiddleware largeReads, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
@@ -32,7 +32,7 @@ internal sealed class WatchService(
         {
             // Begin with a linearizable read. Otherwise a node that was cut off from the others could start the stream
             // with an outdated state.
-            var snapshot = await calls.ReadAsync(context);
+            var snapshot = await reader.ReadAsync(context);
             var output = new WatchOutput(responseStream, largeReads.Begin(context.GetHttpContext()));
             await RunAsync(request, FindResumeRevision(request, snapshot), output, linkedSource.Token);
         }

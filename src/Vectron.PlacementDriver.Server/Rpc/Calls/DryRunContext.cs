@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// The context of one <c>DryRun</c> call. Proposed commands run on a copy of the state, and their results are
 /// collected for the response.
 /// </summary>
-internal sealed class DryRunContext(bool includePlan)
+internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, TimeProvider time)
 {
     private const int MaxHistoryEntries = 1_000;
     private const string DryRunMethod = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
@@ -27,14 +27,15 @@ internal sealed class DryRunContext(bool includePlan)
     /// <exception cref="InvalidOperationException">
     /// The call's gRPC method is not <c>DryRun</c>, so <see cref="Of"/> would not find the context later.
     /// </exception>
-    public static DryRunContext Begin(ServerCallContext call, bool includePlan)
+    public static DryRunContext Begin(
+        ServerCallContext call, bool includePlan, ForecastRunner forecasts, TimeProvider time)
     {
         if (!IsDryRun(call))
         {
             throw new InvalidOperationException($"{call.Method} is not a dry run");
         }
 
-        var dryRun = new DryRunContext(includePlan);
+        var dryRun = new DryRunContext(includePlan, forecasts, time);
         call.UserState[typeof(DryRunContext)] = dryRun;
         return dryRun;
     }
@@ -62,14 +63,11 @@ internal sealed class DryRunContext(bool includePlan)
     /// <summary>Runs a command on a copy of the state, and adds its effects to the response.</summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state, which is not changed.</param>
-    /// <param name="nowUnixMs">The current wall-clock time, in Unix milliseconds.</param>
-    /// <param name="forecasts">Runs the planning.</param>
     /// <param name="call">The call, whose end stops the planning.</param>
-    public async Task<CommittedCommand> RunAsync(
-        Command command, PlacementSnapshot before, long nowUnixMs, ForecastRunner forecasts, ServerCallContext call)
+    public async Task<CommittedCommand> RunAsync(Command command, PlacementSnapshot before, ServerCallContext call)
     {
         response.Revision = before.Revision;
-        var (outcome, copy) = ApplyToCopy(command, before, nowUnixMs);
+        var (outcome, copy) = ApplyToCopy(command, before, time.GetUtcNow().ToUnixTimeMilliseconds());
         if (outcome.IsAccepted)
         {
             RecordChanges(before, copy.Current, copy.LastChanges!);

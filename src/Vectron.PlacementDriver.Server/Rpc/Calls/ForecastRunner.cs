@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Shedding;
@@ -81,6 +82,12 @@ internal sealed class ForecastRunner(HeavyCallers heavyCallers) : IDisposable
             return (T)answer;
         }
     }
+
+    /// <summary>Shares or computes the answer for a gRPC call, and stops if the call is cancelled.</summary>
+    public Task<T> ShareAsync<T>(
+        PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
+        where T : notnull =>
+        ShareAsync(call.GetHttpContext(), state, question, compute, call.CancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => turns.Dispose();

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls for the cluster's status and settings.</summary>
 internal sealed class ClusterService(
-    IReplicationHost replication, ReplicationCalls calls, HealthReportCache health, MemberMonitor monitor)
+    IReplicationHost replication, StateReader reader, CommandProposer proposer, DeadlineTokens deadlines,
+    HealthReportCache health, MemberMonitor monitor)
     : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
@@ -21,17 +22,17 @@ internal sealed class ClusterService(
     {
         // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
         // the members' reports most when there is no leader.
-        var membersTask = monitor.SurveyAsync(calls.GetDeadlineToken(context));
-        _ = await calls.ReadAsync(context);
+        var membersTask = monitor.SurveyAsync(deadlines.GetToken(context));
+        _ = await reader.ReadAsync(context);
         var members = await membersTask;
-        var snapshot = await calls.GetStateInTurnAsync(context);
+        var snapshot = await reader.GetStateInTurnAsync(context);
         return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, members);
     }
 
     /// <inheritdoc/>
     public override async Task<GetSettingsResponse> GetSettings(GetSettingsRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var response = new GetSettingsResponse { Revision = snapshot.Revision };
         response.Settings.AddRange(SettingCatalog.All
             .Where(setting => setting.SinceFeatureLevel <= snapshot.FeatureLevel)
@@ -47,7 +48,7 @@ internal sealed class ClusterService(
             .Select(value => new SettingValue(value.Key, value.Value));
         var author = CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By;
         var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], author));
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var changes = command.GetChanges(snapshot.Settings);
         ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
@@ -60,7 +61,7 @@ internal sealed class ClusterService(
             return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes);
         }
 
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the revision of the change, or 0 if no setting changed.
         var revision = (long)committed.Outcome.Id;
@@ -106,7 +107,7 @@ internal sealed class ClusterService(
     public override async Task<GetSettingsHistoryResponse> GetSettingsHistory(
         GetSettingsHistoryRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var response = new GetSettingsHistoryResponse
         {
             Full = snapshot.SettingsHistory.Count >= Domain.Settings.UpdateSettings.MaxHistoryEntries,

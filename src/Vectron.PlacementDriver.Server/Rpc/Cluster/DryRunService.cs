@@ -9,10 +9,12 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
 /// Performs dry runs. Each dry run executes the code of the real call, including all checks, up to the point where
-/// <see cref="ReplicationCalls"/> or <see cref="MemberService"/> would apply the change.
+/// <see cref="CommandProposer"/> or <see cref="MemberService"/> would apply the change.
 /// </summary>
 internal sealed class DryRunService(
-    ReplicationCalls calls,
+    StateReader reader,
+    ForecastRunner forecasts,
+    TimeProvider time,
     PlacementService placement,
     WorkerService workers,
     CollectionService collections,
@@ -24,8 +26,8 @@ internal sealed class DryRunService(
     {
         // Begin attaches the dry run to the call. The real methods below find it there, change nothing, and record in
         // its response what they would have done.
-        var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan);
-        var snapshot = await calls.ReadAsync(context);
+        var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan, forecasts, time);
+        var snapshot = await reader.ReadAsync(context);
         dryRun.Response.Revision = snapshot.Revision;
         await SimulateAsync(request, context);
         dryRun.Response.Warnings.AddRange(CallWarnings.Of(context));

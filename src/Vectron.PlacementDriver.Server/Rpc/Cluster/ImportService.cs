@@ -11,7 +11,7 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser levelRaiser)
+internal sealed class ImportService(StateReader reader, CommandProposer proposer, RestoreLevelRaiser levelRaiser)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     // Unlike the restore of a backup, an import demands no minimum feature level.
@@ -27,7 +27,7 @@ internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser l
         var isFirstPart = request.Part == 0;
         var snapshot = isFirstPart
             ? await levelRaiser.RaiseIfNeededAsync(NoMinimumLevel, request.DryRun, context)
-            : await calls.ReadAsync(context);
+            : await reader.ReadAsync(context);
         if (snapshot.FeatureLevel < FeatureLevels.ImportedExtras)
         {
             // At these levels, an extra replica makes the request invalid.
@@ -36,7 +36,7 @@ internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser l
 
         if (!request.DryRun)
         {
-            var committed = await calls.ProposeOrThrowAsync(command, request, context);
+            var committed = await proposer.ProposeOrThrowAsync(command, request, context);
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 

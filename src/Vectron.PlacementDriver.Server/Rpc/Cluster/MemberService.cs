@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls that change the cluster's membership or leader.</summary>
-internal sealed class MemberService(IReplicationHost replication, ReplicationCalls calls)
+internal sealed class MemberService(IReplicationHost replication, DeadlineTokens deadlines)
     : Protocol.Admin.V1.MemberService.MemberServiceBase
 {
     /// <inheritdoc/>
@@ -81,7 +81,7 @@ internal sealed class MemberService(IReplicationHost replication, ReplicationCal
     {
         var dryRunContext = DryRunContext.Of(context);
         change.DryRun = dryRunContext is not null;
-        var result = await replication.ChangeMembersAsync(change, calls.GetDeadlineToken(context));
+        var result = await replication.ChangeMembersAsync(change, deadlines.GetToken(context));
         dryRunContext?.AddMessage(result.Message);
         return result.Outcome switch
         {

@@ -17,10 +17,12 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Handles operator calls that inspect and control moves, pause scheduling or freeze the cluster.</summary>
 /// <remarks>
-/// Answers that plan moves are expensive, so they go through <c>RunPlannerAsync</c>, which caches them. Its
+/// Answers that plan moves are expensive, so they go through <see cref="ForecastRunner"/>, which caches them. Its
 /// <c>question</c> is the cache key: calls with equal questions about the same state share one answer.
 /// </remarks>
-internal sealed class OperationsService(ReplicationCalls calls, StateArchive archive, HealthReportCache health)
+internal sealed class OperationsService(
+    StateReader reader, CommandProposer proposer, ForecastRunner forecasts, StateArchive archive,
+    HealthReportCache health)
     : Protocol.Admin.V1.OperationsService.OperationsServiceBase
 {
     /// <inheritdoc/>
@@ -30,7 +32,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var workerId = validator.ParseOptionalWorkerId(request.WorkerId);
         validator.RequireNonNegative("revision", request.Revision);
         validator.EnsureValid();
-        var current = await calls.ReadAsync(context);
+        var current = await reader.ReadAsync(context);
         var asksForCurrentState = request.Revision == 0;
         var snapshot = asksForCurrentState ? current : GetArchivedState(current, request.Revision);
         var shard = GetShard(snapshot, request.ShardId);
@@ -49,7 +51,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var drainingIds = request.DrainingWorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
         var downIds = request.DownWorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
         validator.EnsureValid();
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
         return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
@@ -82,10 +84,10 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
             throw RpcStatus.InvalidArgument("hash must be the 64 lower-case hexadecimal digits that a plan shows");
         }
 
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
 
         // The plan does not depend on the request, so all ApplyPlan calls share it under one key, typeof(MovePlan).
-        var plan = await calls.RunPlannerAsync(
+        var plan = await forecasts.ShareAsync(
             snapshot, question: typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
         if (plan.Hash != request.Hash)
         {
@@ -101,7 +103,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
 
         // A shard may still change after the hash check above. Each move therefore includes the shard epoch that it was
         // planned for, and is skipped if that epoch has changed.
-        var committed = await calls.ProposeOrThrowAsync(new StartMoves(plan.Moves), request, context);
+        var committed = await proposer.ProposeOrThrowAsync(new StartMoves(plan.Moves), request, context);
 
         // For this command, Outcome.Id is the number of moves that were started.
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
@@ -114,7 +116,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var sourceId = validator.ParseWorkerId(request.SourceWorkerId);
         var targetId = validator.ParseWorkerId(request.TargetWorkerId);
         var command = validator.EnsureValid(new MoveReplica(request.ShardId, sourceId, targetId));
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         var shard = committed.Snapshot.FindShard(request.ShardId);
         var warning = shard is null ? null : SpareWorkerWarnings.DescribeShard(committed.Snapshot, shard);
         if (warning is null)
@@ -129,7 +131,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
     {
-        var committed = await calls.ProposeOrThrowAsync(new CancelMove(request.ShardId), request, context);
+        var committed = await proposer.ProposeOrThrowAsync(new CancelMove(request.ShardId), request, context);
 
         // For this command, Outcome.Id is the move's target if that worker has already joined the shard, or else 0.
         var joinedWorkerId = committed.Outcome.Id;
@@ -149,7 +151,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var validator = new RequestValidator();
         var requestedIds = request.WorkerIds.Select(validator.ParseWorkerId).ToImmutableSortedSet();
         validator.EnsureValid();
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         EnsureWorkersExist(snapshot, requestedIds);
         var allWorkerIds = requestedIds;
         if (request.Zone.Length > 0)
@@ -172,7 +174,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var progress = MoveProgress.Of(snapshot, token);
@@ -184,7 +186,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<GetHistoryResponse> GetHistory(GetHistoryRequest request, ServerCallContext context)
     {
         var filter = HistoryFilter.Of(request);
-        var snapshot = await calls.ReadInTurnAsync(context);
+        var snapshot = await reader.ReadInTurnAsync(context);
         return filter.Apply(snapshot.History);
     }
 
@@ -194,7 +196,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         var kind = ParseSchedulingKind(request.Kind);
         var command = new RequestValidator().EnsureValid(new PauseScheduling(kind, request.Reason));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new PauseSchedulingResponse();
     }
 
@@ -204,14 +206,14 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         var kind = ParseSchedulingKind(request.Kind);
         var command = new RequestValidator().EnsureValid(new ResumeScheduling(kind));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new ResumeSchedulingResponse();
     }
 
     /// <inheritdoc/>
     public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadInTurnAsync(context);
+        var snapshot = await reader.ReadInTurnAsync(context);
         return OperationsResponses.DescribeScheduling(snapshot, health.GetOrCreate(snapshot).Report);
     }
 
@@ -220,14 +222,14 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         // The operator declares that the driver was restored to an older state, which freezes the cluster.
         var command = new RequestValidator().EnsureValid(new DeclareRestore(request.Reason));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new DeclareRestoreResponse();
     }
 
     /// <inheritdoc/>
     public override async Task<LeaveFreezeResponse> LeaveFreeze(LeaveFreezeRequest request, ServerCallContext context)
     {
-        await calls.ProposeOrThrowAsync(new LeaveFreeze(request.Force), request, context);
+        await proposer.ProposeOrThrowAsync(new LeaveFreeze(request.Force), request, context);
         return new LeaveFreezeResponse();
     }
 
@@ -236,8 +238,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
         where T : notnull
     {
-        var answer = await calls.RunPlannerAsync(state, question, call, compute);
-        await calls.TakeTurnAsync(call);
+        var answer = await forecasts.ShareAsync(state, question, call, compute);
+        await reader.TakeTurnAsync(call);
         return answer;
     }
 

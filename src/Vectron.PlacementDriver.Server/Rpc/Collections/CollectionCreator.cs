@@ -9,7 +9,8 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>Creates collections for the calls of gateways and operators.</summary>
-internal sealed class CollectionCreator(ReplicationCalls calls, IReplicationHost replication, FirstRoutes firstRoutes)
+internal sealed class CollectionCreator(
+    StateReader reader, CommandProposer proposer, IReplicationHost replication, FirstRoutes firstRoutes)
 {
     /// <summary>
     /// Creates a collection. If workers still run a deleted collection of the same name, the answer is delayed (see
@@ -21,7 +22,7 @@ internal sealed class CollectionCreator(ReplicationCalls calls, IReplicationHost
 
         // Check before the command runs. Afterwards its idempotency key is stored, so a first call looks like a retry.
         var mayPause = !DryRunContext.IsDryRun(call) && !IsRetryOfCommittedCall(call);
-        await calls.ProposeOrThrowAsync(command, request, call);
+        await proposer.ProposeOrThrowAsync(command, request, call);
         if (mayPause)
         {
             await firstRoutes.PauseCreationAsync(command.Name, call);
@@ -37,7 +38,7 @@ internal sealed class CollectionCreator(ReplicationCalls calls, IReplicationHost
             return;
         }
 
-        var snapshot = await calls.ReadAsync(call);
+        var snapshot = await reader.ReadAsync(call);
         if (snapshot.Collections.ContainsKey(name))
         {
             // The client gets ALREADY_EXISTS from the command.

@@ -8,14 +8,15 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>Handles operator calls for individual collections.</summary>
-internal sealed class CollectionService(ReplicationCalls calls, CollectionCreator collectionCreator)
+internal sealed class CollectionService(
+    StateReader reader, CommandProposer proposer, CollectionCreator collectionCreator)
     : Protocol.Admin.V1.CollectionService.CollectionServiceBase
 {
     /// <inheritdoc/>
     public override async Task<PlacementRules> GetPlacement(GetPlacementRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         return snapshot.Collections.TryGetValue(name, out var collection)
             ? Describe(collection)
             : throw CollectionRequests.CreateNotFoundError(name);
@@ -32,13 +33,13 @@ internal sealed class CollectionService(ReplicationCalls calls, CollectionCreato
             AcceptsLoss = request.AcceptLoss ? true : null,
         };
         new RequestValidator().EnsureValid(command);
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         if (request.RequireEnoughWorkers && snapshot.Collections.ContainsKey(command.Name))
         {
             EnsureEnoughWorkers(snapshot, command);
         }
 
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -61,7 +62,7 @@ internal sealed class CollectionService(ReplicationCalls calls, CollectionCreato
     {
         var command = new SetDeleteProtection(request.Collection, request.DeleteProtected);
         new RequestValidator().EnsureValid(command);
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new SetDeleteProtectionResponse();
     }
 

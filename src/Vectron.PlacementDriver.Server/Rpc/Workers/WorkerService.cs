@@ -8,14 +8,15 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
 /// <summary>Handles operator calls for individual workers.</summary>
-internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost replication) : Protocol.Admin.V1.WorkerService.WorkerServiceBase
+internal sealed class WorkerService(StateReader reader, CommandProposer proposer, IReplicationHost replication)
+    : Protocol.Admin.V1.WorkerService.WorkerServiceBase
 {
     /// <inheritdoc/>
     public override async Task<UndrainWorkerResponse> UndrainWorker(UndrainWorkerRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new UndrainWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -25,7 +26,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
         var command = validator.EnsureValid(new SetWorkerMaintenance(workerId, request.UntilUnixMs));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new SetMaintenanceResponse();
     }
 
@@ -35,7 +36,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new DeclareDiskLost(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ProposeOrThrowAsync(command, request, context);
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new DeclareDiskLostResponse();
     }
 
@@ -52,7 +53,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {WorkerDescriptions.MaxPerPage}");
         }
 
-        var snapshot = await calls.ReadInTurnAsync(context);
+        var snapshot = await reader.ReadInTurnAsync(context);
         return WorkerDescriptions.BuildPage(snapshot, afterWorkerId, request.Limit, request.Absent);
     }
 
@@ -60,7 +61,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<DescribeCopiesResponse> DescribeCopies(
         DescribeCopiesRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadInTurnAsync(context);
+        var snapshot = await reader.ReadInTurnAsync(context);
         return CopyDescriptions.BuildResponse(snapshot, request, replication.NowUnixMs);
     }
 
@@ -71,7 +72,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var workerId = validator.ParseWorkerId(request.WorkerId);
         ImmutableArray<string>? vectorIds = request.VectorIds.Count == 0 ? null : [.. request.VectorIds];
         var command = validator.EnsureValid(new Domain.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were marked.
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
@@ -80,13 +81,13 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     /// <inheritdoc/>
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
-        var snapshot = await calls.ReadAsync(context);
+        var snapshot = await reader.ReadAsync(context);
         var reported = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
         // If an operator confirmed a worker's copies after the scrub began, the scrub's readings of that worker are
         // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
         var current = reported.WithoutOutdatedReadings(snapshot.History);
-        await calls.ProposeOrThrowAsync(current, request, context);
+        await proposer.ProposeOrThrowAsync(current, request, context);
         return new RecordScrubResponse { ConfirmedWorkerIds = { FindDroppedWorkerIds(reported, current) } };
     }
 
@@ -97,7 +98,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var workerId = validator.ParseWorkerId(request.WorkerId);
         var shards = request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch));
         var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
-        var committed = await calls.ProposeOrThrowAsync(command, request, context);
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were confirmed.
         return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
