@@ -21,17 +21,14 @@ internal static class Programs
     public static string Require(string program, string installHint) =>
         IsInstalled(program) ? program : throw new InvalidOperationException($"{program} is not on the PATH: {installHint}");
 
-    /// <summary>Describes the measured build and its version, and the version of etcd if it is installed.</summary>
+    /// <summary>Describes the measured build and its version.</summary>
     public static async Task<string> DescribeAsync()
     {
         // The node prints, for example, "vectron-placementdriver 1.7.0+b4a2793847c7.1f2e3d4c".
         var server = TestedPrograms.Server;
         var version = (await RunAsync([TestedPrograms.GetLauncher(server), server, "-version"])).Split(' ', '+')[1];
         var kind = AreNative ? "native" : "JIT-compiled";
-        var buildDescription = $"the {kind} programs of {version} ({RuntimeInformation.FrameworkDescription})";
-        return EtcdPrograms.IsAvailable
-            ? $"{buildDescription} and {await EtcdPrograms.DescribeAsync()}"
-            : buildDescription;
+        return $"the {kind} programs of {version} ({RuntimeInformation.FrameworkDescription})";
     }
 
     /// <summary>Runs a command to completion and returns its output.</summary>

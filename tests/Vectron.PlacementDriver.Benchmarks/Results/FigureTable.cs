@@ -1,26 +1,25 @@
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>Writes the measured figures into the manual, and the goals into the benchmarks' README.</summary>
+/// <summary>Writes the driver's own figures into the manual, and the full table into the page of goals.</summary>
 internal static class FigureTable
 {
     private const string BeginMarker = "<!-- figures: written by `scenario`, not by hand -->";
     private const string EndMarker = "<!-- end of figures -->";
-    private const string ReadmeFromManual = "../tests/Vectron.PlacementDriver.Benchmarks/README.md";
+    private const string GoalsFromManual = "../tests/Vectron.PlacementDriver.Benchmarks/results/goals.md";
 
-    /// <summary>Replaces the marked block of a page in <c>docs/</c>, and that of the README in its checkout.</summary>
+    /// <summary>Replaces the marked block of a page in <c>docs/</c>, and that of the goals in its checkout.</summary>
     /// <exception cref="InvalidDataException">One of the files has no such block.</exception>
     public static void Write(string pagePath, RunResult run)
     {
         var manualFolder = Path.GetDirectoryName(Path.GetFullPath(pagePath))!;
-        var readmePath = Path.GetFullPath(ReadmeFromManual, manualFolder);
+        var goalsPath = Path.GetFullPath(GoalsFromManual, manualFolder);
 
-        ReplaceBlock(pagePath, FormatTable(run, ["what", "driver", "etcd", "ratio"], _ => true));
-        ReplaceBlock(
-            readmePath,
-            FormatTable(run, ["what", "driver", "ratio", "goal", "met"], figure => figure.IsMet is not null));
+        // The manual needs a note about another machine or a distorted figure, but not about the order of the runs.
+        ReplaceBlock(pagePath, FormatTable(run, ["what", "driver"], note => note != ScenarioResult.LaterRunNote));
+        ReplaceBlock(goalsPath, FormatTable(run, [.. Figure.Headings], _ => true));
     }
 
-    private static IEnumerable<string> FormatTable(RunResult run, string[] headings, Func<Figure, bool> isShown)
+    private static IEnumerable<string> FormatTable(RunResult run, string[] headings, Func<string, bool> isNoteShown)
     {
         var alignments = headings.Select(heading => heading is "driver" or "etcd" ? "--:" : "---");
         yield return FormatRow([.. headings, "scenario"]);
@@ -28,7 +27,7 @@ internal static class FigureTable
 
         foreach (var result in run.Scenarios)
         {
-            foreach (var figure in result.Figures.Where(isShown))
+            foreach (var figure in result.Figures)
             {
                 var cells = Figure.Headings.Zip(figure.ToCells()).ToDictionary();
                 yield return FormatRow([.. headings.Select(heading => cells[heading]), $"`{result.Scenario}`"]);
@@ -39,7 +38,7 @@ internal static class FigureTable
         yield return $"Measured on {run.Machine}, with {run.Programs}.";
         foreach (var result in run.Scenarios)
         {
-            foreach (var note in result.Notes)
+            foreach (var note in result.Notes.Where(isNoteShown))
             {
                 yield return $"`{result.Scenario}`: {note}.";
             }
