@@ -42,6 +42,7 @@ internal static class CheckerList
         new DiskChecker(),
         new ZoneSpreadChecker(),
         new RackSpreadChecker(),
+        new HostSpreadChecker(),
         new CollectionSpreadChecker(),
         new LimitChecker(),
         new CrowdedWorkerChecker(),

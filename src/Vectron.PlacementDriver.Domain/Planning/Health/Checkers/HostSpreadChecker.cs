@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Validation;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>
+/// Warns about shards that have too many replicas on one host. Placement knows only zones and racks, so the operator
+/// must make each host a rack. A cluster that lies wholly on one host gets no warning.
+/// </summary>
+internal sealed class HostSpreadChecker : ShardChecker
+{
+    private const int HostsToSurviveFailure = 3;
+
+    public override string Name => "host-spread";
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        // A moving shard has an extra replica for a while, which may share the host of the one that it replaces.
+        var shard = tally.Shard;
+        var hasTemporaryReplica = shard.Move is not null && shard.Replicas.Length > shard.ReplicationFactor;
+        return !hasTemporaryReplica && context.Hosts.FindCriticalHost(shard) is not null;
+    }
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        "too many replicas on one host";
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var host = context.Hosts.FindCriticalHost(context.Snapshot.Shards[shardIds[0]])!;
+        var addHost = context.Hosts.Count < HostsToSurviveFailure ? "add workers on a third host, and " : "";
+        var advice = $"{addHost}set VECTRON_RACK on each worker to the name of its host. "
+            + "The workers of one host must also share their zone. Once they have restarted, the driver spreads "
+            + "the replicas over the racks";
+        return new Violation(
+            Severity.Warning,
+            $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas on one host, "
+                + $"such as {QuotedText.Of(host)}, and would stop if that host failed",
+            context.Advice.PrependRemedyIfUnmovable(shardIds, advice));
+    }
+}

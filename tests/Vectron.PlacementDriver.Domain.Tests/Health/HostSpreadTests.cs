@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.Domain.Settings;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+public sealed class HostSpreadTests
+{
+    // Each worker holds a replica of the only shard.
+    [Theory]
+    [InlineData("a b c", null)]
+    [InlineData("a a a", null)]
+    [InlineData("localhost 127.0.0.1 [::1]", null)]
+    [InlineData("a a b b c", null)]
+    [InlineData("a b B", "*such as 'b'*: add workers on a third host, and set VECTRON_RACK*")]
+    [InlineData("[fd00::1] [fd00::2] [fd00::2]", "*such as '[fd00::2]'*")]
+    [InlineData("a b c c c", "shard 1 has too many replicas on one host, such as 'c'*: set VECTRON_RACK*")]
+    public void Doctor_WarnsIfOneOfSeveralHostsHasAMajority(string hosts, string? expected)
+    {
+        var names = hosts.Split(' ');
+        var settings = new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = names.Length };
+        var cluster = TestCluster.WithWorkers(0, settings);
+        foreach (var (i, host) in names.Index())
+        {
+            var registration = TestCluster.Registration(i + 1) with { RaftAddress = $"{host}:{9191 + i}" };
+            cluster.SendHeartbeat(cluster.Apply(registration).Id);
+        }
+
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
+
+        if (expected is null)
+        {
+            cluster.Current.GetFinding("host-spread").Should().BeNull();
+            return;
+        }
+
+        cluster.Current.GetFindingsText("host-spread").Should().Match(expected);
+    }
+}
