@@ -23,7 +23,7 @@ internal sealed class HungWorkerChecker : WorkerChecker
         }
 
         var snapshot = context.Snapshot;
-        var advice = hungShardIds.All(id => MayBeInstalling(snapshot, snapshot.Shards[id], worker))
+        var advice = hungShardIds.All(id => MayBeBusy(snapshot, snapshot.Shards[id], worker))
             ? "check its log. If it is opening a shard or installing a snapshot, wait, "
                 + "because a restart would begin that work again. Otherwise restart it"
             : "check its log and restart it";
@@ -33,6 +33,9 @@ internal sealed class HungWorkerChecker : WorkerChecker
                 + $"but does not serve {Wording.FormatShards(hungShardIds)}",
             $"{advice}; meanwhile, requests go to other replicas");
     }
+
+    private static bool MayBeBusy(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
+        OpeningReplicas.Include(snapshot.GetReplica(shard, worker)) || MayBeInstalling(snapshot, shard, worker);
 
     // A follower's index stands still while it installs a large snapshot, so heartbeats cannot tell that from a hang.
     private static bool MayBeInstalling(PlacementSnapshot snapshot, Shard shard, Worker worker) =>

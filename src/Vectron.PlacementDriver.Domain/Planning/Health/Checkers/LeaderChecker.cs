@@ -20,6 +20,11 @@ internal sealed class LeaderChecker : ShardChecker
             return "no leader yet";
         }
 
+        if (OpeningReplicas.DelayElection(snapshot, shard))
+        {
+            return "no leader while it opens after a restart";
+        }
+
         if (shard.Leaderless == true)
         {
             return "its members name no leader";
@@ -42,9 +47,22 @@ internal sealed class LeaderChecker : ShardChecker
         }
 
         var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");
+        var problem = $"{subject} no serving leader, so writes fail{scope}";
+        var snapshot = context.Snapshot;
+        var openingIds = shardIds.Where(id => OpeningReplicas.DelayElection(snapshot, snapshot.Shards[id])).ToArray();
+        if (openingIds.Length > 0)
+        {
+            problem += $"; {OpeningReplicas.Describe(snapshot, openingIds)}";
+        }
+
+        if (openingIds.Length == shardIds.Count)
+        {
+            return new Violation(Severity.Error, problem, OpeningReplicas.Advise(snapshot, openingIds));
+        }
+
         return new Violation(
             Severity.Error,
-            $"{subject} no serving leader, so writes fail{scope}",
+            problem,
             "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, "
                 + "and they must reach each other at their raft addresses");
     }

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports replicas that run but keep naming no leader, although their Raft group has a leader.</summary>
+/// <summary>Reports replicas that run but keep naming no leader, unless their shard counts as leaderless.</summary>
 internal sealed class OutsiderChecker : ShardChecker
 {
     public override string Name => "replicas-outside-group";
@@ -20,21 +20,39 @@ internal sealed class OutsiderChecker : ShardChecker
 
         // During an election, a replica is briefly an outsider. It stays outside if that lasts longer.
         var replicas = context.Snapshot.GetReplicas(tally.Shard);
-        var hasLastingOutsider = replicas.Any(IsLastingOutsider);
+        if (!replicas.Any(IsLastingOutsider))
+        {
+            return false;
+        }
 
-        // Another replica must take part. If none does, the heartbeats do not show which replica is at fault.
-        return hasLastingOutsider && replicas.Any(replica => replica.TakesPart);
+        // If no replica takes part, only a restart shows which one is at fault. LeaderChecker takes over once the shard
+        // counts as leaderless.
+        return replicas.Any(replica => replica.TakesPart)
+            || (tally.HasLeader && OpeningReplicas.DelayElection(context.Snapshot, tally.Shard));
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         DescribeOutsiders(snapshot, [tally.Shard.Id]);
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Warning,
-        $"{DescribeOutsiders(context.Snapshot, shardIds)} of {Wording.FormatShards(shardIds)}: "
-            + "a replica that names no leader neither votes nor serves",
-        "after a restart, wait until the worker has opened its shards; "
-            + "otherwise check that it and the other workers reach each other at their raft addresses");
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var snapshot = context.Snapshot;
+        var problem = $"{DescribeOutsiders(snapshot, shardIds)} of {Wording.FormatShards(shardIds)}: "
+            + "a replica that names no leader neither votes nor serves";
+        var openingIds = shardIds
+            .Where(id => snapshot.GetReplicas(snapshot.Shards[id]).Any(OpeningReplicas.Include))
+            .ToArray();
+        if (openingIds.Length > 0)
+        {
+            problem += $"; {OpeningReplicas.Describe(snapshot, openingIds)}";
+        }
+
+        var advice = openingIds.Length == shardIds.Count
+            ? OpeningReplicas.Advise(snapshot, openingIds)
+            : "after a restart, wait until the worker has opened its shards; "
+                + "otherwise check that it and the other workers reach each other at their raft addresses";
+        return new Violation(Severity.Warning, problem, advice);
+    }
 
     // RemovedReplicaChecker reports the replicas that are no longer members.
     private static bool IsLastingOutsider(Replica replica) =>

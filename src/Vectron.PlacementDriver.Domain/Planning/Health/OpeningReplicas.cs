@@ -1,0 +1,58 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>
+/// Recognizes replicas that are probably still opening after a restart. Such a replica runs, but has named no leader
+/// since its worker started. One that has been cut off since then looks the same. There is no time limit, because a
+/// worker can index for a very long time.
+/// </summary>
+internal static class OpeningReplicas
+{
+    /// <summary>Whether a replica is probably still opening.</summary>
+    public static bool Include(Replica replica)
+    {
+        if (replica is not { IsLive: true, IsCatchingUp: false, OutsideSinceUnixMs: { } outsideSinceUnixMs })
+        {
+            return false;
+        }
+
+        if (replica.HasWorkerRunSinceCreation || RemovedReplicas.Include(replica.Shard, replica.WorkerId))
+        {
+            return false;
+        }
+
+        // A shard's only replica elects itself as soon as it is open.
+        var uptimeAtFirstReportMs = outsideSinceUnixMs - replica.Worker!.RegisteredUnixMs;
+        return replica.Shard.Replicas.Length == 1 || uptimeAtFirstReportMs <= replica.State.Settings.UnhealthyAfterMs;
+    }
+
+    /// <summary>Whether a shard has a majority only once its opening replicas are open.</summary>
+    public static bool DelayElection(PlacementSnapshot snapshot, Shard shard)
+    {
+        var tally = ShardTally.Of(snapshot, shard);
+        var openCount = tally.LiveCount - snapshot.GetReplicas(shard).Count(Include);
+        return tally.LiveCount >= tally.Majority && openCount < tally.Majority;
+    }
+
+    /// <summary>Says which workers are opening the shards, each of which must have an opening replica.</summary>
+    public static string Describe(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    {
+        var replicas = shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id])).Where(Include);
+        var workerIds = new SortedSet<ulong>(replicas.Select(replica => replica.WorkerId));
+        var verb = workerIds.Count == 1 ? "is" : "are";
+        return $"{Wording.FormatWorkers(workerIds)} {verb} probably still opening {Wording.FormatShards(shardIds)} "
+            + "after a restart";
+    }
+
+    /// <summary>Says what to do while the shards open.</summary>
+    public static string Advise(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)
+    {
+        const string Advice = "wait until the worker has opened its shards, which can take many minutes. "
+            + "Another restart would begin that work again. If the worker's processor is idle, ";
+        return shardIds.All(id => snapshot.Shards[id].Replicas.Length == 1)
+            ? Advice + "read its log"
+            : Advice + "check that it and the other workers reach each other at their raft addresses";
+    }
+}
