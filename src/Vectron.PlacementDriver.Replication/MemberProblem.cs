@@ -14,4 +14,7 @@ public enum MemberProblem
 
     /// <summary>The member's certificate was not accepted.</summary>
     Certificate,
+
+    /// <summary>The member has lost its data directory, and has founded an empty cluster of its own.</summary>
+    SecondCluster,
 }

@@ -19,4 +19,8 @@ public sealed record RaftNodeStatus(
     long LastIndex,
     long CommitIndex,
     long AppliedIndex,
-    string WaitingFor);
+    string WaitingFor)
+{
+    /// <summary>Whether it refuses clients because it has founded an empty cluster beside its former one.</summary>
+    public bool IsSecondCluster { get; init; }
+}

@@ -43,6 +43,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly Action<string>? addOperatorNotice;
     private readonly TimeProvider time;
     private readonly TimeSpan timeForOneElection;
+    private readonly long lastIndexAtStart;
     private bool isDisposed;
 
     private ReplicationHost(
@@ -55,6 +56,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         addOperatorNotice = options.AddOperatorNotice;
 
         timeForOneElection = options.Timings.ElectionTimeoutMax * 2;
+        lastIndexAtStart = node.LastIndex;
 
         // These parts watch the node's health.
         leaderMonitor = new LeaderMonitor(time);
@@ -75,6 +77,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
         placement.ClusterUidCallback = node.Directory.BindToCluster;
+        node.SecondCluster.IsOwnClusterUnused = HasNeverGivenOutShardId;
 
         // These parts serve writes and reads.
         clock = new ClusterClock(time, () => placement.Current.ClockUnixMs);
@@ -245,6 +248,19 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     }
 
     private int GetFeatureLevel() => placement.Current.FeatureLevel;
+
+    private bool HasNeverGivenOutShardId()
+    {
+        // Until a restarted node has replayed its log, its state may only look empty.
+        if (node.AppliedIndex < lastIndexAtStart)
+        {
+            return false;
+        }
+
+        var state = placement.Current;
+        var hasOnlySkippedIds = state.SkippedShardIds.Contains(new IdRange(First: 1, End: state.NextShardId));
+        return state.NextShardId == 1 || hasOnlySkippedIds;
+    }
 
     private void RegisterPeerHandlers(ForwardedProposalHandler proposalHandler, ReadIndexHandler readIndexHandler)
     {

@@ -64,7 +64,8 @@ internal static class MissingNode
         // Only a leader can readmit a node, and nodes on other directories cannot help to elect one.
         var problem = node.Problem.Split(ReadmissionHint)[0];
         var members = status.GetMembers();
-        var keptCount = members.Count(member => member.GetProblemKind() != NodeProblem.OtherDirectory);
+        var keptCount = members.Count(
+            member => member.GetProblemKind() is not (NodeProblem.OtherDirectory or NodeProblem.SecondCluster));
         if (keptCount > members.Length / 2)
         {
             return (problem, $"{Remount}, or bring the other nodes back: it can rejoin once they have a leader");

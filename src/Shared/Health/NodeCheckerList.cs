@@ -9,6 +9,7 @@ internal static class NodeCheckerList
     // Most urgent first. Names never change, because scripts and alerts match them.
     private static readonly (string Name, Func<GetClusterStatusResponse, IEnumerable<HealthFinding>> Check)[] All =
     [
+        (SecondCluster.Name, SecondCluster.Check),
         ("leader", AvailabilityCheckers.CheckLeader),
         ("node-down", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
         ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),

@@ -69,12 +69,18 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
         new StatusReader(this, Timeout).ReadLinearizableAsync(attemptTimeout: null, cancellationToken);
 
     /// <summary>Fetches the best-connected node's status. This works without a leader, but may be outdated.</summary>
-    public Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken) =>
-        new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
+    public async Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken)
+    {
+        var status = await new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
+        return await new MemberListCheck(this, Timeout).CorrectAsync(status, cancellationToken);
+    }
 
     /// <summary>Like <see cref="FetchLocalStatusAsync"/>, but warns if the members may be out of date.</summary>
-    public Task<GetClusterStatusResponse> FetchMembersAsync(CancellationToken cancellationToken) =>
-        new StatusReader(this, Timeout).ReadMembersAsync(cancellationToken);
+    public async Task<GetClusterStatusResponse> FetchMembersAsync(CancellationToken cancellationToken)
+    {
+        var status = await new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
+        return await new MemberListCheck(this, Timeout).CorrectOrWarnAsync(status, cancellationToken);
+    }
 
     /// <summary>Fetches the state of scheduling, such as the pauses and the freeze.</summary>
     public async Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>

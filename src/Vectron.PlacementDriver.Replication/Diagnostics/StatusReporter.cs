@@ -29,6 +29,11 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return copiedDirectoryReason;
             }
 
+            if (node.SecondCluster.IsDetected)
+            {
+                return node.SecondCluster.Reason;
+            }
+
             if (node.Engine.WasRemoved)
             {
                 return "this node was removed from the cluster: stop it";
@@ -129,7 +134,10 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
 
     /// <summary>Returns this node's current status.</summary>
     public RaftNodeStatus GetStatus() => new(
-        nodeId, Role, node.Term, LeaderIdOrZero, node.LastIndex, node.CommitIndex, node.AppliedIndex, NotServingReason);
+        nodeId, Role, node.Term, LeaderIdOrZero, node.LastIndex, node.CommitIndex, node.AppliedIndex, NotServingReason)
+    {
+        IsSecondCluster = node.SecondCluster.IsDetected,
+    };
 
     private string GetAddressMismatchHint()
     {

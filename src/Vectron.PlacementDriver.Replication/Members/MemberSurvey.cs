@@ -129,6 +129,11 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             return MemberProblem.Certificate;
         }
 
+        if (CallGuard.IsSecondCluster(failure))
+        {
+            return MemberProblem.SecondCluster;
+        }
+
         return CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory : MemberProblem.Silent;
     }
 

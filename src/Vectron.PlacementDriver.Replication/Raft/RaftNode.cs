@@ -78,9 +78,10 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         earlyElection = new EarlyElection(Engine, elections, appendGate, options, time, logger);
         firstElection = new FirstElection(this, elections, time, logger);
         History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, time, logger);
+        SecondCluster = new SecondClusterDetector(Local, time);
         PeerServer = new PeerServer(
-            Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers,
-            new UnknownCallerReporter(Local, time, logger), earlyElection);
+            Engine, elections, Local, new CallGuard(Local, SecondCluster, logger), appendGate, snapshotReceiver,
+            PeerHandlers, new UnknownCallerReporter(Local, time, logger), earlyElection);
 
         HelloClient = new PeerHelloClient(Local, options.Timings, time);
         FirstStart = new FirstStart(options, Local, savedMemberList, HelloClient, time, logger);
@@ -103,6 +104,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
     /// <summary>Writes the data directory's files again if they are deleted.</summary>
     public LostFileMonitor Files { get; }
+
+    /// <summary>Notices that this node has founded a cluster beside the one that it belongs to.</summary>
+    public SecondClusterDetector SecondCluster { get; }
 
     /// <summary>The snapshots.</summary>
     public SnapshotStore Snapshots { get; }

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
@@ -8,10 +9,13 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// Accepts a peer's call only if each node knows the other's current incarnation (the random id of its data directory).
 /// A node that lost its directory has a new incarnation, so it cannot make or receive calls under its old identity.
 /// </summary>
-internal sealed class CallGuard(LocalPeer local, ILogger logger)
+internal sealed class CallGuard(LocalPeer local, SecondClusterDetector secondCluster, ILogger logger)
 {
     // The gRPC trailer of a refusal that says: "you expected another data directory at this node".
     private const string WrongRecipientDirectoryKey = "vectron-other-directory";
+
+    // The gRPC trailer of a refusal that says: "this node has founded a second cluster".
+    private const string SecondClusterKey = "vectron-second-cluster";
 
     // Part of every refusal that concerns a data directory, whether it is this node's or the caller's.
     private const string DirectoryMismatchText = "its data directory is not the one that was admitted";
@@ -42,7 +46,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, with the reason.</exception>
     public PeerCaller RequireLeader(ServerCallContext context)
     {
-        var caller = ReadCallerAndCheckRecipient(context);
+        var caller = ReadCallerAndCheckRecipient(context, isFromLeader: true);
         var members = local.Members;
         var callerHasNoMemberList = caller.MembersVersion < 0;
         if (callerHasNoMemberList)
@@ -78,8 +82,11 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         refusal.Trailers.Get(WrongRecipientDirectoryKey) is not null
         || refusal.Status.Detail.Contains(DirectoryMismatchText, StringComparison.Ordinal);
 
+    /// <summary>Tells a caller whether the recipient refused because it has founded a second cluster.</summary>
+    public static bool IsSecondCluster(RpcException refusal) => refusal.Trailers.Get(SecondClusterKey) is not null;
+
     // Checks the caller's certificate, the cluster and the recipient. It does not check the caller's incarnation.
-    private PeerCaller ReadCallerAndCheckRecipient(ServerCallContext context)
+    private PeerCaller ReadCallerAndCheckRecipient(ServerCallContext context, bool isFromLeader = false)
     {
         var caller = PeerMetadata.Read(context.RequestHeaders);
         var authenticated = context.GetHttpContext().Features.Get<AuthenticatedNode>();
@@ -91,6 +98,12 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         if (caller.ClusterNumber != local.ClusterNumber)
         {
             throw Refuse($"{LocalNodeName} belongs to cluster {local.ClusterNumber}, but node {caller.FromNodeId} is calling from cluster {caller.ClusterNumber}");
+        }
+
+        var isFromFormerCluster = secondCluster.RecordCall(caller, isFromLeader);
+        if (isFromFormerCluster && secondCluster.IsDetected)
+        {
+            throw new RpcException(Refuse(secondCluster.Reason).Status, new Metadata { { SecondClusterKey, "true" } });
         }
 
         var bothKnowClusterUid = caller.ClusterUid.Length > 0 && local.ClusterUid.Length > 0;

@@ -38,6 +38,14 @@ internal static class DoctorCommand
     public static async Task<GetClusterStatusResponse> FetchStatusWithHealthAsync(
         Session session, CancellationToken cancellationToken)
     {
+        var status = await FetchClusterHealthAsync(session, cancellationToken);
+        await GivenAddressCheck.RunAsync(session, status, cancellationToken);
+        return status;
+    }
+
+    private static async Task<GetClusterStatusResponse> FetchClusterHealthAsync(
+        Session session, CancellationToken cancellationToken)
+    {
         // Without a leader a linearizable read would only time out, but the nodes still report their own status.
         var localStatus = await session.FetchLocalStatusAsync(cancellationToken);
         var answeringNodeKnowsLeader = localStatus.LeaderNodeId != 0;

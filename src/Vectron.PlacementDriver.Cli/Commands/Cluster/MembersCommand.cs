@@ -116,6 +116,7 @@ internal static class MembersCommand
             case DryRunRequest.ChangeOneofCase.AddMember:
                 var added = await session.Admin.AddMemberAsync(change.AddMember, callOptions, cancellationToken);
                 await WaitUntilServingAsync(session, change.AddMember.NodeId, cancellationToken);
+                RemindOfInitialMembers(session);
                 return new ChangeCommand.Result(added.Value.Message);
             case DryRunRequest.ChangeOneofCase.RemoveMember:
                 var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, callOptions, cancellationToken);
@@ -129,6 +130,15 @@ internal static class MembersCommand
                 await session.Admin.ReadmitMemberAsync(request, callOptions, cancellationToken);
                 await WaitUntilServingAsync(session, request.NodeId, cancellationToken);
                 return new ChangeCommand.Result($"node {request.NodeId} is a member with incarnation {request.Incarnation}");
+        }
+    }
+
+    private static void RemindOfInitialMembers(Session session)
+    {
+        if (!session.IsJsonOutput)
+        {
+            CommandOutput.WriteNote("Once all nodes are added, list all members in every node's -initial-members.\n"
+                + "With its old list, a node that loses its data may found a second cluster.");
         }
     }
 
@@ -174,7 +184,7 @@ internal static class MembersCommand
     private static async Task<PlacementCallOptions> GetLongCallOptionsAsync(
         Session session, CancellationToken cancellationToken)
     {
-        var status = await new StatusReader(session, session.Timeout).ReadGivenNodesAsync(cancellationToken);
+        var status = await new StatusReader(session, session.Timeout).ReadLocalAsync(cancellationToken);
         var hasLeader = status.LeaderNodeId != 0;
         var timeout = hasLeader ? session.GetTimeoutOrDefault(CatchUpTimeout) : session.Timeout;
         return new PlacementCallOptions { Timeout = timeout, AttemptTimeout = timeout };

@@ -25,7 +25,8 @@ internal static class StatusCommand
 
     private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
-        var reader = new StatusReader(session, session.GetTimeoutOrDefault(DefaultTimeout));
+        var timeout = session.GetTimeoutOrDefault(DefaultTimeout);
+        var reader = new StatusReader(session, timeout);
         var read = ReadWithHealthAsync(session, reader, cancellationToken);
         var fallback = reader.AskAllIfSlowAsync(read, Consistency.Local, cancellationToken);
         try
@@ -40,7 +41,7 @@ internal static class StatusCommand
                 throw;
             }
 
-            localStatus = await reader.CorrectMembersAsync(localStatus, cancellationToken);
+            localStatus = await new MemberListCheck(session, timeout).CorrectAsync(localStatus, cancellationToken);
             ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
             return StatusReport.Of(localStatus);
         }
@@ -49,7 +50,7 @@ internal static class StatusCommand
     private static async Task<GetClusterStatusResponse> ReadWithHealthAsync(
         Session session, StatusReader reader, CancellationToken cancellationToken)
     {
-        var status = await reader.ReadLinearizableAsync(StatusReader.TimeoutPerNode, cancellationToken);
+        var status = await reader.ReadLinearizableAsync(StatusSurvey.TimeoutPerNode, cancellationToken);
         await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: false, cancellationToken);
         return status;
     }

@@ -51,6 +51,13 @@ internal static class ClusterDescription
         response.Health.NodeFindings.AddRange(MemoryUse.Find(snapshot, members)?.Check(snapshot) ?? []);
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         RefusedWorkers.RelateFindings(response, snapshot);
+        if (localNode.IsSecondCluster)
+        {
+            // The node leads its own cluster, but callers must not take it for their leader.
+            response.LeaderNodeId = 0;
+            SecondCluster.ReplaceFindings(response, SecondCluster.Describe(localNode.NodeId));
+        }
+
         return response;
     }
 
@@ -121,6 +128,7 @@ internal static class ClusterDescription
                 // The node is running with a different data directory than the one that was admitted.
                 MemberProblem.OtherDirectory => NodeProblem.OtherDirectory,
                 MemberProblem.Certificate => NodeProblem.Certificate,
+                MemberProblem.SecondCluster => NodeProblem.SecondCluster,
                 _ => NodeProblem.Unspecified,
             },
             Notices = { member.Notices },
