@@ -7,5 +7,6 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 /// <param name="MaxWorkers">The number of workers in the largest cluster.</param>
 /// <param name="NodeCount">The number of nodes that serve a fleet.</param>
 /// <param name="CollectionCount">The number of collections in a fleet; null lets the scenario choose.</param>
+/// <param name="Rate">The calls a second of a steady load; null derives them from the capacity.</param>
 internal sealed record RunSettings(
-    int Rounds, TimeSpan Duration, TimeSpan WarmUp, int MaxWorkers, int NodeCount, int? CollectionCount);
+    int Rounds, TimeSpan Duration, TimeSpan WarmUp, int MaxWorkers, int NodeCount, int? CollectionCount, int? Rate);

@@ -55,6 +55,13 @@ internal static class ScenarioCommand
         Validators = { RequirePositive },
     };
 
+    private static readonly Option<int?> RateOption = new("--rate")
+    {
+        Description = "Calls a second in the scenario 'steady': half heartbeats, half lookups. "
+            + "If omitted, the load is 70 % of the leader's capacity.",
+        Validators = { RequirePositive },
+    };
+
     private static readonly Option<string?> OutputOption = new("--output")
     {
         Description = "The folder for results.json and the charts. If omitted, nothing is saved.",
@@ -76,7 +83,7 @@ internal static class ScenarioCommand
         var command = new Command("scenario", "Runs end-to-end benchmarks against real processes.")
         {
             NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, NodesOption, CollectionsOption,
-            OutputOption, PageOption, KeepOption,
+            RateOption, OutputOption, PageOption, KeepOption,
         };
         command.SetAction(RunAsync);
         return command;
@@ -106,7 +113,8 @@ internal static class ScenarioCommand
             TimeSpan.FromSeconds(parseResult.GetValue(WarmUpOption)),
             parseResult.GetValue(WorkersOption),
             parseResult.GetValue(NodesOption),
-            parseResult.GetValue(CollectionsOption));
+            parseResult.GetValue(CollectionsOption),
+            parseResult.GetValue(RateOption));
         var earlier = parseResult.GetValue(KeepOption) is { } file ? Load(file) : null;
         var results = new List<ScenarioResult>();
         var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.GetLoadAverage(), results);

@@ -34,6 +34,9 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>The number of collections in a fleet; null lets the scenario choose.</summary>
     public int? CollectionCount => settings.CollectionCount;
 
+    /// <summary>The calls a second of a steady load; null derives them from the capacity.</summary>
+    public int? Rate => settings.Rate;
+
     /// <summary>Cancels the run.</summary>
     public CancellationToken Cancellation => cancellationToken;
 

@@ -6,15 +6,14 @@ namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
 /// <summary>
 /// Tracks the nodes' resources while <see cref="TenantTurnover">collections come and go</see>.
-/// <see cref="ScenarioRun.Duration"/> is the length of the whole run. Growth is measured in its second half.
+/// <see cref="ScenarioRun.Duration"/> is the length of the whole run.
 /// </summary>
 /// <param name="name">The name on the command line.</param>
 /// <param name="loadPercent">Heartbeats and lookups to add, in percent of the leader's capacity.</param>
 internal sealed class SteadyLoadScenario(string name, int loadPercent)
-    : Scenario(name, $"memory, handles and threads while collections come and go at {loadPercent} % load, for the duration of --seconds")
+    : Scenario(name, $"memory, files and disk while collections come and go at {loadPercent} % load, for --seconds")
 {
     private const int CapacityRounds = 6;
-    private const int WarmUpDivisor = 2;
     private const int SamplesPerMinute = 12;
     private const int ReportedLogLines = 20;
 
@@ -26,50 +25,63 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
     public override async Task RunAsync(ScenarioRun run)
     {
         await using var fixture = await BenchmarkFixture.StartAsync();
-        var (writeCapacity, readCapacity) = loadPercent == 0 ? default : await MeasureCapacityAsync(run, fixture);
+        var (writeRate, readRate) = loadPercent == 0 ? default : await ChooseRatesAsync(run, fixture);
         using var stopLoad = CancellationTokenSource.CreateLinkedTokenSource(run.Cancellation);
-        var calls = loadPercent == 0 ? Task.CompletedTask : AddLoadAsync(run, fixture, writeCapacity * loadPercent / 100, readCapacity * loadPercent / 100, stopLoad.Token);
+        var calls = loadPercent == 0
+            ? Task.CompletedTask
+            : AddLoadAsync(run, fixture, writeRate, readRate, stopLoad.Token);
         var turnover = TenantTurnover.RunAsync(fixture.Cluster, run.Duration, stopLoad.Token);
         var load = Task.WhenAll(calls, turnover);
-        var samples = fixture.Cluster.Nodes.Select(_ => new List<Sample>()).ToArray();
-        var startTimestamp = TimeProvider.System.GetTimestamp();
-        for (var sampleCount = 1; await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation)) != load; sampleCount++)
+        var history = new ResourceHistory(fixture.Cluster);
+        try
         {
-            // Report a failure now, not at the end of the hour.
-            var exitedNode = fixture.Cluster.Nodes.FirstOrDefault(node => !node.IsRunning);
-            var failure = exitedNode is null ? (turnover.Exception ?? calls.Exception)?.GetBaseException() : await DescribeExitAsync(exitedNode);
-            if (failure is not null)
+            for (var sampleCount = 0; !load.IsCompleted; sampleCount++)
             {
-                await stopLoad.CancelAsync();
-                await load.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw failure;
-            }
+                // Report a failure now, not at the end of the hour.
+                if (fixture.Cluster.Nodes.FirstOrDefault(node => !node.IsRunning) is { } exitedNode)
+                {
+                    throw await DescribeExitAsync(exitedNode);
+                }
 
-            var seconds = TimeProvider.System.GetElapsedTime(startTimestamp).TotalSeconds;
-            foreach (var (node, nodeSamples) in fixture.Cluster.Nodes.Zip(samples))
-            {
-                nodeSamples.Add(Sample.Measure(seconds, node.ProcessId));
-            }
+                if ((turnover.Exception ?? calls.Exception) is { } failure)
+                {
+                    throw failure.GetBaseException();
+                }
 
-            if (sampleCount % SamplesPerMinute == 0)
-            {
-                run.ReportProgress(FormattableString.Invariant($"{seconds / 60:F0} minutes of {run.Duration.TotalMinutes:F0}: {string.Join("; ", samples.Select(nodeSamples => nodeSamples[^1]))}"));
+                await history.SampleAsync(run.Cancellation);
+                if (sampleCount % SamplesPerMinute == 0)
+                {
+                    run.ReportProgress($"minute {sampleCount / SamplesPerMinute}: {string.Join("; ", history.Latest)}");
+                }
+
+                await Task.WhenAny(load, Task.Delay(SampleInterval, run.Cancellation));
             }
+        }
+        finally
+        {
+            await stopLoad.CancelAsync();
+            await load.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         await load;
         await fixture.WarnIfLeaderChangedAsync(run);
-        var afterWarmUp = samples.Select(nodeSamples => nodeSamples[(nodeSamples.Count / WarmUpDivisor)..]).ToArray();
         run.Record(new Figure("collections created", [await turnover]));
-        run.Record(new Figure("highest resident memory", [samples.Max(nodeSamples => nodeSamples.Max(sample => sample.Megabytes))], "MB") { AtMost = loadPercent == 0 ? 130 : null });
-        run.Record(new Figure("largest growth of memory", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.Megabytes))], "%") { AtMost = 1 });
-        run.Record(new Figure("largest growth of memory, excluding mapped files", [afterWarmUp.Max(nodeSamples => ComputePercentGrowth(nodeSamples, sample => sample.AnonymousMegabytes))], "%") { AtMost = 1 });
-        run.Record(new Figure("resident memory per node at the end", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].Megabytes)], "MB"));
-        run.Record(new Figure("memory per node at the end, excluding mapped files", [.. afterWarmUp.Select(nodeSamples => nodeSamples[^1].AnonymousMegabytes)], "MB"));
-        run.Record(new Figure("growth of handles per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Handles))]));
-        run.Record(new Figure("growth of threads per node", [.. afterWarmUp.Select(nodeSamples => ComputeGrowth(nodeSamples, sample => sample.Threads))]));
-        run.Record(new Chart($"{Name}-memory", $"Memory at {loadPercent} % load", "minutes", "MB resident", false, [.. samples.Select((nodeSamples, i) => new ChartLine(
-            $"node {i + 1}", [.. nodeSamples.Where((_, sampleIndex) => sampleIndex % SamplesPerMinute == 0).Select(sample => new ChartPoint(sample.Seconds / 60, sample.Megabytes))]))]));
+        run.Record(new Figure("highest resident memory", [history.PeakResident], "MB")
+        {
+            AtMost = loadPercent == 0 ? 130 : null,
+        });
+        history.Record(run, Name);
+    }
+
+    private async Task<(double Writes, double Reads)> ChooseRatesAsync(ScenarioRun run, BenchmarkFixture fixture)
+    {
+        if (run.Rate is { } rate)
+        {
+            return (rate / 2.0, rate / 2.0);
+        }
+
+        var (writes, reads) = await MeasureCapacityAsync(run, fixture);
+        return (writes * loadPercent / 100, reads * loadPercent / 100);
     }
 
     private static async Task<Exception> DescribeExitAsync(DriverProcess node) => new InvalidOperationException(
@@ -104,25 +116,5 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         }
 
         return capacity;
-    }
-
-    // Fits a line by least squares, and returns how much it rises from the first sample to the last.
-    private static double ComputeGrowth(List<Sample> samples, Func<Sample, double> selector)
-    {
-        var (meanTime, mean) = (samples.Average(sample => sample.Seconds), samples.Average(selector));
-        var slope = samples.Sum(sample => (sample.Seconds - meanTime) * (selector(sample) - mean))
-            / samples.Sum(sample => Math.Pow(sample.Seconds - meanTime, 2));
-        return slope * (samples[^1].Seconds - samples[0].Seconds);
-    }
-
-    private static double ComputePercentGrowth(List<Sample> samples, Func<Sample, double> selector) =>
-        100 * ComputeGrowth(samples, selector) / samples.Average(selector);
-
-    private readonly record struct Sample(double Seconds, double Megabytes, double AnonymousMegabytes, int Handles, int Threads)
-    {
-        public static Sample Measure(double seconds, int processId) => new(
-            seconds, ProcessUsage.GetResidentMegabytes(processId), ProcessUsage.GetAnonymousMegabytes(processId), ProcessUsage.GetHandleCount(processId), ProcessUsage.GetThreadCount(processId));
-
-        public override string ToString() => FormattableString.Invariant($"{Megabytes:F0} MB, {AnonymousMegabytes:F0} MB without mapped files, {Handles} handles, {Threads} threads");
     }
 }
