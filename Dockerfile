@@ -26,7 +26,15 @@ RUN groupadd --system --gid 10001 vectron \
     && mkdir /data /backups \
     && chown vectron:vectron /data /backups
 COPY --from=build /app /app
+COPY LICENSE src/THIRD-PARTY-NOTICES /app/
 RUN ln -s /app/cli/vectron-pd /app/simulator/vectron-simulator /usr/local/bin/
+ARG SourceRevisionId
+# The release workflow adds the address of the repository.
+LABEL org.opencontainers.image.title="Vectron Placement Driver" \
+      org.opencontainers.image.description="The placement driver of Vectron: it knows which worker holds which shard." \
+      org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.version="1.8.0" \
+      org.opencontainers.image.revision="$SourceRevisionId"
 # .NET diagnostics are off, because their socket would need a writable /tmp.
 ENV VECTRON_PD_DATA_DIR=/data \
     DOTNET_EnableDiagnostics=0

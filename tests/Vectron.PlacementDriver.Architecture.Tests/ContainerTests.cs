@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Checks that the shipped container runs with as few privileges as possible.</summary>
+/// <summary>Checks that the shipped container names its version, and runs with as few privileges as possible.</summary>
 public sealed class ContainerTests
 {
     private static readonly string[] Dockerfile = File.ReadAllLines(Path.Combine(Repository.Root, "Dockerfile"));
@@ -21,6 +21,14 @@ public sealed class ContainerTests
     [InlineData("connect.md", "--user haproxy >haproxy.cfg")]
     public void ProxyOfTheManual_RunsAsAnUnprivilegedUser(string page, string setting) =>
         File.ReadAllText(Path.Combine(Repository.Root, "docs", page)).Should().Contain(setting);
+
+    [Fact]
+    public void Image_IsLabelledWithTheVersionOfTheSource()
+    {
+        var version = typeof(ContainerTests).Assembly.GetName().Version!.ToString(3);
+
+        Dockerfile.Should().ContainMatch($"*org.opencontainers.image.version=\"{version}\"*");
+    }
 
     [Fact]
     public void Image_ContainsNoSecrets() =>
