@@ -1,4 +1,4 @@
-# One pull request a month for each kind. Before you merge one for NuGet, follow src/DEPENDENCIES.md.
+# One pull request a month for each kind. Before you merge one, follow src/DEPENDENCIES.md.
 version: 2
 updates:
   - package-ecosystem: nuget
@@ -8,6 +8,8 @@ updates:
     groups:
       nuget:
         patterns: ["*"]
+        # Our guards depend on DotNext's internals, so its update gets a pull request and a review of its own.
+        exclude-patterns: ["DotNext*"]
     ignore:
       # Version 8 and later are commercial.
       - dependency-name: FluentAssertions
@@ -27,4 +29,23 @@ updates:
       interval: monthly
     groups:
       base-images:
+        patterns: ["*"]
+
+  - package-ecosystem: docker-compose
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      compose-images:
+        patterns: ["*"]
+    ignore:
+      # The compose file builds this image itself.
+      - dependency-name: vectron-placementdriver
+
+  - package-ecosystem: npm
+    directory: /src/Vectron.PlacementDriver.Server/Page/web
+    schedule:
+      interval: monthly
+    groups:
+      page:
         patterns: ["*"]

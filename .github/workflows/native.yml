@@ -4,6 +4,7 @@ on:
   schedule:
     - cron: "47 3 * * *"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read

@@ -1,4 +1,5 @@
-# A tag such as v1.8.0 makes a draft release. When a person publishes that draft, the image is pushed.
+# A tag such as v1.8.0 makes a draft release if all tests pass. When a person publishes that draft, the image is pushed.
+# A run that is started by hand is a rehearsal: it tests and builds everything, but publishes nothing.
 name: release
 
 on:
@@ -6,6 +7,7 @@ on:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
   release:
     types: [published]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -23,13 +25,27 @@ jobs:
         with:
           persist-credentials: false
       - name: Check that the tag names the version of the source
+        if: github.ref_type == 'tag'
         run: |
           version=$(sed -n 's|.*<VersionPrefix>\(.*\)</VersionPrefix>.*|\1|p' Directory.Build.props)
           [ "$GITHUB_REF_NAME" = "v$version" ] ||
             { echo "the tag is $GITHUB_REF_NAME, but Directory.Build.props says $version" >&2; exit 1; }
 
+  # The tests also run before the image is pushed, because a person can publish a release that was never a draft.
+  tests:
+    needs: version
+    uses: ./.github/workflows/tests.yml
+
+  long-tests:
+    needs: version
+    uses: ./.github/workflows/long-tests.yml
+
+  native-tests:
+    needs: version
+    uses: ./.github/workflows/native.yml
+
   archive:
-    if: github.event_name == 'push'
+    if: github.event_name != 'release'
     needs: version
     strategy:
       matrix:
@@ -116,6 +132,7 @@ jobs:
       - name: Build the image, and start its programs
         run: |
           docker build --build-arg SourceRevisionId="$(git rev-parse HEAD)" --build-arg TreatWarningsAsErrors=true \
+            --label org.opencontainers.image.source="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --tag "vectron-placementdriver:$ARCH" .
           .ci/check-image "vectron-placementdriver:$ARCH"
       - if: github.event_name == 'release'
@@ -128,8 +145,28 @@ jobs:
           if-no-files-found: error
           retention-days: 1
 
+  assets:
+    needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/download-artifact@v7.0.0
+        with:
+          pattern: release-*
+          merge-multiple: true
+      - name: Write the checksums
+        run: |
+          sha256sum -- * >"$RUNNER_TEMP/SHA256SUMS"
+          mv "$RUNNER_TEMP/SHA256SUMS" .
+      - uses: actions/upload-artifact@v6.0.0
+        with:
+          name: assets
+          path: .
+          if-no-files-found: error
+
   draft:
-    needs: [packages, image]
+    if: github.event_name == 'push'
+    needs: [tests, long-tests, native-tests, assets, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -137,10 +174,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v7.0.0
         with:
-          pattern: release-*
-          merge-multiple: true
-      - name: Write the checksums
-        run: sha256sum -- * >"$RUNNER_TEMP/SHA256SUMS"
+          name: assets
       - name: Make the draft
         env:
           GH_TOKEN: ${{ github.token }}
@@ -149,11 +183,11 @@ jobs:
           docs=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "${GITHUB_REF_NAME#v}" \
             --notes "Read the [changelog]($docs/CHANGELOG.md) and [how to upgrade]($docs/upgrading.md)." \
-            ./* "$RUNNER_TEMP/SHA256SUMS"
+            ./*
 
   push-image:
     if: github.event_name == 'release'
-    needs: image
+    needs: [tests, long-tests, native-tests, image]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

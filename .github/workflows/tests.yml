@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -19,6 +20,10 @@ jobs:
       - uses: actions/setup-dotnet@v5.0.0
         with:
           global-json-file: global.json
+      # Dependabot leaves lock files outdated, which fails the restore. It does not rebuild the page's bundle either.
+      - name: Complete Dependabot's update
+        if: github.event.pull_request.user.login == 'dependabot[bot]'
+        run: .ci/regenerate
       - name: Build with the analyzers and style rules
         run: dotnet build -p:RunAnalyzers=true
       - name: Check the formatting
@@ -26,3 +31,20 @@ jobs:
           dotnet format whitespace src --folder --verify-no-changes
           dotnet format whitespace tests --folder --verify-no-changes
       - run: tests/run --no-build
+
+  # This job fails until the files are committed, because a merge without them would break the main branch.
+  generated-files:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5.0.0
+        with:
+          global-json-file: global.json
+      - run: .ci/regenerate
+      - name: Check that the generated files are up to date
+        run: |
+          git diff --stat --exit-code ||
+            { echo "::error::Run .ci/regenerate on this branch, and commit its changes."; exit 1; }
