@@ -110,7 +110,7 @@ public sealed class PatientPlanningTests
     [Theory]
     [InlineData("drain", "worker 1 is no longer draining")]
     [InlineData("rule", "the rules of collection 'docs' no longer call for this move")]
-    [InlineData("factor", "is 3 but should be 3")]
+    [InlineData("factor", "is 3, and its replication factor is 3")]
     public void ChangeUndoneAtOnce_CancelsItsMovesAndBarsNoWorker(string change, string reason)
     {
         var fleet = new Fleet("a b b b b b").CreateCollection();

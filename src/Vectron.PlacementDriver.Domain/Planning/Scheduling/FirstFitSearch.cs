@@ -74,9 +74,8 @@ internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
     private bool IsMovable(Shard shard) =>
         shard.Replicas.Contains(donor.Id) && MoveStartRule.IsIntact(planning.Snapshot, shard);
 
-    // The move itself uses up one spare worker as its target.
     private Spare GetSpareAfterMove(Shard shard) =>
-        SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2 ? Spare.Kept : Spare.UsedUp;
+        SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard) ? Spare.Kept : Spare.UsedUp;
 
     private MoveSearchResult FindMove(Shard shard)
     {

@@ -13,7 +13,8 @@ internal static partial class EnglishMessages
         (MessageCode.PlanMoreDead, "{0}; {1} replicas are dead, and no replica is added while a member is down"),
         (MessageCode.PlanFewerWanted, "{0}; the replication factor is {1}"),
 
-        (MessageCode.PlanReplicasWanted, "the replica count of shard {0} is {1} but should be {2}"),
+        // This also explains why a move was cancelled, so the two numbers may be equal.
+        (MessageCode.PlanReplicasWanted, "the replica count of shard {0} is {1}, and its replication factor is {2}"),
         // {1} is a requirement of the collection's placement rules, such as a capability.
         (MessageCode.PlanLack, "worker {0} lacks {1}"),
         (MessageCode.PlanTarget,

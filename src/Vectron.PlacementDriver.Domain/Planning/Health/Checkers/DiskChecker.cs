@@ -52,7 +52,7 @@ internal sealed class DiskChecker : WorkerChecker
 
         // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
         var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
-            .OrderByDescending(shard => KeepsSpareWorkerAfterMove(planning, shard))
+            .OrderByDescending(shard => SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
             .ThenByDescending(shard => IsFollower(worker, shard));
         return TakeUntilDiskHasRoom(planning, worker, preferredFirst);
@@ -72,10 +72,6 @@ internal sealed class DiskChecker : WorkerChecker
 
     private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
-
-    // The move itself uses up one spare worker as its target.
-    private static bool KeepsSpareWorkerAfterMove(MovePlanning planning, Shard shard) =>
-        SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2;
 
     private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;
 

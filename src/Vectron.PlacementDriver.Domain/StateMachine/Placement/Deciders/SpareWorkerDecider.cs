@@ -6,11 +6,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>
-/// Keeps rebalancing moves from using a shard's last spare worker, if the cluster is set to reserve that worker for
-/// repairs. A spare worker is an eligible worker that was never a member of the shard. A repair needs a spare worker,
+/// <summary>Reserves a shard's last spare worker for repairs, by refusing it to rebalancing moves.</summary>
+/// <remarks>
+/// A spare worker is an eligible worker that was never a member of the shard. Every move to a worker uses one up,
 /// because former members cannot rejoin.
-/// </summary>
+/// </remarks>
 internal sealed class SpareWorkerDecider : IDecider
 {
     /// <inheritdoc/>
@@ -19,35 +19,25 @@ internal sealed class SpareWorkerDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersInReserve.With();
 
-    /// <summary>Counts the spare workers of a shard.</summary>
-    public static int CountSpareWorkers(PlacementContext context, Shard shard)
-    {
-        var rules = CollectionPlacement.Anywhere;
-        var usesCollectionRules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker;
-        if (usesCollectionRules && context.State.FindCollection(shard.Collection) is { } collection)
-        {
-            rules = collection.Placement;
-        }
-
-        return context.GetMatchingWorkers(rules).CountSpareWorkers(shard);
-    }
+    /// <summary>Whether the shard would still have a spare worker after a move has used one.</summary>
+    public static bool HasSpareAfterMove(PlacementContext context, Shard shard) =>
+        CountSpareWorkers(context, shard) > 1;
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
-        if (request.Kind != MoveKind.Rebalance || !ReservesSpareWorker(request.Context.State))
+        var mustLeaveSpare = request.Kind == MoveKind.Rebalance && IsReserveEnabled(request.Context.State);
+        if (!mustLeaveSpare)
         {
             return Verdict.Yes;
         }
 
-        // The move uses up one spare worker, and a second must remain for repairs.
-        return CountSpareWorkers(request.Context, request.Shard!) >= 2 ? Verdict.Yes : Verdict.No;
+        return HasSpareAfterMove(request.Context, request.Shard!) ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        // Any move other than a rebalancing move may use the last spare worker.
         if (request.Kind != MoveKind.Rebalance)
         {
             return MessageCode.DeciderMayUseLast.With();
@@ -55,16 +45,35 @@ internal sealed class SpareWorkerDecider : IDecider
 
         var shard = request.Shard!;
         var spareCount = CountSpareWorkers(request.Context, shard);
-        if (ReservesSpareWorker(request.Context.State))
+        if (IsReserveEnabled(request.Context.State))
         {
-            // Balancing must leave one spare worker unused.
+            // This message says that one spare worker must stay unused.
             return MessageCode.DeciderUnused.With(spareCount, shard.Id);
         }
 
         return MessageCode.DeciderMayUseSpare.With(spareCount, shard.Id);
     }
 
-    // Below the level LastSpareWorker, a worker is always reserved. From that level on, a setting decides (1 is on).
-    private static bool ReservesSpareWorker(IPlacementState state) =>
-        state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
+    private static bool IsReserveEnabled(IPlacementState state)
+    {
+        if (state.FeatureLevel < FeatureLevels.LastSpareWorker)
+        {
+            // These levels have no setting to turn it off.
+            return true;
+        }
+
+        return state.Settings.ReserveSpareWorker == 1;
+    }
+
+    private static int CountSpareWorkers(PlacementContext context, Shard shard)
+    {
+        if (context.State.FeatureLevel < FeatureLevels.LastSpareWorker)
+        {
+            // These levels also count the workers that the collection's rules exclude.
+            return context.GetMatchingWorkers(CollectionPlacement.Anywhere).CountSpareWorkers(shard);
+        }
+
+        var rules = context.State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
+        return context.GetMatchingWorkers(rules).CountSpareWorkers(shard);
+    }
 }
