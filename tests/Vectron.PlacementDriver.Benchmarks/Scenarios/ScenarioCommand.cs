@@ -69,7 +69,7 @@ internal static class ScenarioCommand
 
     private static readonly Option<string?> PageOption = new("--page")
     {
-        Description = "A page in docs/ whose table gets this run's results. The benchmarks' README gets the goals.",
+        Description = "A page in docs/ whose table gets this run's results. results/goals.md is rewritten too.",
     };
 
     private static readonly Option<FileInfo> KeepOption = new Option<FileInfo>("--keep")
@@ -149,7 +149,7 @@ internal static class ScenarioCommand
     private static RunResult Merge(RunResult earlier, RunResult run)
     {
         var isSameSetup = (run.Machine, run.Programs) == (earlier.Machine, earlier.Programs);
-        var note = "measured in a later run" + (isSameSetup ? "" : $" on {run.Machine}, with {run.Programs}");
+        var note = isSameSetup ? ScenarioResult.LaterRunNote : $"measured on {run.Machine}, with {run.Programs}";
         var order = ScenarioCatalog.All.Select(scenario => scenario.Name).ToList();
         var results = run.Scenarios
             .Select(result => result with { Notes = [.. result.Notes, note] })
