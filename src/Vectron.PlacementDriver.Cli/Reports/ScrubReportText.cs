@@ -173,7 +173,8 @@ internal sealed class ScrubReportText(ScrubReport report)
                 ? "Routes avoid a replica with a poor index as long as its shard has a better one."
                 : "Gateways may still search the replicas with a poor index.";
             var shardIds = report.Copies.Where(copy => copy.PoorIndex).Select(copy => copy.ShardId);
-            yield return $"{effect} Its vectors are not lost. Repair the index of "
+            yield return $"{effect} Its vectors are not lost. "
+                + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. Repair the index of "
                 + $"{report.DescribeCollections(shardIds)} as docs/vectron-workers.md describes, then scrub again.";
         }
     }

@@ -33,8 +33,12 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>How well the replica's searches find the vectors that it stores.</summary>
     public SearchRecall Recall { get; set; }
 
+    /// <summary>Whether the replica has failed the <see cref="OldVectorCheck"/>.</summary>
+    public bool MissesOldVectors { get; set; }
+
     // If the check did not finish, keep what the driver has recorded about the copy's search index.
-    private bool HasPoorIndex => Failure is null ? Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
+    private bool HasPoorIndex =>
+        Failure is null ? MissesOldVectors || Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
 
     /// <summary>
     /// Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>. A search-only worker
@@ -94,7 +98,10 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         NullIfEmpty(copy.Reason),
         Recall.Sought,
         Recall.Found,
-        HasPoorIndex);
+        HasPoorIndex)
+    {
+        MissesOldVectors = MissesOldVectors,
+    };
 
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -49,6 +50,10 @@ internal sealed record CopyResult(
 {
     private const int MaxExamples = 3;
 
+    /// <summary>Whether searches miss vectors that earlier visits found. Only <c>--follow</c> checks that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MissesOldVectors { get; init; }
+
     /// <summary>The number of <see cref="MissingIds"/>.</summary>
     public int Missing => MissingIds.Length;
 
@@ -84,6 +89,9 @@ internal sealed record CopyResult(
             + $"such as '{Examples[0]}'",
         CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
+        CopyStatus.PoorIndex when MissesOldVectors =>
+            $"has a poor index: its searches found none of {OldVectorCheck.MissesOfPoorIndex} older vectors "
+            + "that it stores, as happens without VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",
         _ => $"has every sampled vector ({Sampled} in total)",

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// totals and the pauses. A finding that persists is shown again after the summary.
 /// </summary>
 /// <remarks>
-/// JSON output has one line per report, and every other line goes to standard error. Its summary has only the pauses.
+/// JSON output has one line per report, and every other line goes to standard error. Its summary omits the totals.
 /// </remarks>
 internal sealed class ScrubLog(bool asJson, TimeProvider time)
 {
@@ -30,6 +30,9 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
     // The sums for the next summary.
     private (long Shards, long Vectors, long Findings) totals;
+
+    /// <summary>Whether each summary warns that the <see cref="ScrubMemory"/> is full.</summary>
+    public bool IsMemoryFull { get; set; }
 
     /// <summary>Writes the results of a round.</summary>
     public void Write(ScrubReport report)
@@ -139,6 +142,10 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
 
         pauses.ForEach(WriteLine);
+        if (IsMemoryFull)
+        {
+            WriteLine("warning: the memory for ids is full, so some shards are not searched for older vectors");
+        }
     }
 
     private void StartNewPeriod()

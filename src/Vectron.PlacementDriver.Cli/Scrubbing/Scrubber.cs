@@ -37,6 +37,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// <summary>The workers that must not be searched; null for none.</summary>
     public NeededWorkerList? WorkersNotToSearch { get; init; }
 
+    /// <summary>The vectors that earlier visits found; null for a single scrub.</summary>
+    public ScrubMemory? Memory { get; init; }
+
     /// <summary>Scrubs shards and shows the progress.</summary>
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
@@ -107,7 +110,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
                 }
 
                 var probes = CreateProbes(shards[i], connections);
-                var outcome = await ShardScrubber.RunAsync(probes, shards[i], options, time, token);
+                var outcome = await ShardScrubber.RunAsync(probes, shards[i], options, Memory, time, token);
                 outcomes[i] = outcome;
                 if (!options.DryRun)
                 {

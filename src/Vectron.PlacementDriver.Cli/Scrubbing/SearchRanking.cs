@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Works out where a replica's search should have ranked a vector, for <see cref="IndexCheck"/>.</summary>
+/// <summary>Works out where a replica's search should have ranked a vector.</summary>
 internal sealed class SearchRanking(CopyProbe replica, string collectionMetric)
 {
     private const int ResultsToLearnMetric = 5;

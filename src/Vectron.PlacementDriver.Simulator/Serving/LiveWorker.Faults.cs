@@ -44,6 +44,15 @@ public sealed partial class LiveWorker
         }
     }
 
+    /// <summary>Sets the vectors that searches skip, as a real worker skips those of its older segments.</summary>
+    public void SkipInSearches(IEnumerable<string> vectorIds)
+    {
+        lock (stateLock)
+        {
+            endpoint.SkippedIds = [.. vectorIds];
+        }
+    }
+
     /// <summary>
     /// Switches later searches to the dot product for the metric "dot". The real worker uses the Euclidean distance
     /// instead.

@@ -33,6 +33,9 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     /// <summary>The share of the stored vectors that the index holds.</summary>
     public int IndexedPercent { get; set; } = 100;
 
+    /// <summary>The stored vectors that searches skip.</summary>
+    public HashSet<string> SkippedIds { get; set; } = [];
+
     /// <summary>Whether "dot" ranks by the dot product. The real worker ranks it by Euclidean distance.</summary>
     public bool ComputesDotProducts { get; set; }
 
@@ -201,7 +204,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
                 $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
         }
 
-        var index = IndexedPercent < 100 ? Array.FindAll(vectors, IsIndexed) : vectors;
+        var index = IndexedPercent < 100 || SkippedIds.Count > 0 ? Array.FindAll(vectors, IsIndexed) : vectors;
         var fallsBackToEuclidean = shard.Distance == "dot" && !ComputesDotProducts;
         var metric = fallsBackToEuclidean ? "euclidean" : shard.Distance;
         return VectorSearch.FindNearest(index, [.. request.Vector], metric, worker.Id);
@@ -212,6 +215,6 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     {
         var hash = SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id);
         var percentile = (int)(hash % 100);
-        return percentile < IndexedPercent;
+        return percentile < IndexedPercent && !SkippedIds.Contains(vector.Id);
     }
 }

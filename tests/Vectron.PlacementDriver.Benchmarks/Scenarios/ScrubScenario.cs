@@ -126,7 +126,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
         run.Record(new Figure("share of these vectors that one visit lists", [100 * found.Average() / lost], "%"));
     }
 
-    // With full snapshots, no restart or move loses a vector. So every mark is false.
+    // With full snapshots, no restart or move loses a vector. So every mark is false, as is every poor index.
     private static async Task CountFalseMarksAsync(ScenarioRun run)
     {
         await using var fixture = await ScrubFixture.StartAsync(Shards, Shards * VectorsPerShard, workers: 4, WorkerKind.FullSnapshots);
@@ -145,8 +145,10 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
             }
 
             ScrubFixture.RequireScrubbing(scrubber, isOnTime: clock.Elapsed - lastVisit < VisitLimit);
-            marks.UnionWith(await fixture.GetMarksAsync());
             var shards = await fixture.GetShardsAsync();
+            marks.UnionWith(shards.SelectMany(shard => shard.Copies
+                .Where(copy => copy.Marked || copy.PoorIndex)
+                .Select(copy => (shard.ShardId, copy.WorkerId))));
 
             // A move raises its shard's epoch twice: it adds a member, then removes one.
             moves = shards.Sum(shard => (int)(shard.Epoch - 1) / 2);

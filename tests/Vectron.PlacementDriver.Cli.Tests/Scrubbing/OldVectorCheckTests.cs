@@ -1,0 +1,149 @@
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
+
+/// <summary>Tests the search for remembered vectors. Only shard 1 holds vectors.</summary>
+public sealed class OldVectorCheckTests : IAsyncLifetime
+{
+    private LiveWorkersFixture fixture = null!;
+    private ScrubFollower follower = null!;
+    private string[] oldIds = [];
+
+    private Finding? PoorIndex => HealthReport.Of(fixture.Replication.Current).Findings
+        .SingleOrDefault(finding => finding.CheckName == "index-poor");
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await fixture.DisposeAsync();
+
+    [Theory]
+    [InlineData("cosine", WorkerKind.Today)]
+    [InlineData("dot", WorkerKind.FullSnapshots)]
+    public async Task AllCopiesSkipOldVectors_DoctorNamesTheSetting_AndRoutesStay(string distance, WorkerKind kind)
+    {
+        await StartAsync(distance: distance, kind: kind);
+        Write(12);
+        Skip(oldIds);
+
+        (await VisitAsync()).Should().Contain("worker 3 has a poor index: its searches found none of 8 older vectors");
+
+        var nextStep = PoorIndex!.Advice.Split(". ")[0];
+        nextStep.Should().StartWith("set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0");
+        nextStep.Contains("a restart can lose", StringComparison.Ordinal).Should().Be(kind == WorkerKind.Today);
+        var route = ShardRouter.GetRoute(fixture.Replication.Current, fixture.Replication.Current.Shards[1]);
+        route.Targets.Should().HaveCount(3);
+        Skip([]);
+        await VisitAsync();
+        PoorIndex.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(8, true)]
+    public async Task Index_IsPoorFromEightMisses_EvenBesideYoungerVectors(int oldCount, bool isPoor)
+    {
+        await StartAsync(oldCount);
+        Write(2);
+        await VisitAsync();
+        Skip(oldIds);
+
+        await VisitAsync();
+
+        (PoorIndex is not null).Should().Be(isPoor);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task DeletedOrUpdatedVectors_AreReplacedWithoutBlame(bool deletes)
+    {
+        await StartAsync(OldVectorCheck.VectorsPerShard);
+        var replacements = Write(8);
+        fixture.Docs.Delete(deletes ? oldIds : []);
+        fixture.Docs.Update(deletes ? [] : oldIds);
+        Skip(oldIds);
+        await VisitAsync();
+        PoorIndex.Should().BeNull();
+
+        Write(1);
+        Skip([.. oldIds, .. replacements]);
+        await VisitAsync();
+
+        PoorIndex.Should().NotBeNull();
+    }
+
+    [Fact]
+    public async Task EqualVectors_ThatFillTheResults_AreNoMiss()
+    {
+        await StartAsync(oldCount: 0, distance: "euclidean");
+        fixture.Docs.ValueRange = (1, 1);
+        oldIds = Write(8);
+        await VisitAsync();
+        Write(10);
+        Skip(oldIds);
+
+        await VisitAsync();
+
+        PoorIndex.Should().BeNull();
+    }
+
+    [Fact]
+    public async Task Memory_OutlastsAnOutageAndAScrubByHand()
+    {
+        await StartAsync();
+        SetIsolated(true);
+        (await VisitAsync()).Should().Contain("was not checked");
+        SetIsolated(false);
+        await fixture.Workers.SendHeartbeatsAsync();
+        Write(1);
+        Skip(oldIds);
+        await VisitAsync();
+        PoorIndex.Should().NotBeNull();
+
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+        PoorIndex.Should().BeNull();
+
+        await VisitAsync();
+        PoorIndex.Should().NotBeNull();
+
+        void SetIsolated(bool value) => fixture.Workers.All.ToList().ForEach(worker => worker.SetIsolated(value));
+    }
+
+    private async Task StartAsync(int oldCount = 8, string distance = "cosine", WorkerKind kind = WorkerKind.Today)
+    {
+        var time = new ScrubClock();
+        fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, kind: kind);
+        follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);
+        oldIds = Write(oldCount);
+        await VisitAsync();
+    }
+
+    private string[] Write(int count)
+    {
+        var ids = new List<string>();
+        while (ids.Count < count)
+        {
+            var written = fixture.Docs.Write(1);
+            ids.AddRange(written.Where(id => fixture.Docs.GetShardId(id) == 1));
+            fixture.Docs.Delete(written.Except(ids));
+        }
+
+        return [.. ids];
+    }
+
+    private void Skip(string[] ids) => fixture.Workers.All.ToList().ForEach(worker => worker.SkipInSearches(ids));
+
+    private async Task<string> VisitAsync()
+    {
+        var run = await InProcessCli.CaptureAsync(async () =>
+        {
+            await follower.RunRoundAsync("docs", CancellationToken.None);
+            return ExitCode.Done;
+        });
+        return run.Output;
+    }
+}
