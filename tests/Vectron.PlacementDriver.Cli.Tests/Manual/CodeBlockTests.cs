@@ -30,6 +30,7 @@ public sealed class CodeBlockTests
             ("hosts.md", "echo NODE=1"),
             ("hosts.md", "kubectl apply"),
             ("hosts.md", "/eviction"),
+            ("hosts.md", "spec.nodeName"),
             ("hosts.md", "initContainers"),
             ("hosts.md", "NetworkPolicy"),
             ("hosts.md", "scrape_configs"),
