@@ -16,10 +16,6 @@ internal static class MemoryWatchdog
     /// <summary>How long an offline command may go on, so that it can delete its temporary files.</summary>
     public static readonly TimeSpan CommandGracePeriod = TimeSpan.FromSeconds(10);
 
-    private const double ThrashingPauseShare = 0.9;
-    private const int ThrashingCollections = 5;
-
-    private static readonly TimeSpan ThrashingPeriod = TimeSpan.FromSeconds(10);
     private static readonly ManualResetEvent Exhausted = new(initialState: false);
 
     [ThreadStatic]
@@ -30,6 +26,7 @@ internal static class MemoryWatchdog
     {
         var lastLine = LackOfMemory.LastLine;
         var exhausted = Exhausted;
+        var detector = new ThrashingDetector();
         AppDomain.CurrentDomain.FirstChanceException += OnException;
 
         // The handler runs before the runtime allocates anything, but only the event covers the main thread.
@@ -41,7 +38,7 @@ internal static class MemoryWatchdog
         void Watch()
         {
             using var neverSet = new ManualResetEvent(initialState: false);
-            WaitUntilOutOfMemory(exhausted);
+            WaitUntilOutOfMemory(exhausted, detector);
             _ = neverSet.WaitOne(gracePeriod);
             FatalExit.Now(lastLine);
         }
@@ -58,30 +55,23 @@ internal static class MemoryWatchdog
         return false;
     }
 
-    /// <summary>Whether a process has done almost nothing but collect its whole heap, again and again.</summary>
-    public static bool IsThrashing(TimeSpan elapsed, TimeSpan paused, int fullCollections) =>
-        fullCollections >= ThrashingCollections && paused >= elapsed * ThrashingPauseShare;
-
     // With a completely full heap, the runtime cannot even report an exception. It then only keeps collecting.
-    private static void WaitUntilOutOfMemory(WaitHandle exhausted)
+    private static void WaitUntilOutOfMemory(WaitHandle exhausted, ThrashingDetector detector)
     {
         var time = TimeProvider.System;
-        while (true)
+        while (!detector.IsThrashing)
         {
             var startTimestamp = time.GetTimestamp();
             var pausedBefore = GC.GetTotalPauseDuration();
             var collectionsBefore = GC.CollectionCount(GC.MaxGeneration);
-            if (exhausted.WaitOne(ThrashingPeriod))
+            if (exhausted.WaitOne(ThrashingDetector.SampleInterval))
             {
                 return;
             }
 
             var paused = GC.GetTotalPauseDuration() - pausedBefore;
             var collections = GC.CollectionCount(GC.MaxGeneration) - collectionsBefore;
-            if (IsThrashing(time.GetElapsedTime(startTimestamp), paused, collections))
-            {
-                return;
-            }
+            detector.AddSample(time.GetElapsedTime(startTimestamp), paused, collections);
         }
     }
 

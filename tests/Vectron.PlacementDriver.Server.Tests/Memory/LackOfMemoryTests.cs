@@ -14,12 +14,4 @@ public sealed class LackOfMemoryTests
         LackOfMemory.IsCauseOf(new AggregateException(new TimeoutException(), wrapped)).Should().BeTrue();
         LackOfMemory.IsCauseOf(new AggregateException(new IOException("", new FormatException()))).Should().BeFalse();
     }
-
-    [Theory]
-    [InlineData(9.5, 40, true)]
-    [InlineData(5, 40, false)]
-    [InlineData(10, 1, false)] // The process was suspended during one collection.
-    public void IsThrashing_NeedsManyCollectionsAndAlmostNoOtherWork(double paused, int collections, bool expected) =>
-        MemoryWatchdog.IsThrashing(TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(paused), collections)
-            .Should().Be(expected);
 }
