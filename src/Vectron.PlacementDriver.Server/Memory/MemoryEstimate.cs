@@ -3,6 +3,7 @@ using System.Text;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Memory;
 
@@ -35,6 +36,7 @@ internal sealed class MemoryEstimate
     private static readonly ConditionalWeakTable<PlacementSnapshot, MemoryEstimate> Estimates = [];
 
     private readonly long storageWorkerCount;
+    private readonly long searchOnlyWorkerCount;
     private readonly long meanAddressBytes;
     private readonly long totalBytes;
 
@@ -46,9 +48,10 @@ internal sealed class MemoryEstimate
             storageWorkerCount += worker.IsSearchOnly ? 0 : 1;
             addressBytes += worker.RaftAddress.Length;
             heldCount += worker.Shards.Count;
-            longestCount = Math.Max(longestCount, worker.IsSearchOnly ? state.Shards.Count : worker.Shards.Count);
+            longestCount = Math.Max(longestCount, AssignmentCache.CountShards(state, worker));
         }
 
+        searchOnlyWorkerCount = state.Workers.Count - storageWorkerCount;
         meanAddressBytes = addressBytes / Math.Max(1, state.Workers.Count);
         var (wantedCount, entryBytes) = MeasureCollections(state);
 
@@ -105,7 +108,7 @@ internal sealed class MemoryEstimate
         var (replicaCount, listBytes) = (0L, 0L);
         foreach (var collection in state.Collections.Values)
         {
-            var count = (long)collection.Routes.ShardIds.Length * collection.ReplicationFactor;
+            var count = CountReplicas(collection.Routes.ShardIds.Length, collection.ReplicationFactor);
             replicaCount += count;
             listBytes += count * OfEntry(collection.Name, collection.ReplicationFactor);
         }
@@ -115,13 +118,20 @@ internal sealed class MemoryEstimate
 
     private long OfCollection(string name, long shardCount, int factor)
     {
-        var replicaCount = shardCount * factor;
-        var listBytes = replicaCount * OfEntry(name, factor);
+        var replicaCount = CountReplicas(shardCount, factor);
+        var entryBytes = OfEntry(name, factor);
+        var listBytes = replicaCount * entryBytes;
+        var longestBytes = searchOnlyWorkerCount > 0
+            ? shardCount * entryBytes
+            : listBytes / Math.Max(1, storageWorkerCount);
         return BytesPerCollection
             + (BytesPerShard * shardCount)
             + (BytesPerReplica * replicaCount)
-            + OfLists(listBytes, listBytes / Math.Max(1, storageWorkerCount));
+            + OfLists(listBytes, longestBytes);
     }
+
+    // Every search-only worker lists and reports every shard, and so costs as much as one more replica of each.
+    private long CountReplicas(long shardCount, int factor) => shardCount * (factor + searchOnlyWorkerCount);
 
     private long OfEntry(string name, int factor) =>
         AssignmentListSize.EstimateEntry(Encoding.UTF8.GetByteCount(name), factor, factor * meanAddressBytes);

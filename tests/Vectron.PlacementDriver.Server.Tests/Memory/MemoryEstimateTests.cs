@@ -36,18 +36,41 @@ public sealed class MemoryEstimateTests
         bytes.Should().BeGreaterThan(heapMebibytes * Mebibyte);
     }
 
+    [Fact]
+    public void SearchOnlyWorkers_EachAddAListOfAllShards()
+    {
+        var cluster = CreateCluster(workers: 6, factor: 3, addressLength: 12);
+        Extrapolate(cluster, collections: 150, nameLength: 10).Should().BeLessThan(48 * Mebibyte);
+
+        AddSearchOnlyWorkers(cluster, 30);
+
+        Extrapolate(cluster, collections: 150, nameLength: 10).Should().BeGreaterThan(96 * Mebibyte);
+    }
+
     [Theory]
-    [InlineData(3, 3)]
-    [InlineData(14, 7)]
-    public void Growth_IsWhatTheCreationThenAdds(int workers, int factor)
+    [InlineData(3, 3, 0)]
+    [InlineData(14, 7, 0)]
+    [InlineData(6, 3, 5)]
+    public void Growth_IsWhatTheCreationThenAdds(int workers, int factor, int searchOnlyWorkers)
     {
         var cluster = CreateCluster(workers, factor, addressLength: 40);
+        AddSearchOnlyWorkers(cluster, searchOnlyWorkers);
         var creation = new CreateCollection("docs", 4, Distance.Dot);
         var expected = MemoryEstimate.Of(cluster.Current) + MemoryEstimate.OfGrowth(creation, cluster.Current);
 
         cluster.Apply(creation).IsAccepted.Should().BeTrue();
 
         MemoryEstimate.Of(cluster.Current).Should().Be(expected);
+    }
+
+    private static void AddSearchOnlyWorkers(InMemoryReplicationHost cluster, int count)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var registration = new RegisterWorker(
+                $"search-{i}:1", $"search-{i}:2", [WorkerCapability.SearchOnly], new(0, 0, 0), new("", "", ""), "");
+            cluster.Apply(registration).IsAccepted.Should().BeTrue();
+        }
     }
 
     private static long Extrapolate(InMemoryReplicationHost cluster, int collections, int nameLength)

@@ -34,6 +34,10 @@ internal sealed class AssignmentCache(long maxBytes = 128 * 1024 * 1024)
     /// <summary>The total size of the cached lists.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The most shards that a worker's list can have now. A search-only worker gets every shard.</summary>
+    public static int CountShards(PlacementSnapshot snapshot, Worker worker) =>
+        worker.IsSearchOnly ? snapshot.Shards.Count : worker.Shards.Count;
+
     /// <summary>Accepts a heartbeat. See <see cref="HeartbeatResponse.WithUtf8Message"/> for the result.</summary>
     /// <param name="snapshot">The state that the list is built from.</param>
     /// <param name="worker">The worker as it is in <paramref name="snapshot"/>.</param>
