@@ -40,7 +40,9 @@ internal static class RpcSetup
     /// <summary>Registers the placement and admin services, and gRPC reflection.</summary>
     public static IServiceCollection AddPlacementRpc(this IServiceCollection services)
     {
-        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = Listeners.MaxMessageBytes)
+        // The library parses health checks and reflection requests itself, so they must be too short to need a scan.
+        services.AddGrpc(grpc => grpc.MaxReceiveMessageSize = RequestScanner.BaseLimit)
+            .AddServiceOptions<InterceptingBinder>(service => service.MaxReceiveMessageSize = Listeners.MaxMessageBytes)
             .AddServiceOptions<ReflectionServiceImpl>(service => service.Interceptors.Add<ReflectionInterceptor>())
             .AddServiceOptions<ReflectionV1ServiceImpl>(service => service.Interceptors.Add<ReflectionInterceptor>());
         return services

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Shared;
@@ -11,7 +12,9 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// Gives the gRPC library the methods of the placement and admin services, each already wrapped in the interceptors.
 /// The library's own interceptors would be looked up and awaited one by one in every call.
 /// </summary>
-internal sealed class InterceptingBinder(IServiceProvider services, AuditInterceptor audit, RpcInterceptor rpc, WorkerIdentityInterceptor? workerIdentity = null)
+internal sealed class InterceptingBinder(
+    IServiceProvider services, IReplicationHost replication, AuditInterceptor audit, RpcInterceptor rpc,
+    WorkerIdentityInterceptor? workerIdentity = null)
     : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
 {
     private const string HeartbeatMethodName = "/vectron.placementdriver.v1.PlacementService/Heartbeat";
@@ -46,7 +49,7 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);
         methods!.AddUnaryMethod(
-            WithParseErrors(method, ChooseParser(method)), Metadata, (_, request, context) => call(request, context));
+            WithRequestChecks(method, ChooseParser(method)), Metadata, (_, request, context) => call(request, context));
     }
 
     private static Func<DeserializationContext, object> ChooseParser(Method<object, object> method) =>
@@ -60,14 +63,12 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
         var call = rpc.Intercept(method, handler!);
         call = audit.Intercept(method, call);
         methods!.AddServerStreamingMethod(
-            WithParseErrors(method, method.RequestMarshaller.ContextualDeserializer),
+            WithRequestChecks(method, method.RequestMarshaller.ContextualDeserializer),
             Metadata,
             (_, request, responses, context) => call(request, responses, context));
     }
 
-    // Tells the caller why its request does not parse. The library sends the same status code, but without the reason,
-    // and logs the caller's mistake as an error of this node.
-    private static Method<TRequest, TResponse> WithParseErrors<TRequest, TResponse>(
+    private Method<TRequest, TResponse> WithRequestChecks<TRequest, TResponse>(
         Method<TRequest, TResponse> method, Func<DeserializationContext, TRequest> parse)
     {
         var requests = new Marshaller<TRequest>(method.RequestMarshaller.ContextualSerializer, Parse);
@@ -75,12 +76,20 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
 
         TRequest Parse(DeserializationContext payload)
         {
+            if (RequestScanner.NeedsScan(payload.PayloadLength))
+            {
+                // Descriptors take time and memory to build, so only a long request asks for one.
+                var type = ((IMessage)parse(new EmptyPayload())!).Descriptor;
+                RequestScanner.Scan(payload.PayloadAsReadOnlySequence(), type, replication.Current);
+            }
+
             try
             {
                 return parse(payload);
             }
             catch (InvalidProtocolBufferException exception)
             {
+                // The library would omit the reason, and log the caller's mistake as an error of this node.
                 var reason = $"the request is not a valid message for {method.Name}: {exception.Message}";
                 throw new RpcException(new Status(StatusCode.Unknown, reason));
             }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
 using WireType = Google.Protobuf.WireFormat.WireType;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -50,7 +51,7 @@ internal static class HeartbeatParser
         while (!remaining.IsEmpty)
         {
             var fieldStart = remaining;
-            if (!TryReadField(ref remaining, out var tag, out var content))
+            if (!WireReader.TryReadField(ref remaining, out var tag, out var content))
             {
                 return null;
             }
@@ -97,58 +98,12 @@ internal static class HeartbeatParser
         }
 
         var remaining = content[1..];
-        if (!TryReadVarint(ref remaining, out var number))
+        if (!WireReader.TryReadVarint(ref remaining, out var number))
         {
             return 0;
         }
 
         content = remaining;
         return number;
-    }
-
-    // The content is empty for a varint.
-    private static bool TryReadField(ref ReadOnlySpan<byte> remaining, out uint tag, out ReadOnlySpan<byte> content)
-    {
-        content = default;
-        var hasTag = TryReadVarint(ref remaining, out var wideTag) && wideTag <= uint.MaxValue;
-        tag = (uint)wideTag;
-        if (!hasTag || !TryReadContentLength(ref remaining, tag, out var length) || length > (ulong)remaining.Length)
-        {
-            return false;
-        }
-
-        content = remaining[..(int)length];
-        remaining = remaining[(int)length..];
-        return true;
-    }
-
-    private static bool TryReadContentLength(ref ReadOnlySpan<byte> remaining, uint tag, out ulong length)
-    {
-        var type = WireFormat.GetTagWireType(tag);
-        length = type switch { WireType.Fixed32 => sizeof(uint), WireType.Fixed64 => sizeof(ulong), _ => 0UL };
-        return type switch
-        {
-            WireType.Varint => TryReadVarint(ref remaining, out _),
-            WireType.LengthDelimited => TryReadVarint(ref remaining, out length),
-            _ => length > 0,
-        };
-    }
-
-    private static bool TryReadVarint(ref ReadOnlySpan<byte> remaining, out ulong number)
-    {
-        const int MaxBytes = 10, BitsPerByte = 7, ContinuationBit = 1 << BitsPerByte;
-
-        number = 0;
-        for (var i = 0; i < MaxBytes && i < remaining.Length; i++)
-        {
-            number |= (ulong)(remaining[i] % ContinuationBit) << (BitsPerByte * i);
-            if (remaining[i] < ContinuationBit)
-            {
-                remaining = remaining[(i + 1)..];
-                return true;
-            }
-        }
-
-        return false;
     }
 }
