@@ -26,8 +26,8 @@ internal sealed class LargeRead(
     // A smaller end of an answer is left to Kestrel, which sends it together with the trailers.
     private const int MinFlushBytes = 16 * 1024;
 
-    // Each answer on its way counts as at least this much. So at most 64 of them share the network, and those finish
-    // in time even if it is too slow for all.
+    // Each large answer on its way counts as at least this much. So at most 64 of them share the network, and those
+    // finish in time even if it is too slow for all.
     private const long MinSendingBytes = TurnScheduler.MaxSendingBytes / 64;
 
     // About what it costs to copy bytes to a socket.
@@ -74,7 +74,7 @@ internal sealed class LargeRead(
         }
 
         turn = null;
-        var sendingCost = HeavyCallers.CallCost + TimeSpan.FromMicroseconds(answerBytes / SentBytesPerMicrosecond);
+        var sendingCost = TimeSpan.FromMicroseconds(answerBytes / SentBytesPerMicrosecond);
         heavyCallers.AddCost(context, turns.End(ended, sendingCost));
     }
 
@@ -186,8 +186,10 @@ internal sealed class LargeRead(
 
     private void BeginSending(long answerBytes, long bufferedBytes)
     {
+        var isSmallList = sharedAnswer is not null && answerBytes <= ChunkBytes;
+
         // The bytes must count before the next turn can begin.
-        sendingBytes = Math.Max(bufferedBytes, MinSendingBytes);
+        sendingBytes = isSmallList ? answerBytes : Math.Max(bufferedBytes, MinSendingBytes);
         sendingSinceTimestamp = TimeProvider.System.GetTimestamp();
         turns.AddSendingBytes(sendingBytes);
         EndTurn(answerBytes);

@@ -53,6 +53,9 @@ internal sealed class TurnScheduler : IDisposable
     /// <summary>The number of queued callers, including those that have gone and were not yet passed over.</summary>
     public int WaitingCount { get; private set; }
 
+    /// <summary>Whether less than <see cref="MaxSendingBytes"/> is on its way to readers.</summary>
+    public bool HasRoomToSend => Volatile.Read(ref sendingBytes) < MaxSendingBytes;
+
     private TimeSpan Now => time.GetElapsedTime(startTimestamp);
 
     /// <summary>Waits for a turn, which the caller must <see cref="End">end</see> before it waits again.</summary>
@@ -147,7 +150,7 @@ internal sealed class TurnScheduler : IDisposable
 
     private void GrantTurns()
     {
-        while (freeTurns > 0 && WaitingCount > 0 && sendingBytes < MaxSendingBytes)
+        while (freeTurns > 0 && WaitingCount > 0 && HasRoomToSend)
         {
             var rest = restUntil - Now;
             if (rest > TimeSpan.Zero)

@@ -20,8 +20,7 @@ internal sealed partial class PlacementService
         ListCollectionsRequest request, ServerCallContext context)
     {
         var snapshot = await routes.ReadAsync(context);
-        await reader.TakeTurnAsync(context);
-        return new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } };
+        return await lists.ListCollectionsAsync(context, snapshot);
     }
 
     /// <inheritdoc/>

@@ -35,8 +35,7 @@ internal sealed partial class PlacementService
         ListRerankersRequest request, ServerCallContext context)
     {
         var snapshot = await routes.ReadAsync(context);
-        await reader.TakeTurnAsync(context);
-        return RerankerListing.Of(snapshot);
+        return await lists.ListRerankersAsync(context, snapshot);
     }
 
     /// <inheritdoc/>

@@ -54,7 +54,7 @@ internal sealed partial class PlacementService
         // Remember which worker uses this connection, so that the worker can become suspect if the connection closes.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
-        using var turn = await listLimiter.WaitAsync(worker.Shards.Count);
+        using var turn = await listLimiter.WaitAsync(AssignmentCache.CountShards(snapshot, worker));
         return AnswerHeartbeat(worker, snapshot);
     }
 
@@ -90,14 +90,8 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context)
     {
-        var parts = workerList.GetParts(await reader.ReadInTurnAsync(context));
-        if (largeReads.Begin(context.GetHttpContext()) is not { } read)
-        {
-            return ListWorkersResponse.Parser.ParseFrom([.. parts.SelectMany(part => part)]);
-        }
-
-        await read.AnswerWithAsync(parts);
-        return new ListWorkersResponse();
+        var snapshot = await reader.ReadAsync(context);
+        return await lists.ListWorkersAsync(context, snapshot);
     }
 
     /// <inheritdoc/>

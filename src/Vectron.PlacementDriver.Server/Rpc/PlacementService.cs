@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
@@ -13,9 +12,8 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// proposes a command through the replication layer, and builds the response. The class has one file per topic.
 /// </summary>
 internal sealed partial class PlacementService(
-    StateReader reader, RouteReader routes, CommandProposer proposer, ForecastRunner forecasts,
+    StateReader reader, RouteReader routes, ListResponder lists, CommandProposer proposer, ForecastRunner forecasts,
     IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
-    CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker, WorkerListCache workerList,
-    LargeReadMiddleware largeReads, WorkerAddressChecker addressChecker, TimeProvider time,
-    ILogger<PlacementService> logger)
+    CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker,
+    TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

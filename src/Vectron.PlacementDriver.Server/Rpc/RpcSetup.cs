@@ -80,6 +80,7 @@ internal static class RpcSetup
             .AddSingleton<FirstRoutes>()
             .AddSingleton<AssignmentCache>()
             .AddSingleton<WorkerListCache>()
+            .AddSingleton<ListResponder>()
             .AddSingleton<CollectionStatusCache>()
             .AddSingleton<RerankerRoundRobin>()
             .AddSingleton<OperatorNotices>()

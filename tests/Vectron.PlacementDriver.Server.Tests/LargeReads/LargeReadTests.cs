@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
+using Vectron.PlacementDriver.Server.Tests.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.LargeReads;
@@ -29,6 +30,7 @@ public sealed class LargeReadTests : ServiceFixture
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "small", Dimension = 4 });
+        AddCollectionsWithLongNames(50);
         Replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 300)]));
         Replication.Apply(new CreateCollection("large", 4, Distance.Dot));
         LargeReads.Turns.AddSendingBytes(TurnScheduler.MaxSendingBytes);
@@ -44,17 +46,50 @@ public sealed class LargeReadTests : ServiceFixture
         await waiting.WaitAsync(Eventually.Limit);
     }
 
+    [Theory]
+    [InlineData("ListWorkers")]
+    [InlineData("ListCollections")]
+    [InlineData("ListRerankers")]
+    public async Task TinyList_IsAnswered_WhileLargeAnswersFillTheNetwork(string call)
+    {
+        await AddWorkersAsync(3);
+        AddCollectionsWithLongNames(2);
+        LargeReads.Turns.AddSendingBytes(TurnScheduler.MaxSendingBytes);
+
+        await CallAsync(call).WaitAsync(Eventually.Limit);
+
+        LargeReads.Turns.WaitingCount.Should().Be(0);
+    }
+
+    [Fact]
+    public async Task ListCollections_TakesATurnOnlyOnceItIsLarge()
+    {
+        await AddWorkersAsync(3);
+        AddCollectionsWithLongNames(200);
+        var turns = await TakeAllTurnsAsync();
+
+        var small = await Client.ListCollectionsAsync(new()).ResponseAsync.WaitAsync(Eventually.Limit);
+        small.Collections.Should().Equal(Replication.Current.Collections.Keys);
+
+        AddCollectionsWithLongNames(200);
+        using var large = Client.ListCollectionsAsync(new());
+        await Eventually.TrueAsync(() => LargeReads.Turns.WaitingCount == 2);
+        turns.ForEach(turn => LargeReads.Turns.End(turn));
+        (await large).Collections.Should().Equal(Replication.Current.Collections.Keys);
+    }
+
     [Fact]
     public async Task ListWorkers_ThatHasWaited_ShowsTheNewestState()
     {
+        AddWorkersWithLongNames(500);
         LargeReads.Turns.AddSendingBytes(TurnScheduler.MaxSendingBytes);
         using var call = Client.ListWorkersAsync(new ListWorkersRequest());
         await Eventually.TrueAsync(() => LargeReads.Turns.WaitingCount == 1);
-        await AddWorkersAsync(2);
+        Replication.Apply(BusyFleet.CreateRegistration(501));
 
         LargeReads.Turns.AddSendingBytes(-TurnScheduler.MaxSendingBytes);
 
-        (await call).Workers.Should().HaveCount(2);
+        (await call).Workers.Should().HaveCount(501);
         call.GetTrailers().GetValue("vectron-applied-index").Should().Be($"{Replication.Current.AppliedIndex}");
     }
 
@@ -62,11 +97,7 @@ public sealed class LargeReadTests : ServiceFixture
     public async Task ListWorkers_WhileManyReadersHaveStalled_ArrivesWhole()
     {
         // Each list needs several chunks, and all of them together exceed what may be on its way.
-        var label = new string('w', 59);
-        for (var id = 1UL; id <= 1_000; id++)
-        {
-            Replication.Apply(BusyFleet.CreateRegistration(id) with { GrpcAddress = $"{label}.{label}.w{id}:1" });
-        }
+        AddWorkersWithLongNames(1_000);
 
         using var stalledClient = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         var stalled = await Task.WhenAll(Enumerable.Range(0, 70).Select(_ => StartListAsync(stalledClient)));
@@ -80,10 +111,48 @@ public sealed class LargeReadTests : ServiceFixture
     [Fact]
     public async Task DebugState_NamesTheHeaviestCaller()
     {
+        AddWorkersWithLongNames(500);
         await Client.ListWorkersAsync(new ListWorkersRequest());
         using var http = new HttpClient { BaseAddress = Server.Http };
 
         (await http.GetStringAsync("/debug/state")).Should().Contain("127.0.0.1 calls ListWorkers");
+    }
+
+    private void AddWorkersWithLongNames(ulong count)
+    {
+        var label = new string('w', 59);
+        for (var id = 1UL; id <= count; id++)
+        {
+            Replication.Apply(BusyFleet.CreateRegistration(id) with { GrpcAddress = $"{label}.{label}.w{id}:1" });
+        }
+    }
+
+    private void AddCollectionsWithLongNames(int count)
+    {
+        Replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 1)]));
+        for (var i = 0; i < count; i++)
+        {
+            var name = $"{Replication.Current.Collections.Count}".PadLeft(200, 'c');
+            Replication.Apply(new CreateCollection(name, 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+        }
+    }
+
+    // The number of turns depends on the machine. The first caller that gets none gives up, but still counts as queued.
+    private async Task<List<TurnScheduler.GrantedTurn>> TakeAllTurnsAsync()
+    {
+        var turns = new List<TurnScheduler.GrantedTurn>();
+        using var cancellation = new CancellationTokenSource();
+        while (true)
+        {
+            var next = LargeReads.Turns.WaitAsync("test", TestConnections.Create(), cancellation.Token).AsTask();
+            if (LargeReads.Turns.WaitingCount > 0)
+            {
+                await cancellation.CancelAsync();
+                return turns;
+            }
+
+            turns.Add(await next);
+        }
     }
 
     private Task<HttpResponseMessage> StartListAsync(HttpClient client)
@@ -106,6 +175,7 @@ public sealed class LargeReadTests : ServiceFixture
     {
         "ListWorkers" => Client.ListWorkersAsync(new()).ResponseAsync,
         "ListCollections" => Client.ListCollectionsAsync(new()).ResponseAsync,
+        "ListRerankers" => Client.ListRerankersAsync(new()).ResponseAsync,
         "GetClusterStatus" =>
             new ClusterService.ClusterServiceClient(Server.Channel).GetClusterStatusAsync(new()).ResponseAsync,
         "DescribeWorkers" =>

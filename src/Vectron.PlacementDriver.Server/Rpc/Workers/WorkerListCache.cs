@@ -15,10 +15,8 @@ internal sealed class WorkerListCache(int maxBytes = WorkerListing.MaxResponseBy
 {
     private readonly Lock sync = new();
 
-    // These three fields describe the last response. The cache must not keep a whole state alive.
-    private readonly WeakReference<object?> listedWorkers = new(null);
+    // The workers of the last response.
     private Dictionary<ulong, Entry> entries = [];
-    private ImmutableArray<byte[]> parts = [];
 
     /// <summary>
     /// Returns the parts of the response, sorted by worker id. Nobody may change them. The call must succeed, because
@@ -29,26 +27,14 @@ internal sealed class WorkerListCache(int maxBytes = WorkerListing.MaxResponseBy
     {
         lock (sync)
         {
-            var isCurrent = listedWorkers.TryGetTarget(out var listed) && ReferenceEquals(listed, snapshot.Workers);
-            if (!isCurrent)
-            {
-                Refresh(snapshot);
-            }
-
-            return parts;
+            Entry[] current = [.. snapshot.Workers.Values.Select(worker => GetEntry(snapshot, worker))];
+            entries = current.ToDictionary(entry => entry.Worker.Id);
+            var fits = current.Sum(entry => entry.CompleteBytes) <= maxBytes;
+            return [.. current.Select(entry => fits ? entry.Complete : entry.Brief)];
         }
     }
 
     private static byte[] Encode(WorkerInfo worker) => new ListWorkersResponse { Workers = { worker } }.ToByteArray();
-
-    private void Refresh(PlacementSnapshot snapshot)
-    {
-        Entry[] current = [.. snapshot.Workers.Values.Select(worker => GetEntry(snapshot, worker))];
-        var fits = current.Sum(entry => entry.CompleteBytes) <= maxBytes;
-        parts = [.. current.Select(entry => fits ? entry.Complete : entry.Brief)];
-        entries = current.ToDictionary(entry => entry.Worker.Id);
-        listedWorkers.SetTarget(snapshot.Workers);
-    }
 
     private Entry GetEntry(PlacementSnapshot snapshot, Worker worker)
     {
