@@ -20,7 +20,8 @@ public sealed class DamagedClusterTests(Browser browser)
 
         await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync("Degraded");
         var (all, risks) = (await fixture.Page.Locator(".problems li").CountAsync(), await fixture.Page.Locator(".problems li .badge").CountAsync());
-        await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync($"Degraded: {all - risks} problems, {risks} risk");
+        (all - risks).Should().Be(1, "the silent worker explains the findings about shards");
+        await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync($"Degraded: 1 problem, {risks} risk");
     }
 
     [SkippableFact]
@@ -37,7 +38,7 @@ public sealed class DamagedClusterTests(Browser browser)
         await Assertions.Expect(fixture.Page.Locator(".health")).ToHaveTextAsync("Outage: no shard is served");
         var problems = fixture.Page.Locator(".problems li");
         await Assertions.Expect(problems.First).ToContainTextAsync("All 3 workers have stopped sending heartbeats");
-        await Assertions.Expect(problems.Nth(1)).ToContainTextAsync("reads and writes fail");
+        await Assertions.Expect(problems.First).ToContainTextAsync("reads and writes fail");
         await Assertions.Expect(fixture.Page.Locator(".problems")).Not.ToContainTextAsync("disk-lost");
         await fixture.NavigateAsync("workers");
         await Assertions.Expect(fixture.Page.Locator(".row")).ToHaveCountAsync(3);

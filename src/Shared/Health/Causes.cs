@@ -13,6 +13,34 @@ internal static class Causes
 
     private static readonly string[] MissingNodeSymptoms = ["no-answer", "leader", "node-waiting", "node-redundancy"];
 
+    private static readonly string[] SilenceSymptoms = ["common-cause", "worker-down", "worker-suspect"];
+
+    private static readonly string[] LostStateSymptoms =
+    [
+        "frozen", "worker-joining", "worker-later", "worker-disk", "worker-ignores-lists", "shards-starting", "room",
+        .. SilenceSymptoms, .. MissingReplicaSymptoms,
+    ];
+
+    /// <summary>Ranks the findings that precede even errors, because they make other advice wrong; else 0.</summary>
+    public static int GetPrecedence(HealthFinding finding) => finding.Check switch
+    {
+        "second-cluster" => 2,
+        "lost-state" => 1,
+        _ => 0,
+    };
+
+    /// <summary>Follows a finding's likeliest causes to their end. One without a cause is its own root.</summary>
+    public static HealthFinding FindRoot(HealthFinding finding, IReadOnlyList<HealthFinding> findings)
+    {
+        // A freeze only keeps shards from being repaired, so any other error explains their damage better.
+        var likeliest = findings.Where(cause => MayExplain(cause, finding) && CoversWorkers(cause, finding))
+            .OrderByDescending(GetPrecedence)
+            .ThenByDescending(Findings.IsError)
+            .ThenBy(cause => cause.Check == "frozen")
+            .FirstOrDefault();
+        return likeliest is null ? finding : FindRoot(likeliest, findings);
+    }
+
     /// <summary>Keeps the order of the findings, but moves each cause ahead of its first symptom.</summary>
     public static List<HealthFinding> MoveAheadOfSymptoms(HealthFinding[] findings)
     {
@@ -45,10 +73,21 @@ internal static class Causes
         }
     }
 
+    // One worker's certificate does not explain the silence of another.
+    private static bool CoversWorkers(HealthFinding cause, HealthFinding symptom) =>
+        cause.Check is not ("certificate" or "client-refused") || symptom.WorkerIds.All(cause.WorkerIds.Contains);
+
+    // These rules must form no cycle.
     private static bool MayExplain(HealthFinding cause, HealthFinding symptom) => cause.Check switch
     {
         // The finding of the check common-cause stands for this one.
         _ when cause.HasCommonCause => false,
+
+        // Nothing explains why a driver has only one node.
+        _ when symptom.Check == "node-redundancy" && !Findings.IsError(symptom) => false,
+
+        "lost-state" => LostStateSymptoms.Contains(symptom.Check),
+        "second-cluster" when symptom.Check is "node-down" or "node-directory" => ShareNode(cause, symptom),
 
         // These are only warnings if the workers hold no replicas.
         "common-cause" or "worker-down" when !Findings.IsError(cause) => symptom.Check == "replication-factor",
@@ -56,11 +95,15 @@ internal static class Causes
         "frozen" or "common-cause" or "worker-down" or "worker-retired" or "worker-joining" or "worker-later"
             or "worker-disk" or "worker-hung" or "list-too-long" or "replicas-removed" =>
             MissingReplicaSymptoms.Contains(symptom.Check),
+        "shards-no-majority" => symptom.Check is "shards-leaderless" or "shards-under-replicated"
+            && Findings.CoversShards(cause, symptom),
         "copies-marked" => symptom.Check is "last-copy" or "shards-under-replicated",
-        "certificate" when cause.WorkerIds.Count > 0 => symptom.Check is "common-cause" or "worker-down",
+        "certificate" or "client-refused" when cause.WorkerIds.Count > 0 => SilenceSymptoms.Contains(symptom.Check),
         "certificate" when cause.NodeIds.Count > 0 && Findings.IsError(cause) =>
             MissingNodeSymptoms.Contains(symptom.Check),
-        "node-down" or "node-directory" => MissingNodeSymptoms.Contains(symptom.Check),
+        "second-cluster" or "node-down" or "node-directory" => MissingNodeSymptoms.Contains(symptom.Check),
+        "leader" => symptom.Check == "node-waiting",
+        "node-waiting" => symptom.Check == "node-redundancy",
         "node-overloaded" or "disk-slow" => IsSymptomOfSlowNode(cause, symptom),
         _ => false,
     };
@@ -68,7 +111,10 @@ internal static class Causes
     private static bool IsSymptomOfSlowNode(HealthFinding slowNode, HealthFinding symptom) => symptom.Check switch
     {
         "no-answer" or "leader" => true,
-        "node-down" or "node-waiting" or "lag" => slowNode.NodeIds.Intersect(symptom.NodeIds).Any(),
+        "node-down" or "node-waiting" or "lag" => ShareNode(slowNode, symptom),
         _ => false,
     };
+
+    private static bool ShareNode(HealthFinding first, HealthFinding second) =>
+        first.NodeIds.Intersect(second.NodeIds).Any();
 }

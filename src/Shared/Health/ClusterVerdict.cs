@@ -81,7 +81,8 @@ internal static class ClusterVerdict
     public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => Causes.MoveAheadOfSymptoms(
     [
         .. health.NodeFindings.Concat(health.Findings)
-            .OrderByDescending(Findings.IsError)
+            .OrderByDescending(Causes.GetPrecedence)
+            .ThenByDescending(Findings.IsError)
             .ThenByDescending(finding => finding.Degrades)
             .ThenByDescending(finding => IsUrgentShardOutage(finding, health))
             .ThenBy(IsAboutAdvertisedAddress),

@@ -11,6 +11,9 @@ internal static class Findings
     /// <summary>The severity of any other finding.</summary>
     public const string WarningSeverity = "warning";
 
+    /// <summary>The advice of a finding that sums up those which its check left out.</summary>
+    public const string RemainderAdvice = "fix the ones above, then check again";
+
     private const int MaxPerCheck = 20;
 
     /// <summary>Creates an error.</summary>
@@ -53,12 +56,16 @@ internal static class Findings
     /// <summary>Whether a finding is an error. An unknown severity counts as an error.</summary>
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;
 
+    /// <summary>Whether a finding concerns all shards of another, as far as their shortened lists show.</summary>
+    public static bool CoversShards(HealthFinding finding, HealthFinding other) =>
+        other.Count <= finding.Count && other.ShardIds.All(finding.ShardIds.Contains);
+
     private static HealthFinding Summarize(string check, HealthFinding[] omitted)
     {
         var summary = Create(
             isError: omitted.Any(IsError),
             problem: $"the check {check} has {omitted.Length} more findings",
-            advice: "fix the ones above, then check again");
+            advice: RemainderAdvice);
         summary.Count = omitted.Length;
         return summary;
     }

@@ -48,10 +48,13 @@ internal static class MachineCheckers
     {
         foreach (var node in status.GetAnsweringMembers().Where(node => node.SlowDisk.Length > 0))
         {
-            yield return Findings.Warning(
-                $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
-                string.Join(". ", AdviseOnSlowDisk(status, node)),
-                node.NodeId);
+            string[] steps = [.. AdviseOnSlowDisk(status, node)];
+            var finding = Findings.Warning(
+                $"the disk of {node.Describe()} is slow: {node.SlowDisk}", string.Join(". ", steps), node.NodeId);
+
+            // The nodes cannot see a change of the proxies, so that step alone would hide the cure for good.
+            finding.NextStep = node.NodeId == status.LeaderNodeId ? steps[0] : "";
+            yield return finding;
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -11,7 +12,7 @@ internal static class CertificateChecks
     /// <summary>Reports a certificate that will expire soon, or whose chain will.</summary>
     /// <param name="certificateFile">The certificate's file; null if the operator uses no certificate.</param>
     /// <param name="nowUnixMs">The current time.</param>
-    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
+    public static IEnumerable<HealthFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
         TryReadFirstToExpire(certificateFile) is { } first ? Check(first, nowUnixMs) : [];
 
     /// <summary>The warning that every command prints once a renewal is due; otherwise null.</summary>
@@ -26,10 +27,10 @@ internal static class CertificateChecks
         }
 
         var finding = Check(first, now.ToUnixTimeMilliseconds()).FirstOrDefault();
-        return finding is null ? null : $"warning: {finding.What}";
+        return finding is null ? null : $"warning: {finding.Problem}";
     }
 
-    private static IEnumerable<DoctorFinding> Check(FirstToExpire first, long nowUnixMs)
+    private static HealthFinding[] Check(FirstToExpire first, long nowUnixMs)
     {
         var findings = CertificateExpiry.Check(
             CertificateExpiry.DescribeSubject($"your certificate {first.File}", first.Authority),
@@ -37,7 +38,7 @@ internal static class CertificateChecks
             nowUnixMs,
             "every node rejects your calls",
             first.Authority.Length == 0 ? "request a new certificate" : CertificateExpiry.AuthorityAdvice);
-        return Findings.OfCheck("certificate", findings).Select(DoctorFinding.Of);
+        return Findings.OfCheck("certificate", findings);
     }
 
     // The client reads this file to connect, and reports what is wrong with it. So skip the check if it cannot be read.

@@ -24,9 +24,6 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     /// <summary>Whether the cluster counts as healthy despite this finding.</summary>
     internal bool IsRisk { get; init; }
 
-    /// <summary>Whether another finding names the cause, so that only the JSON lists this one.</summary>
-    internal bool HasCommonCause { get; init; }
-
     /// <summary>Converts a finding of the driver.</summary>
     public static DoctorFinding Of(HealthFinding finding)
     {
@@ -34,7 +31,6 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
         return new DoctorFinding(severity, finding.Check, finding.Problem, finding.Advice)
         {
             IsRisk = severity == DoctorSeverity.Warning && !finding.Degrades,
-            HasCommonCause = finding.HasCommonCause,
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
             WorkerIds = [.. finding.WorkerIds],
@@ -42,12 +38,15 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     }
 
     /// <summary>Writes the finding as human-readable text.</summary>
-    public void Render(IAnsiConsole console)
+    public void Render(IAnsiConsole console) => Render(console, [Outlook, Remedy]);
+
+    /// <summary>Writes the problem, with the given lines beneath it.</summary>
+    public void Render(IAnsiConsole console, IEnumerable<string> lines)
     {
         var severityLabel = Severity == DoctorSeverity.Error ? "[red]error[/]  " : "[yellow]warning[/]";
         var riskMark = IsRisk ? "(risk) " : "";
         console.MarkupLine($"{severityLabel} {riskMark}{Markup.Escape(What)}");
-        foreach (var line in new[] { Outlook, Remedy }.Where(line => line.Length > 0))
+        foreach (var line in lines.Where(line => line.Length > 0))
         {
             console.MarkupLineInterpolated($"        {line}");
         }

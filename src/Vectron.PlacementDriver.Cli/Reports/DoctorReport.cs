@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -16,22 +18,54 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
 
     private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
+    // What the text shows in place of the findings; null to show them all.
+    private SummaryEntry[]? Summary { get; init; }
+
+    /// <summary>Creates the report. Its JSON has every finding, even if its text is not verbose.</summary>
+    public static DoctorReport Of(ClusterHealth health, bool isVerbose) =>
+        new(Findings: [.. ClusterVerdict.GetFindings(health).Select(DoctorFinding.Of)])
+        {
+            Summary = isVerbose ? null : HealthSummary.Of(health),
+        };
+
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var shown = RepeatedPauses.Join([.. Findings.Where(finding => !finding.HasCommonCause)]);
-        foreach (var finding in shown)
+        if (Summary is not null)
+        {
+            RenderSummary(console, Summary);
+            return;
+        }
+
+        foreach (var finding in Findings)
         {
             finding.Render(console);
         }
 
-        console.MarkupLine(GetConclusion(shown));
+        console.MarkupLine(GetConclusion(Findings.Length, risks: Findings.Count(finding => finding.IsRisk)));
     }
 
-    private static string GetConclusion(List<DoctorFinding> shown)
+    private void RenderSummary(IAnsiConsole console, SummaryEntry[] entries)
     {
-        var problems = shown.Count(finding => !finding.IsRisk);
-        var risks = shown.Count(finding => finding.IsRisk);
+        foreach (var entry in entries)
+        {
+            var heading = DoctorFinding.Of(entry.Cause) with
+            {
+                Severity = entry.IsError ? DoctorSeverity.Error : DoctorSeverity.Warning,
+                IsRisk = !entry.Degrades,
+            };
+            heading.Render(console, entry.Notes.Concat(entry.Effects.Select(effect => $"- {effect}")));
+        }
+
+        var isComplete = entries.Length == Findings.Length
+            && entries.All(entry => entry.Notes.Contains(entry.Cause.Advice));
+        var hint = isComplete ? "" : "; --verbose has more advice";
+        console.MarkupLine(GetConclusion(entries.Length, risks: entries.Count(entry => !entry.Degrades)) + hint);
+    }
+
+    private static string GetConclusion(int total, int risks)
+    {
+        var problems = total - risks;
         return (problems, risks) switch
         {
             (0, 0) => "[green]nothing found[/]",

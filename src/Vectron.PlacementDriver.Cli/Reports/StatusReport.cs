@@ -165,7 +165,7 @@ internal sealed record StatusReport(
     /// <param name="Check">The name of the check, as in the <c>doctor</c> command.</param>
     internal sealed record StatusFinding(string Severity, string What, bool Degrades, string Check)
     {
-        /// <inheritdoc cref="DoctorFinding.HasCommonCause"/>
+        /// <summary>Whether another finding names the cause, so that only the JSON lists this one.</summary>
         internal bool HasCommonCause { get; init; }
     }
 

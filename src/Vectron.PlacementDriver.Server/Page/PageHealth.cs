@@ -7,10 +7,11 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <summary>The health of the cluster, as the page shows it.</summary>
 /// <param name="Status">The verdict: healthy, degraded or unavailable.</param>
 /// <param name="ServesNoShard">Whether no shard has a live replica.</param>
-/// <param name="Problems">The number of findings that degrade the cluster.</param>
-/// <param name="Risks">The number of other findings.</param>
-/// <param name="Findings">The most severe findings.</param>
-/// <param name="Omitted">The number of findings that were left out of the list.</param>
+/// <param name="Problems">The number of causes that degrade the cluster.</param>
+/// <param name="Risks">The number of other causes.</param>
+/// <param name="Findings">The most severe findings, for the details of a worker.</param>
+/// <param name="Causes">The first entries of the summary.</param>
+/// <param name="Omitted">The number of causes that were left out of the list.</param>
 /// <param name="Workers">The number of workers, by status.</param>
 /// <param name="Shards">The number of shards, by status.</param>
 /// <param name="Retiring">The number of shards that belong to deleted collections.</param>
@@ -22,6 +23,7 @@ internal sealed record PageHealth(
     int Problems,
     int Risks,
     IReadOnlyList<PageFinding> Findings,
+    IReadOnlyList<PageCause> Causes,
     int Omitted,
     IReadOnlyDictionary<string, int> Workers,
     IReadOnlyDictionary<string, int> Shards,
@@ -31,18 +33,21 @@ internal sealed record PageHealth(
 {
     private const int MaxFindings = 30;
 
-    /// <summary>Describes the cluster's health. Like <c>doctor</c>, it omits what a common cause covers.</summary>
+    /// <summary>Describes the cluster's health, with the summary that <c>doctor</c> prints.</summary>
     public static PageHealth Of(EvaluatedState state, ClusterHealth health)
     {
         var findingsWorstFirst = ClusterVerdict.GetFindings(health).Where(each => !each.HasCommonCause).ToList();
         var shownFindings = findingsWorstFirst.Take(MaxFindings).Select(PageFinding.Of).ToList();
+        var summary = HealthSummary.Of(health);
+        var shownCauses = summary.Take(MaxFindings).Select(PageCause.Of).ToList();
         return new PageHealth(
             Status: health.Status,
             ServesNoShard: ClusterVerdict.ServesNoShard(health),
-            Problems: findingsWorstFirst.Count(finding => finding.Degrades),
-            Risks: findingsWorstFirst.Count(finding => !finding.Degrades),
+            Problems: summary.Count(entry => entry.Degrades),
+            Risks: summary.Count(entry => !entry.Degrades),
             Findings: shownFindings,
-            Omitted: findingsWorstFirst.Count - shownFindings.Count,
+            Causes: shownCauses,
+            Omitted: summary.Length - shownCauses.Count,
             Workers: health.Workers.ToDictionary(count => count.Status, count => count.Count),
             Shards: health.Shards.ToDictionary(count => count.Status, count => count.Count),
             Retiring: state.Summary.RetiringShardCount,

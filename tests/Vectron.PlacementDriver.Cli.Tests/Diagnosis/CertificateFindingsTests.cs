@@ -28,7 +28,8 @@ public sealed class CertificateFindingsTests
 
         await FluentActions.Awaiting(() => RegisterWorkerAsync(second, tls, daysLeft: -1))
             .Should().ThrowAsync<RpcException>();
-        var report = await WaitForDoctorAsync(first, tls.CliArguments, "its certificate has expired: renew that");
+        var report = await WaitForDoctorAsync(
+            first, [.. tls.CliArguments, "--verbose"], "its certificate has expired: renew that");
         report.Should().Contain($"error   clients were refused because their certificates have expired: {Worker}");
         await WaitForMetricAsync(second, tls, "state=\"refused\"} 1");
 

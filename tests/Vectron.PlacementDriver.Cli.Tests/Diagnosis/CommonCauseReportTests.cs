@@ -9,7 +9,7 @@ public sealed class CommonCauseReportTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Doctor_WhenAllWorkersAreSilent_BeginsWithThatAndListsThemOnlyInJson()
+    public async Task Doctor_WhenAllWorkersAreSilent_BeginsWithThatAndListsThemOnlyOnRequest()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await Task.WhenAll(fixture.Workers.All.Select(worker => worker.StopSilentlyAsync()));
@@ -20,9 +20,11 @@ public sealed class CommonCauseReportTests
 
         var text = await fixture.RunAsync("doctor");
         var json = await fixture.RunAsync("doctor", "-o", "json");
+        var verbose = await fixture.RunAsync("doctor", "--verbose");
         var status = await fixture.RunAsync("status");
 
         status.Output.Should().Contain("all 3 workers have stopped").And.NotContain("is silent");
+        verbose.Output.Should().Contain("is silent: it has sent", Exactly.Thrice()).And.Contain("disk-lost");
         text.ExitCode.Should().Be(7);
         text.Output.Should().StartWith("error   all 3 workers have stopped").And.NotContain("disk-lost");
         JsonElement.Parse(json.Output).GetProperty("findings").EnumerateArray()

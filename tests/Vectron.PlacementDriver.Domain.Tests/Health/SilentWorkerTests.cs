@@ -23,7 +23,9 @@ public sealed class SilentWorkerTests
         finding.Problem.Should().Contain("but it runs").And.EndWith("still names it as a shard's leader");
         finding.Advice.Should().ContainAll("proxy", "certificate", "network", "many shards", "Do not restart it");
         fleet.State.GetFinding("shards-leaderless")!.Problem.Should().EndWith("so writes should work");
-        $"{GetAllText(fleet)} {fleet.ExplainShard(1)}".Should().NotContainAny("writes fail", "start it ", "disk-lost");
+        $"{GetAllText(fleet)} {fleet.ExplainShard(1)}".Should()
+            .NotContainAny("writes fail", "start it ", "stop it", "disk-lost");
+        finding.NextStep.Should().StartWith("check its proxy").And.EndWith("do not restart it");
     }
 
     [Fact]

@@ -11,27 +11,24 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 internal static class DoctorCommand
 {
     /// <summary>Builds the command. The exit code is 7 if an error is found. Warnings alone give exit code 0.</summary>
-    public static Command Build() =>
-        new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them")
+    public static Command Build()
+    {
+        var verbose = new Option<bool>("--verbose") { Description = "Show every finding, with all of its advice" };
+        return new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them") { verbose }
             .WithReport(async (session, cancellationToken) =>
-                CreateReport(session, await FetchStatusWithHealthAsync(session, cancellationToken)));
+            {
+                var status = await FetchStatusWithHealthAsync(session, cancellationToken);
+                return CreateReport(session, status, session.ParseResult.GetValue(verbose));
+            });
+    }
 
     /// <summary>Lists the findings of a status, and those about the operator's own certificate.</summary>
-    public static DoctorReport CreateReport(Session session, GetClusterStatusResponse status)
+    public static DoctorReport CreateReport(Session session, GetClusterStatusResponse status, bool isVerbose = true)
     {
-        var findings = ClusterVerdict.GetFindings(status.Health).Select(DoctorFinding.Of).ToList();
-
         var certificateFile = GlobalOptions.GetSecurity(session.ParseResult)?.CertificateFile;
-        var certificateFindings = CertificateChecks.CheckClientCertificate(certificateFile, status.ClockUnixMs);
-
-        // The cluster's findings keep their order, in which a warning may precede the error that it causes.
-        foreach (var finding in certificateFindings)
-        {
-            var lastAsSevere = findings.FindLastIndex(other => other.Severity >= finding.Severity);
-            findings.Insert(lastAsSevere + 1, finding);
-        }
-
-        return new DoctorReport([.. findings]);
+        var health = status.Health.Clone();
+        health.Findings.AddRange(CertificateChecks.CheckClientCertificate(certificateFile, status.ClockUnixMs));
+        return DoctorReport.Of(health, isVerbose);
     }
 
     /// <summary>Fetches the status with all findings. This works without a leader.</summary>

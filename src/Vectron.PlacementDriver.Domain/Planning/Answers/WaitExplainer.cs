@@ -135,7 +135,7 @@ internal static class WaitExplainer
     private static string ExplainCutOff(ulong workerId, ulong followerId) =>
         InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
         + InvariantText.Of($"but worker {followerId} still sees it as a shard's leader. ")
-        + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
+        + InvariantText.Of($"Reconnect worker {workerId} to the driver.");
 
     private static string ExplainGracePeriod(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {

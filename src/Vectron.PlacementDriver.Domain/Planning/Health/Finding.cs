@@ -28,6 +28,12 @@ public sealed record Finding(
     /// <summary>Whether a finding of the check <c>common-cause</c> covers this one completely.</summary>
     public bool HasCommonCause { get; init; }
 
+    /// <summary>
+    /// What a summary shows in place of <see cref="Advice"/>: one step, with any warning of data loss that belongs to
+    /// it. If it is empty, a summary shows all of the advice.
+    /// </summary>
+    public string NextStep { get; init; } = "";
+
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";
 }

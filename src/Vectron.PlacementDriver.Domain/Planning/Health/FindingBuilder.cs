@@ -98,6 +98,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
             HasCommonCause = violation.HasCommonCause,
+            NextStep = violation.NextStep,
         };
     }
 

@@ -69,6 +69,7 @@ internal static class HealthDescription
         Problem = finding.Problem,
         Outlook = finding.Outlook,
         Advice = finding.Advice,
+        NextStep = finding.NextStep,
         HasCommonCause = finding.HasCommonCause,
     };
 }

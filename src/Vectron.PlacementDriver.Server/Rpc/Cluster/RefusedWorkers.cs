@@ -39,6 +39,7 @@ internal static class RefusedWorkers
                 var whose = refusal.ExpiringAuthority.Length == 0 ? "its" : "its authority's";
                 finding.Advice = $"{whose} certificate has expired: renew that, and reload its proxy. "
                     + "Do not restart the worker, because it would exit at its start";
+                finding.NextStep = "";
             }
         }
 
@@ -79,6 +80,11 @@ internal static class RefusedWorkers
     private static void NameSilencedWorkers(HealthFinding finding, ulong[] workerIds)
     {
         finding.WorkerIds.AddRange(workerIds.Take(MaxListedIds));
+        if (workerIds.Length > 0)
+        {
+            finding.Advice += ". Do not restart a refused worker";
+        }
+
         finding.Problem += workerIds switch
         {
             [] => "",

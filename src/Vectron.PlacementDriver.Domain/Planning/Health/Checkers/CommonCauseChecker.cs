@@ -40,10 +40,14 @@ internal sealed class CommonCauseChecker : ClusterChecker
         var advice = $"check {group.WhatToCheck}. Check their load too: {SilenceAdvice.Overload}. "
             + "Their disks are probably intact, so try to bring the workers back, "
             + $"but restart none that runs before you have checked this: {SilenceAdvice.RestartRisk}. "
-            + "'vectron-pd workers' lists them, and 'vectron-pd doctor -o json' has advice for those that are lost";
+            + "'vectron-pd workers' lists them, and 'vectron-pd doctor --verbose' has advice for those that are lost";
+        ulong[] workerIds = [.. group.Workers.Select(worker => worker.Id).Order()];
+        var wait = startingCount > 0 ? "wait two minutes, then " : "";
         return new Violation(severity, problem, advice)
         {
-            WorkerIds = [.. group.Workers.Select(worker => worker.Id).Order()],
+            WorkerIds = [.. workerIds],
+            NextStep = $"if {Wording.FormatWorkers(workerIds)} have stopped, start them with their data directories. "
+                + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them",
         };
     }
 }

@@ -45,15 +45,25 @@ internal sealed class SilentWorkerChecker : WorkerChecker
                 $"{subject}, but it runs, so it is cut off from the driver or overloaded: {silence}, "
                     + InvariantText.Of($"and worker {followerId} still names it as a shard's leader"),
                 $"check {Connection}, and its load: {SilenceAdvice.Overload}. "
-                    + $"Do not restart it: its replicas still work, and {SilenceAdvice.RestartRisk}");
+                    + $"Do not restart it: its replicas still work, and {SilenceAdvice.RestartRisk}")
+            {
+                NextStep = AdviseIfRunning(worker),
+            };
         }
 
         return new Violation(
             Severity.Error,
             $"{subject}: {silence}",
             $"if it runs, check {Connection} before any restart: {SilenceAdvice.RestartRisk}. "
-                + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}");
+                + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}")
+        {
+            NextStep = $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}",
+        };
     }
+
+    private static string AdviseIfRunning(Worker worker) => SilenceAdvice.HadManyShardsToStart(worker)
+        ? "give it two minutes to start its shards, then check its proxy, but do not restart it"
+        : "check its proxy and its network to the driver, but do not restart it";
 
     private static string DescribeReplicas(Worker worker)
     {

@@ -47,12 +47,13 @@ function toLevel(status) {
 }
 
 function getProblems() {
-  const { findings, omitted } = store.health;
-  const problems = findings.map(finding => ({
-    severity: finding.severity === "error" ? "critical" : "warning",
-    isRisk: !finding.degrades,
+  const { causes, omitted } = store.health;
+  const problems = causes.map(({ finding, isError, degrades, notes, effects }) => ({
+    severity: isError ? "critical" : "warning",
+    isRisk: !degrades,
     text: capitalize(finding.problem),
-    notes: [finding.outlook, finding.advice].filter(Boolean).map(capitalize),
+    notes: notes.map(capitalize),
+    effects: effects.map(capitalize),
     link: getFindingLink(finding),
   }));
   return omitted ? [...problems, { severity: "warning", text: `${formatCount(omitted, "more finding")}: run vectron-pd doctor`, link: "#/overview" }] : problems;

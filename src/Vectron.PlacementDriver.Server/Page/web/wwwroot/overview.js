@@ -18,7 +18,10 @@ export function Overview() {
     ${problems.length
       ? html`<ul class="problems card" aria-label="Problems">${problems.map(problem => html`
           <li key=${problem.text} data-severity=${problem.severity}>
-            <span>${problem.isRisk && html`<span class="badge">risk</span> `}<a href=${problem.link}>${problem.text}</a>${problem.notes?.map(note => html`<small key=${note} class="muted">${note}</small>`)}</span>
+            <span>${problem.isRisk && html`<span class="badge">risk</span> `}<a href=${problem.link}>${problem.text}</a>
+              ${problem.notes?.map(note => html`<small key=${note}>${note}</small>`)}
+              ${problem.effects?.map(effect => html`<small key=${effect} class="effect muted">${effect}</small>`)}
+            </span>
           </li>`)}</ul>`
       : html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
     <section class="tiles" aria-label="Counts">
