@@ -67,6 +67,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>Its clients' certificates that need renewal, and the renewals that it has seen.</summary>
     public ImmutableArray<ClientCertificateUse> ClientCertificates { get; init; } = [];
 
+    /// <summary>The workers and gateways that it has recently refused.</summary>
+    public ImmutableArray<ClientRefusal> ClientRefusals { get; init; } = [];
+
     /// <summary>Why its work is repeatedly late; null unless it is overloaded.</summary>
     public NodeOverload? Overload { get; init; }
 

@@ -71,6 +71,9 @@ public sealed record ReplicationOptions
     /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientCertificates"/>.</summary>
     public Func<ImmutableArray<ClientCertificateUse>>? GetClientCertificates { get; init; }
 
+    /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientRefusals"/>.</summary>
+    public Func<ImmutableArray<ClientRefusal>>? GetClientRefusals { get; init; }
+
     /// <summary>Optional. Returns how many calls this node has answered slowly or shed since its start.</summary>
     public Func<long>? GetLateCallCount { get; init; }
 

@@ -14,6 +14,7 @@ internal static class NodeCheckerList
         ("node-down", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
         ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
         ("certificate", CheckCertificates),
+        (RefusedClientChecker.Name, RefusedClientChecker.Check),
         ("node-waiting", AvailabilityCheckers.CheckServing),
         ("node-redundancy", AvailabilityCheckers.CheckRedundancy),
         ("node-count", AvailabilityCheckers.CheckNodeCount),

@@ -43,6 +43,7 @@ internal sealed class NodeDescriber(
             ExpiringAuthority = options.GetExpiringAuthority?.Invoke() ?? "",
             HostMissingFromCertificate = options.FindHostMissingFromCertificate?.Invoke() ?? "",
             ClientCertificates = { options.GetClientCertificates?.Invoke() ?? [] },
+            ClientRefusals = { options.GetClientRefusals?.Invoke() ?? [] },
             Overload = CheckOverload(),
         };
         if (options.GetCertificateExpiry is not null)

@@ -163,6 +163,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             SlowDiskWarning = response.SlowDisk,
             HostMissingFromCertificate = response.HostMissingFromCertificate,
             ClientCertificates = [.. response.ClientCertificates],
+            ClientRefusals = [.. response.ClientRefusals],
             Overload = response.Overload,
             Notices = [.. response.Notices],
         };

@@ -80,6 +80,7 @@ internal static class ReplicationWiring
             GetExpiringAuthority = () => credentials.Current.Tls.ExpiringAuthority,
             FindHostMissingFromCertificate = () => credentials.Current.MissingHost,
             GetClientCertificates = services.GetRequiredService<ClientCertificateTracker>().Describe,
+            GetClientRefusals = services.GetRequiredService<ClientRefusalTracker>().Describe,
         };
     }
 

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog,
-    SecurityMetrics metrics, ClientCertificateTracker certificates)
+    SecurityMetrics metrics, ClientCertificateTracker certificates, ClientRefusalTracker refusals)
 {
     /// <summary>Calls the next handler, or refuses the call.</summary>
     /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
@@ -44,11 +44,7 @@ internal sealed class AccessControl(
 
         if (FindRefusal(context, endpoint, rule, result) is { } refusal)
         {
-            if (result is { Identity: null, Certificate: { } expired })
-            {
-                certificates.RecordRefusal(expired);
-            }
-
+            RememberRefusal(rule, result, callerAddress, refusal.Detail);
             metrics.RecordRefusal(refusal.StatusCode);
             LogRefusal(context, GetMethodName(context, endpoint), rule, result.Identity, refusal);
             return RefusalResponse.WriteAsync(context, refusal);
@@ -56,6 +52,33 @@ internal sealed class AccessControl(
 
         return next(context);
     }
+
+    private void RememberRefusal(AccessRule? rule, AuthenticationResult result, IPAddress? from, string reason)
+    {
+        if (result is { Identity: null, Certificate: { } expired })
+        {
+            certificates.RecordRefusal(expired);
+            return;
+        }
+
+        if (rule is null || !IsWorkOfWorkerOrGateway(rule, result.Identity ?? result.ClaimedIdentity))
+        {
+            return;
+        }
+
+        if (result.Identity is { } caller)
+        {
+            refusals.RecordDenied(caller, from, reason);
+        }
+        else
+        {
+            refusals.RecordUnauthenticated(result.ClaimedIdentity, from, reason);
+        }
+    }
+
+    // An operator's mistake or a browser's first request says nothing about the cluster's health.
+    private static bool IsWorkOfWorkerOrGateway(AccessRule rule, Identity? caller) => rule.Roles == Role.Worker
+        || (caller is { Role: Role.Worker or Role.Gateway } && rule.Allows(Role.Gateway));
 
     private Task RefuseOverRateLimitAsync(HttpContext context, Identity? caller)
     {

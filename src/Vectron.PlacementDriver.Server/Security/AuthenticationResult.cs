@@ -15,6 +15,9 @@ internal sealed record AuthenticationResult
     /// <summary>The caller; null if authentication failed.</summary>
     public Identity? Identity { get; private init; }
 
+    /// <summary>The name in a refused certificate. Anyone can forge it, so it is only for messages.</summary>
+    public Identity? ClaimedIdentity { get; init; }
+
     /// <summary>Why authentication failed.</summary>
     public string FailureReason { get; private init; } = "";
 

@@ -41,7 +41,11 @@ internal static class CertificateValidator
             return result with { Certificate = ToSignedCertificate(result.Identity, chain) };
         }
 
-        var rejection = Reject(certificate, ExplainFailure(chain, certificate));
+        var problem = ExplainFailure(chain, certificate);
+        var rejection = Reject(certificate, problem) with
+        {
+            ClaimedIdentity = result.Identity ?? result.ClaimedIdentity,
+        };
         return HasOnlyExpired(chain)
             ? rejection with { Certificate = ToSignedCertificate(result.Identity, chain) }
             : rejection;
@@ -93,9 +97,8 @@ internal static class CertificateValidator
 
         if (certificateClusterId != clusterId)
         {
-            return Reject(
-                certificate,
-                $"is for {identityUri} in cluster {certificateClusterId}, but this is cluster {clusterId}");
+            var problem = $"is for {identityUri} in cluster {certificateClusterId}, but this is cluster {clusterId}";
+            return Reject(certificate, problem) with { ClaimedIdentity = identity };
         }
 
         return AuthenticationResult.Success(identity);

@@ -10,7 +10,7 @@ internal static class SecuritySetup
     public static IServiceCollection AddSecurity(this IServiceCollection services, Credentials? credentials)
     {
         services.AddSingleton<AuditLog>().AddSingleton<AuditInterceptor>().AddSingleton<RefusalLog>();
-        services.AddSingleton<ClientCertificateTracker>();
+        services.AddSingleton<ClientCertificateTracker>().AddSingleton<ClientRefusalTracker>();
         if (credentials is null)
         {
             return services;

@@ -39,6 +39,36 @@ public sealed class CertificateFindingsTests
     }
 
     [Fact]
+    public async Task WrongCertificates_OfGatewaysAndWorkers_AreReportedByAnotherNode()
+    {
+        await using var tls = new ClusterTls();
+        await using var stranger = TestAuthority.Create();
+        await using var cluster = await ProcessCluster.StartAsync(
+            3, tls, "-unhealthy-after", "6s", "-election-timeout-min", "2s", "-election-timeout-max", "3s");
+        var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
+        await RegisterWorkerAsync(second, tls, daysLeft: 10);
+
+        foreach (var name in (string[])["operator/bob", "gateway/edge"])
+        {
+            using var certificate = stranger.IssueCertificate($"vectron://1/{name}");
+            using var handler = tls.CreateHandler(name);
+            handler.SslOptions.ClientCertificates = [certificate];
+            await ExpectRefusalAsync(second, handler, client => client.GetLeaderAsync(new()).ResponseAsync);
+        }
+
+        var report = await WaitForDoctorAsync(first, tls.CliArguments, "warning calls of gateway/edge at 127.");
+        report.Should().Contain("is not signed by an authority").And.NotContain("operator/bob");
+
+        using var neighbour = tls.CreateHandler("worker/w2.test:9191");
+        await ExpectRefusalAsync(
+            second, neighbour, client => client.HeartbeatAsync(new() { WorkerId = "1" }).ResponseAsync);
+
+        await second.WaitForOutputAsync("may not act for worker");
+        report = await WaitForDoctorAsync(first, tls.CliArguments, "- worker 1 at w1.test:9090 is");
+        report.Should().Match("error   calls of worker/w2.test:9191 *That is why worker 1 is silent*Do not restart*");
+    }
+
+    [Fact]
     public async Task NodeCertificate_WithoutTheAdvertisedHost_IsLoggedAndIsARisk()
     {
         await using var tls = new ClusterTls();
@@ -72,6 +102,14 @@ public sealed class CertificateFindingsTests
 
         reports.Should().AllSatisfy(
             report => report.Should().Contain("on all nodes or on none").And.NotContain("certificate"));
+    }
+
+    private static async Task ExpectRefusalAsync(
+        DriverProcess node, HttpMessageHandler handler, Func<PlacementService.PlacementServiceClient, Task> call)
+    {
+        var options = new GrpcChannelOptions { HttpHandler = handler };
+        using var channel = GrpcChannel.ForAddress($"https://{node.Addresses.Grpc}", options);
+        await FluentActions.Awaiting(() => call(new(channel))).Should().ThrowAsync<RpcException>();
     }
 
     private static async Task RegisterWorkerAsync(DriverProcess node, ClusterTls tls, int daysLeft)

@@ -118,6 +118,7 @@ internal static class ClusterDescription
             SlowDisk = member.SlowDiskWarning,
             HostMissingFromCertificate = member.HostMissingFromCertificate,
             ClientCertificates = { member.ClientCertificates },
+            ClientRefusals = { member.ClientRefusals },
             Overload = member.Overload,
             CallFailure = member.CallFailure,
             TlsMismatch = member.HasTlsMismatch,

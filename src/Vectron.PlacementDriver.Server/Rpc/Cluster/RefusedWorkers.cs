@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
-/// Relates expired certificates to silent workers. Only the nodes know of the refusals, and only the state knows of the
+/// Relates refused certificates to silent workers. Only the nodes know of the refusals, and only the state knows of the
 /// silence.
 /// </summary>
 internal static class RefusedWorkers
@@ -14,6 +15,27 @@ internal static class RefusedWorkers
 
     /// <summary>Names the silenced workers in the finding about certificates, and corrects their own advice.</summary>
     public static void RelateFindings(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        RelateExpiries(status, snapshot);
+        RelateOtherRefusals(status, snapshot);
+    }
+
+    private static void RelateOtherRefusals(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        if (status.Health.NodeFindings.FirstOrDefault(each => each.Check == RefusedClientChecker.Name) is { } finding)
+        {
+            var addresses = RefusedClientChecker.FindRefusals(status)
+                .Select(refusal => refusal.WorkerRaftAddress)
+                .ToHashSet();
+            var silenced = FindUnheardWorkers(snapshot).Where(worker => addresses.Contains(worker.RaftAddress));
+            NameSilencedWorkers(finding, [.. silenced.Select(worker => worker.Id)]);
+        }
+    }
+
+    private static IEnumerable<Worker> FindUnheardWorkers(PlacementSnapshot snapshot) =>
+        snapshot.Workers.Values.Where(worker => worker is { Healthy: false, IsRetired: false } or { IsSuspect: true });
+
+    private static void RelateExpiries(GetClusterStatusResponse status, PlacementSnapshot snapshot)
     {
         var refusalsByWorker = FindRefusalsOfSilentWorkers(status, snapshot);
         if (refusalsByWorker.Count == 0)
@@ -66,7 +88,7 @@ internal static class RefusedWorkers
             return refusalsByWorker;
         }
 
-        foreach (var worker in snapshot.Workers.Values.Where(worker => worker is { Healthy: false, IsRetired: false }))
+        foreach (var worker in FindUnheardWorkers(snapshot))
         {
             if (refusals.TryGetValue($"worker/{worker.RaftAddress}", out var refusal))
             {

@@ -1,0 +1,41 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Shared.Health;
+
+/// <summary>Reports the workers and gateways that nodes refuse, unless their certificates have only expired.</summary>
+internal static class RefusedClientChecker
+{
+    /// <summary>The name of the check.</summary>
+    public const string Name = "client-refused";
+
+    private const int MaxNamed = 10;
+
+    /// <summary>Reports all refused clients in one finding, with the reason for the first.</summary>
+    /// <remarks>Anyone who reaches a node can cause it, so it is a warning, which changes no exit code.</remarks>
+    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status)
+    {
+        var refusals = FindRefusals(status).DistinctBy(refusal => refusal.Client).ToArray();
+        if (refusals.Length == 0)
+        {
+            yield break;
+        }
+
+        var problem = $"calls of {refusals[0].Client} were refused in the last minute: {refusals[0].Reason}";
+        if (refusals.Length > 1)
+        {
+            var others = string.Join(", ", refusals.Take(1..MaxNamed).Select(refusal => refusal.Client));
+            var unnamed = refusals.Length > MaxNamed ? $", and at least {refusals.Length - MaxNamed} more" : "";
+            problem += $". The nodes also refused {others}{unnamed}";
+        }
+
+        var finding = Findings.Warning(
+            problem, "give each refused client its own certificate of this cluster, and reload its proxy");
+        finding.Degrades = true;
+        finding.Count = refusals.Length;
+        yield return finding;
+    }
+
+    /// <summary>Returns the recent refusals of all nodes.</summary>
+    public static IEnumerable<ClientRefusal> FindRefusals(GetClusterStatusResponse status) =>
+        status.GetAnsweringMembers().SelectMany(node => node.ClientRefusals);
+}

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using System.Net;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Server.Security;
+
+/// <summary>Remembers for a minute which workers and gateways this node has refused, for <c>doctor</c>.</summary>
+internal sealed class ClientRefusalTracker(TimeProvider time)
+{
+    /// <summary>The most refusals of authenticated callers that are kept, and the most of other callers.</summary>
+    public const int MaxPerList = 100;
+
+    private const int MaxTextLength = 400;
+
+    private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
+
+    private readonly Lock sync = new();
+
+    // Each refusal has the timestamp of its last repetition. Strangers cannot crowd out authenticated callers.
+    private readonly Dictionary<ClientRefusal, long> authenticated = [];
+    private readonly Dictionary<ClientRefusal, long> unauthenticated = [];
+
+    /// <summary>Records that a caller with valid credentials was denied a call.</summary>
+    public void RecordDenied(Identity caller, IPAddress? from, string reason, string workerRaftAddress = "") =>
+        Record(authenticated, CreateRefusal(caller, from, reason, workerRaftAddress));
+
+    /// <summary>Records that a caller had no valid credentials.</summary>
+    public void RecordUnauthenticated(Identity? claimed, IPAddress? from, string reason)
+    {
+        var workerRaftAddress = claimed is { Role: Role.Worker } ? claimed.Name : "";
+        Record(unauthenticated, CreateRefusal(claimed, from, reason, workerRaftAddress));
+    }
+
+    /// <summary>Lists the recent refusals, and forgets the others.</summary>
+    public ImmutableArray<ClientRefusal> Describe()
+    {
+        lock (sync)
+        {
+            RemoveOld(authenticated);
+            RemoveOld(unauthenticated);
+            return [.. authenticated.Keys, .. unauthenticated.Keys];
+        }
+    }
+
+    private static ClientRefusal CreateRefusal(Identity? caller, IPAddress? from, string reason, string raftAddress)
+    {
+        var address = from is { IsIPv4MappedToIPv6: true } ? from.MapToIPv4() : from;
+        var client = $"{caller?.ToString() ?? "a worker"} at {address}";
+        return new ClientRefusal { Client = client, Reason = Cut(reason), WorkerRaftAddress = Cut(raftAddress) };
+    }
+
+    // Callers choose parts of these texts, and the whole list must fit into a node's answer to the others.
+    private static string Cut(string text) =>
+        text.Length <= MaxTextLength ? text : string.Concat(text.EnumerateRunes().Take(MaxTextLength));
+
+    private void Record(Dictionary<ClientRefusal, long> list, ClientRefusal refusal)
+    {
+        lock (sync)
+        {
+            if (list.Count < MaxPerList || list.ContainsKey(refusal))
+            {
+                list[refusal] = time.GetTimestamp();
+            }
+        }
+    }
+
+    private void RemoveOld(Dictionary<ClientRefusal, long> list)
+    {
+        foreach (var (refusal, timestamp) in list)
+        {
+            if (time.GetElapsedTime(timestamp) > Retention)
+            {
+                list.Remove(refusal);
+            }
+        }
+    }
+}
