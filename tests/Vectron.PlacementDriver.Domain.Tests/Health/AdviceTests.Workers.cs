@@ -27,6 +27,8 @@ public sealed partial class AdviceTests
             StartWorkersThatExplainCallsSilent, Extended),
         new("common-cause", "bring the workers back", () => Stop(Running("a a a"), 1, 2, 3),
             fleet => fleet.StartWorkers(1, 2, 3)),
+        new("worker-suspect", "start any worker", () => SilentWorkerTests.Crash(Running(), 1),
+            fleet => fleet.StartWorkers(1)),
         new("worker-down", "start it again", () => Stop(Running(), 1), fleet => fleet.StartWorkers(1)),
         new("worker-down", "worker disk-lost 1", () => Stop(Running(), 1), fleet => Apply(fleet, new DeclareDiskLost(1))),
         new("worker-down", "remove it", () => Stop(Start("a a a a"), 1), fleet => Apply(fleet, new RemoveWorker(1))),

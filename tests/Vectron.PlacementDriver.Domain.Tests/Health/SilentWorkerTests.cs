@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
@@ -114,6 +115,28 @@ public sealed class SilentWorkerTests
         fleet.Cluster.MarkUnhealthy(2);
 
         GetAllText(fleet).Should().NotContain("it sends heartbeats");
+    }
+
+    [Fact]
+    public void CrashedWorkers_AreOneWarning_UntilTheyAreSilent()
+    {
+        var fleet = Crash(new Fleet("a a a").CreateCollection(), 1, 2, 3);
+
+        var first = HealthReport.Of(fleet.State).Findings[0];
+        first.Problem.Should().StartWith("workers 1, 2 and 3 are suspect");
+        first.Severity.Should().Be(Severity.Warning);
+
+        fleet.Cluster.MarkUnhealthy(1, 2, 3);
+        fleet.State.GetFinding("worker-suspect").Should().BeNull();
+    }
+
+    /// <summary>Stops workers, and lets the driver notice their closed connections.</summary>
+    internal static Fleet Crash(Fleet fleet, params ulong[] ids)
+    {
+        fleet.StopWorkers(ids);
+        var silent = ids.Select(id => new SilentWorker(id, fleet.State.Workers[id].LastHeartbeatUnixMs));
+        fleet.Cluster.Apply(new MarkWorkersSuspect([.. silent]));
+        return fleet;
     }
 
     private static string GetAllText(Fleet fleet) => string.Join(

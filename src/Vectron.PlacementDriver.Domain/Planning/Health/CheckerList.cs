@@ -16,6 +16,7 @@ internal static class CheckerList
         new CommonCauseChecker(),
         new MajorityChecker(),
         new LeaderChecker(),
+        new SuspectWorkerChecker(),
         new StartingShardChecker(),
         new LastCopyChecker(),
         new MarkedCopyChecker(),
