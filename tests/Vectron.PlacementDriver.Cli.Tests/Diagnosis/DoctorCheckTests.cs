@@ -68,7 +68,7 @@ public sealed class DoctorCheckTests
 
         var findings = CertificateChecks.CheckClientCertificate(certificatePath, DateTimeOffset.UtcNow.AddDays(8).AddHours(-hoursUntilExpiry).ToUnixTimeMilliseconds());
 
-        var finding = findings.Should().ContainSingle().Which;
+        var finding = findings.Select(DoctorFinding.Of).Should().ContainSingle().Which;
         finding.Severity.ToString().Should().Be(severity);
         $"{finding.What}; {finding.Remedy}".Should().Contain(expectedProblem).And.Contain(expectedRemedy);
     }
