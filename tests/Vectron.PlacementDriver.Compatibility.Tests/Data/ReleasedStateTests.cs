@@ -31,9 +31,10 @@ public sealed class ReleasedStateTests
         }
     }
 
-    /// <summary>All sources but those of clusters that have created nothing since a restore or an import.</summary>
-    public static IEnumerable<object[]> DataSourcesWithACreation =>
-        DataSources.Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"]);
+    /// <summary>The sources in which a collection was created with an idempotency key.</summary>
+    public static IEnumerable<object[]> DataSourcesWithACreation => DataSources
+        .Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"])
+        .Where(row => row is not ["68308c95", _]);
 
     public static IEnumerable<object[]> NewestSources =>
         DataSources.Where(row => row[0].Equals(Release.Newest.Commit));
