@@ -21,7 +21,8 @@ public sealed partial class AdviceTests
 
     private FleetKind kind;
 
-    private Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice, .. ProgressAdvice, .. LimitAdvice];
+    private Advice[] All =>
+        [.. LostStateAdvice, .. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice, .. ProgressAdvice, .. LimitAdvice];
 
     public static TheoryData<string, string, FleetKind> GetNames(bool needsLargeState)
     {

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Testing;
@@ -59,6 +60,7 @@ public sealed class StoredPropertyTests
             Shards = state.Shards.SetItem(9, state.Shards[9] with { Bootstrapped = false }),
             NeverLedShards = [9],
             ReservedWorkerIds = [40],
+            LostStateSigns = new(MessageCode.OldWorkerReported.With(40), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
         };
     }
 

@@ -17,7 +17,7 @@ internal static class FreezeCommand
         var reason = SchedulingCommand.CreateReasonOption();
         var command = new Command(
             "declare",
-            "Declares that this driver was restored from a backup: workers get empty assignment "
+            "Declares that the driver's state may be outdated: workers get empty assignment "
             + "lists until the freeze ends")
         {
             reason,

@@ -12,6 +12,7 @@ internal static class CheckerList
     /// </summary>
     public static ImmutableArray<Checker> All { get; } =
     [
+        new LostStateChecker(),
         new FreezeChecker(),
         new CommonCauseChecker(),
         new MajorityChecker(),

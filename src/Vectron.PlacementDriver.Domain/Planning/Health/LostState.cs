@@ -1,13 +1,58 @@
+using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>
-/// Recognizes that the driver has lost its state: no worker has ever registered with these nodes, yet workers send them
-/// heartbeats.
-/// </summary>
+/// <summary>Concludes from a state whether its nodes have lost an earlier one, and what a node must propose.</summary>
 public static class LostState
 {
-    internal const string Problem = "the running workers belong to a state that these nodes lack";
-    internal const string Advice = "keep the workers running, and run 'vectron-pd restore FILE' with the newest backup";
+    internal const string Problem = "the workers belong to a state that these nodes lack";
+    internal const string Advice = "look for the nodes' old data directories, as on a volume that is not mounted, "
+        + "and start the nodes on them. If the data is gone, keep the workers running, start no others, "
+        + "and run 'vectron-pd restore FILE' with the newest backup";
+
+    /// <summary>Whether the cluster has never given out or skipped a shard id, so that signs of a loss count.</summary>
+    public static bool IsPossible(PlacementSnapshot state) =>
+        state.NextShardId == LostStateEvidence.FirstShardId && state.Freeze?.Import is null;
+
+    /// <summary>Whether the cluster's feature level lets the state machine act on the signs of a loss.</summary>
+    public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= FeatureLevels.LostStates;
+
+    /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
+    public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>
+        LostStateChecker.FindViolation(state) is { } loss ? (loss.Severity, loss.Problem, loss.Advice) : null;
+
+    /// <summary>Returns a command if the finding is out of date, because the state's clock has stood still.</summary>
+    public static Command? PlanReview(PlacementSnapshot state, long nowUnixMs)
+    {
+        var shownSeverity = LostStateChecker.FindSeverity(state, state.ClockUnixMs);
+        return shownSeverity == LostStateChecker.FindSeverity(state, nowUnixMs) ? null : new AdvanceClock();
+    }
+
+    /// <summary>
+    /// Returns the command that records an earlier cluster's backup, in which the worker at the Raft address holds
+    /// replicas. Returns null if the state already knows of such high ids.
+    /// </summary>
+    public static Command? PlanBackupRecord(
+        PlacementSnapshot state, ulong nodeId, string raftAddress, ulong highestWorkerId, ulong highestShardId)
+    {
+        var isKnown = state.LostStateSigns is { } signs
+            && !IsNews(highestWorkerId, signs.SeenWorkerId)
+            && !IsNews(highestShardId, signs.SeenShardId);
+        return isKnown ? null : new RecordOldBackup(nodeId, raftAddress, highestWorkerId, highestShardId);
+
+        static bool IsNews(ulong id, ulong seenId) => id > seenId && id <= UnknownValues.MaxPlausibleId;
+    }
+
+    /// <summary>Returns a rejection if the worker's disk has held shards, and it would need a new id.</summary>
+    public static CommandOutcome? RejectUnknownDisk(PlacementSnapshot state, RegisterWorker registration)
+    {
+        var known = WorkerIdentity.FindKnownWorker(new PlacementDraft(state, state.ClockUnixMs), registration);
+        return known is null ? registration.RejectNewIdForUsedDisk() : null;
+    }
 
     /// <summary>Says why the cluster is frozen; empty if it is not.</summary>
     public static string DescribeFreeze(PlacementSnapshot state)
@@ -20,6 +65,7 @@ public static class LostState
         return state.Freeze?.Reason ?? "";
     }
 
+    /// <summary>Whether no worker has ever registered with these nodes, yet old workers have called them.</summary>
     internal static bool IsEvident(PlacementSnapshot state)
     {
         // Below FeatureLevels.ConfirmedFreezes, a heartbeat from an unknown worker freezes the cluster.
@@ -28,7 +74,7 @@ public static class LostState
         // From that level on, the driver reserves the unknown worker's id instead.
         var hasReservedUnknownId = state.ReservedWorkerIds is not null;
 
-        var hasSeenUnknownWorker = freezeNamesUnknownWorker || hasReservedUnknownId;
+        var hasSeenUnknownWorker = freezeNamesUnknownWorker || hasReservedUnknownId || state.LostStateSigns is not null;
         var hasNeverRegisteredWorker = state.NextWorkerId == 1;
         return hasNeverRegisteredWorker && hasSeenUnknownWorker;
     }

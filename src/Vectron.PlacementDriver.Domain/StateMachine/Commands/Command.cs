@@ -56,6 +56,8 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(AddRestorePart), "addRestorePart")]
 [JsonDerivedType(typeof(FinishRestore), "finishRestore")]
 [JsonDerivedType(typeof(AbandonRestore), "abandonRestore")]
+[JsonDerivedType(typeof(RecordOldBackup), "recordOldBackup")]
+[JsonDerivedType(typeof(AdvanceClock), "advanceClock")]
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
 [JsonDerivedType(typeof(ResumeScheduling), "resumeScheduling")]
 [JsonDerivedType(typeof(StartMoves), "startMoves")]

@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Domain;
 /// <summary>
 /// The result of a command: accepted, or rejected with a reason. A rejection is an ordinary response. A rejected
 /// command changes nothing in the state except the cluster clock. However, a rejected heartbeat may also freeze the
-/// cluster, if it shows that the cluster's state is older than what the worker knows.
+/// cluster, if it shows that the cluster's state is older than what the worker knows. A rejected heartbeat or
+/// registration may also be recorded as a sign of a lost state.
 /// </summary>
 public sealed record CommandOutcome
 {

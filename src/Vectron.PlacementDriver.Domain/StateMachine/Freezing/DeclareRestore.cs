@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
-/// Freezes the cluster because an operator has declared that its state was restored from a backup. Has no effect if the
+/// Freezes the cluster because an operator has declared that its state may be outdated. Has no effect if the
 /// cluster is already frozen.
 /// </summary>
 /// <param name="Reason">The operator's comment, for the history; may be empty.</param>
@@ -26,12 +27,22 @@ public sealed record DeclareRestore(string Reason) : Command
             var freeze = new ClusterFreeze
             {
                 SinceUnixMs = draft.ClockUnixMs,
-                Reason = draft.ToStoredForm(CreateFreezeReason(Reason)),
+                Reason = draft.ToStoredForm(Describe(draft.FeatureLevel)),
             };
             draft.SetFreeze(freeze);
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(freeze.Reason));
         }
 
         return CommandOutcome.Accepted();
+    }
+
+    private CodedMessage Describe(int featureLevel)
+    {
+        if (featureLevel < FeatureLevels.DeclaredFreezes)
+        {
+            return CreateFreezeReason(Reason);
+        }
+
+        return Reason.Length == 0 ? MessageCode.FreezeDeclared.With() : MessageCode.FreezeDeclaredBecause.With(Reason);
     }
 }

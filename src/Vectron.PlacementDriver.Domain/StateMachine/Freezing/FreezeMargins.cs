@@ -19,6 +19,14 @@ internal static class FreezeMargins
 
     private const ulong Level7AssignmentsEpochMargin = 1UL << 40;
 
+    /// <summary>The lowest ids that lie above all that this state has issued, or has seen of a lost state.</summary>
+    public static (ulong WorkerId, ulong ShardId) GetIdsAboveAllSeen(PlacementDraft draft)
+    {
+        var seenWorkerId = Math.Max(draft.Freeze?.SeenWorkerId ?? 0, draft.LostStateSigns?.SeenWorkerId ?? 0);
+        var seenShardId = Math.Max(draft.Freeze?.SeenShardId ?? 0, draft.LostStateSigns?.SeenShardId ?? 0);
+        return (Math.Max(draft.NextWorkerId, seenWorkerId + 1), Math.Max(draft.NextShardId, seenShardId + 1));
+    }
+
     /// <summary>The amount to add to the next worker id and to the next shard id.</summary>
     public static ulong GetIdMargin(PlacementDraft draft)
     {

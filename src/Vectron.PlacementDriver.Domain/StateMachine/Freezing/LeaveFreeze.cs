@@ -42,9 +42,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, DescribeObstacles(review));
         }
 
-        // Heartbeats may have shown ids that this state has not issued yet.
-        var nextWorkerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
-        var nextShardId = Math.Max(draft.NextShardId, freeze.SeenShardId + 1);
+        var (nextWorkerId, nextShardId) = FreezeMargins.GetIdsAboveAllSeen(draft);
         var idMargin = FreezeMargins.GetIdMargin(draft);
         if (FindOverflow(draft, freeze, nextWorkerId, nextShardId, idMargin) is { } overflow)
         {

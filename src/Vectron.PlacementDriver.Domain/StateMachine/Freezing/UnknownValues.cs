@@ -14,7 +14,7 @@ internal readonly record struct UnknownValues(ulong WorkerId, ulong ShardId, ulo
     // Values above these limits are treated as errors, not as evidence, because no real cluster reaches them. A huge id
     // could also make a freeze impossible to end: ending it adds a margin to the highest id seen, and the result must
     // fit in 32 bits.
-    private const ulong MaxPlausibleId = int.MaxValue;
+    public const ulong MaxPlausibleId = int.MaxValue;
     private const ulong MaxPlausibleEpoch = long.MaxValue;
 
     /// <summary>Whether the heartbeat has any value that the state has not issued.</summary>

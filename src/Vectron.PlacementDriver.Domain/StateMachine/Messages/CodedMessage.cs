@@ -17,6 +17,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel3 = MessageCode.CopiesMarked;
     private const MessageCode FirstCodeOfLevel4 = MessageCode.MembersNotHeardSinceMove;
     private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
+    private const MessageCode FirstCodeOfLevel9 = MessageCode.FreezeDeclared;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -135,6 +136,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < FeatureLevels.MarkedCopies => FirstCodeOfLevel3,
         < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
         < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
+        < FeatureLevels.LostStates => FirstCodeOfLevel9,
         _ => null,
     };
 

@@ -25,6 +25,8 @@ internal static partial class EnglishMessages
         (MessageCode.BackupBeingRestoredBecause, "a backup is being restored: {0}"),
         (MessageCode.RestoredFromBackup, "it was restored from a backup"),
         (MessageCode.RestoredFromBackupBecause, "it was restored from a backup: {0}"),
+        (MessageCode.FreezeDeclared, "an operator declared the freeze"),
+        (MessageCode.FreezeDeclaredBecause, "an operator declared the freeze: {0}"),
         (MessageCode.ImportUnderWay, "an import from {0} is in progress: part {1} of {2} has arrived"),
 
         // Signs that a worker knows a newer state than the driver.
@@ -38,6 +40,23 @@ internal static partial class EnglishMessages
         (MessageCode.LaterStateSeenAt, "{0}. Worker {1} is at {2}"),
         (MessageCode.WorkerShowsLaterState,
             "worker {0} has seen a newer state than the driver's, so it gets no assignments"),
+
+        // Signs of a lost state, and what follows from them.
+        (MessageCode.OldWorkerReported, "worker {0} reported shards that this cluster never created"),
+        (MessageCode.OldDiskSeen, "the unknown worker at {0} has shards on its disk"),
+        (MessageCode.OldBackupFound,
+            "the worker at {0} holds replicas in an earlier cluster's backup, which node {1} has in its -backup-dir"),
+        (MessageCode.StateSeemsLost, "the workers seem to belong to a state that these nodes lack: {0}"),
+        (MessageCode.LostIdsSkipped,
+            "the ids that the workers' disks may hold were skipped: "
+            + "the next worker id is {0}, and the next shard id is {1}"),
+        (MessageCode.NoIdForUsedDisk,
+            "the worker at {0} gets no new id, because its disk has held shards (has_data), and this cluster has no "
+            + "worker with that raft address and disk. If the driver has lost its state, or was restored from too "
+            + "old a backup, find the nodes' old data directories or restore the newest backup. If the disk belongs "
+            + "to another cluster, correct the worker's driver address. If its raft address has changed, change it "
+            + "back. After 'disk-lost', the old disk cannot return, and a new one must register before its refill. "
+            + "As a last resort, empty the worker's data directory. That destroys every vector that has no other copy"),
 
         // The end of a freeze.
         (MessageCode.ClusterThawed,
@@ -82,7 +101,8 @@ internal static partial class EnglishMessages
         (MessageCode.ClusterNotBorn, "the cluster is not initialized yet: try again once it has a leader"),
         (MessageCode.ClusterNotNew,
             "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}. "
-            + "A backup can only be restored into an unused cluster: start one with empty data directories"),
+            + "A backup can only be restored into an unused cluster: start one with empty data directories. "
+            + "First stop the workers that have registered here, and start them only after the restore"),
         (MessageCode.RestoreNotUnderWay, "restore {0} is not in progress: it was finished or abandoned"),
         (MessageCode.OtherRestoreUnderWay,
             "restore {0} is not in progress: it was finished or abandoned, and restore {1} has started"),

@@ -203,10 +203,14 @@ internal enum MessageCode
     WorkerRelocated, WorkerResized, LocationOfWorker, SizeOfWorker,
     PlanLopsidedCollection, DrainEnded, RulesChanged, DiskHasRoomAgain, WorkerChangedSincePlan,
 
-    // The remaining codes were added at feature level 5. Add new codes at the end.
+    // These codes were added at feature level 5.
     SecondVoterAlone, // A shard gets a second replica only if a third can follow.
     CopiesStale,
     RemovalAwaitsScrub, RemovalWouldLoseVectors, LossAccepted, ConfirmedCopyOutdated,
     TooFewTakePart, ReplicaTakesNoPart, SourceInCachedRoutes,
     AllReplicasMarked, LossNoLongerAccepted,
+
+    // The remaining codes were added at feature level 9. Add new codes at the end.
+    FreezeDeclared, FreezeDeclaredBecause,
+    OldWorkerReported, OldDiskSeen, OldBackupFound, StateSeemsLost, LostIdsSkipped, NoIdForUsedDisk,
 }

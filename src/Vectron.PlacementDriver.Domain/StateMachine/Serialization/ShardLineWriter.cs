@@ -5,6 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
@@ -18,6 +19,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializerOptions options, bool includeMessages)
     : IDisposable
 {
+    /// <summary>The last level that changed the line of an ordinary shard.</summary>
+    public const int MinFeatureLevel = FeatureLevels.RemovedReplicas;
+
     private readonly Utf8JsonWriter valueWriter = new(output);
 
     /// <summary>

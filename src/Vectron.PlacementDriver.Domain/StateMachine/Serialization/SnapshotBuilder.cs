@@ -125,6 +125,7 @@ internal sealed class SnapshotBuilder
             Pauses = globalValues.Pauses,
             Freeze = globalValues.Freeze,
             SkippedShardIds = globalValues.SkippedShardIds,
+            LostStateSigns = globalValues.LostState,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

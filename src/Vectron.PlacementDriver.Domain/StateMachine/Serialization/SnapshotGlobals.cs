@@ -42,6 +42,9 @@ internal sealed record SnapshotGlobals
     [SinceLevel(FeatureLevels.ConfirmedFreezes)]
     public ImmutableArray<ulong>? StrangerIds { get; init; }
 
+    [SinceLevel(FeatureLevels.LostStates)]
+    public LostStateSigns? LostState { get; init; }
+
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
     public IncomingBackup? Incoming { get; init; }
 }

@@ -89,6 +89,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         SkippedShardIds = snapshot.SkippedShardIds,
         // Ids that unregistered workers are using, and that must not be assigned to other workers.
         StrangerIds = snapshot.ReservedWorkerIds,
+        LostState = snapshot.LostStateSigns,
         Incoming = snapshot.IncomingBackup,
     };
 
@@ -135,7 +136,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
             return;
         }
 
-        if (level == FeatureLevels.Newest && shardWriter.TryWrite(shard))
+        if (level >= ShardLineWriter.MinFeatureLevel && shardWriter.TryWrite(shard))
         {
             EndLine();
             return;

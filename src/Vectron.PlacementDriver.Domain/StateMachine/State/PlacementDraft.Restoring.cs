@@ -25,6 +25,15 @@ internal sealed partial class PlacementDraft
     /// </summary>
     public ImmutableArray<ulong>? ReservedWorkerIds { get; private set; }
 
+    /// <inheritdoc cref="PlacementSnapshot.LostStateSigns"/>
+    public LostStateSigns? LostStateSigns { get; private set; }
+
+    public void SetLostStateSigns(LostStateSigns signs)
+    {
+        LostStateSigns = signs;
+        hasChanges = true;
+    }
+
     /// <summary>Starts to receive a backup. Replaces any other restore in progress.</summary>
     /// <returns>The restore's id.</returns>
     public ulong BeginRestore(string reason)
@@ -70,6 +79,7 @@ internal sealed partial class PlacementDraft
         Load(other);
         Freeze = null;
         IncomingBackup = null;
+        LostStateSigns = null;
         hasChanges = true;
         wasReplaced = true;
     }

@@ -21,6 +21,7 @@ internal sealed partial class PlacementDraft
         NextRerankerId = state.NextRerankerId;
         SkippedShardIds = state.SkippedShardIds;
         ReservedWorkerIds = state.ReservedWorkerIds;
+        LostStateSigns = state.LostStateSigns;
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
         history = state.History;
@@ -55,6 +56,7 @@ internal sealed partial class PlacementDraft
         IncomingBackup = IncomingBackup,
         SkippedShardIds = SkippedShardIds,
         ReservedWorkerIds = ReservedWorkerIds,
+        LostStateSigns = LostStateSigns,
         Reshapes = Reshapes,
         NextRerankerId = NextRerankerId,
         SearchOnlyWorkerIds = SearchOnlyWorkerIds,

@@ -43,6 +43,9 @@ internal sealed partial class PlacementDraft
         NextWorkerId = highestWorkerId + 1 + idMargin;
         NextRerankerId = highestRerankerId + 1 + idMargin;
         AssignmentsEpoch += assignmentsEpochMargin;
+
+        // The import has brought the state that the workers belong to.
+        LostStateSigns = null;
         hasChanges = true;
     }
 }

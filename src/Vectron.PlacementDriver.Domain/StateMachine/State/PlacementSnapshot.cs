@@ -112,6 +112,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// </summary>
     public ImmutableArray<ulong>? ReservedWorkerIds { get; init; }
 
+    /// <summary>What suggests that this cluster has taken the place of a lost state; null if nothing does.</summary>
+    internal LostStateSigns? LostStateSigns { get; init; }
+
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 

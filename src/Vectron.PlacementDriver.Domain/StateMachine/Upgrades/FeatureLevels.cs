@@ -234,6 +234,14 @@ public static class FeatureLevels
     /// <summary>The state records the replicas that their group has removed without this driver's order.</summary>
     public const int RemovedReplicas = 8;
 
+    /// <summary>
+    /// A new cluster records the signs that it has taken the place of a lost state, and then skips that state's ids.
+    /// </summary>
+    internal const int LostStates = 9;
+
+    /// <summary>A freeze that an operator declares has a reason of its own, instead of that of a restore.</summary>
+    internal const int DeclaredFreezes = 9;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = LaggingReplicas;
+    public const int Newest = LostStates;
 }

@@ -26,6 +26,9 @@ public static class WorkerCapability
     /// </summary>
     public const string FullSnapshots = "full_snapshots";
 
+    /// <summary>The worker's disk has held shards, so the worker must never get a new id.</summary>
+    public const string HasData = "has_data";
+
     /// <summary>The worker copies every shard for searching and never becomes a replica.</summary>
     public const string SearchOnly = "search_only";
 

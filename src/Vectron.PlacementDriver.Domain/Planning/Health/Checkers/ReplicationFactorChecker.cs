@@ -22,7 +22,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             yield return new Violation(
                 Severity.Error,
                 $"no worker is registered: {LostState.Problem}",
-                $"{LostState.Advice}; if they are meant for another cluster, correct their driver addresses");
+                $"{LostState.Advice}. If the workers are meant for another cluster, correct their driver addresses");
         }
         else if (healthyWorkerCount < maxReplicationFactor)
         {

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -77,7 +78,8 @@ public sealed record RecordHeartbeat(
     /// </remarks>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        // This check comes first, because even a rejected heartbeat can freeze the cluster.
+        // These checks come first, because even a rejected heartbeat can show a lost state or freeze the cluster.
+        LostStateEvidence.ApplyHeartbeat(draft, this);
         var showsLaterState = FreezeEvidence.FreezeIfOutdated(draft, this);
         var worker = FindOrRelistSender(draft);
         if (worker is null)

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -20,7 +21,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// retired: see <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker
 /// would exceed the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
 /// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
-/// cluster is frozen.
+/// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -51,6 +52,12 @@ public sealed record RegisterWorker(
             return RegisterKnownWorker(draft, known);
         }
 
+        if (draft.FeatureLevel >= FeatureLevels.LostStates && RejectNewIdForUsedDisk() is { } rejection)
+        {
+            LostStateEvidence.RecordRefusedDisk(draft, RaftAddress);
+            return rejection;
+        }
+
         if (draft.Freeze is { } freeze)
         {
             return freeze.Reject(MessageCode.NoIdForWorker.With(RaftAddress));
@@ -63,10 +70,17 @@ public sealed record RegisterWorker(
                 MessageCode.TooManyWorkers.With(draft.WorkerCount, draft.Settings.MaxWorkers));
         }
 
+        LostStateEvidence.SkipIdsIfNeeded(draft);
+
         // A new worker starts as a blank record. AddOrUpdate fills in the gRPC address and the other fields.
         var blank = new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress };
         return AddOrUpdate(draft, blank);
     }
+
+    /// <summary>Rejects a worker that is not known; null unless its disk has held shards.</summary>
+    internal CommandOutcome? RejectNewIdForUsedDisk() => Capabilities.Contains(WorkerCapability.HasData)
+        ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.NoIdForUsedDisk.With(RaftAddress))
+        : null;
 
     private CommandOutcome RegisterKnownWorker(PlacementDraft draft, Worker known)
     {

@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports a new cluster that seems to have taken the place of a lost state.</summary>
+internal sealed class LostStateChecker : ClusterChecker
+{
+    public override string Name => "lost-state";
+
+    public override IEnumerable<Violation> Check(HealthContext context) =>
+        FindViolation(context.Snapshot) is { } violation ? [violation] : [];
+
+    public static Violation? FindViolation(PlacementSnapshot state)
+    {
+        if (FindSeverity(state, state.ClockUnixMs) is not { } severity)
+        {
+            return null;
+        }
+
+        var problem = MessageCode.StateSeemsLost.With(state.LostStateSigns!.FirstSign).ToString();
+        var recovery = RestoreRule.IsUnused(state) ? LostState.Advice : AdviseUsedCluster(state);
+        var otherCause = severity == Severity.Error
+            ? "If the refused workers belong to another cluster, correct their driver addresses instead"
+            : "If you meant to start afresh, do nothing: the old shard ids are skipped, and this warning lasts a day";
+        return new Violation(severity, problem, $"{recovery}. {otherCause}");
+    }
+
+    /// <summary>An error while old workers report or are refused, then a warning for a day, and then null.</summary>
+    public static Severity? FindSeverity(PlacementSnapshot state, long nowUnixMs)
+    {
+        var isRecovering = state.IncomingBackup is not null || state.Freeze?.Import is not null;
+        if (isRecovering || state.LostStateSigns is not { } signs || !signs.IsRecent(nowUnixMs))
+        {
+            return null;
+        }
+
+        var hasOldWorkers = signs.OldWorkerUnixMs is { } lastSeenUnixMs
+            && nowUnixMs - lastSeenUnixMs < state.Settings.UnhealthyAfterMs;
+        return hasOldWorkers ? Severity.Error : Severity.Warning;
+    }
+
+    // Workers crash if they run on under ids that the old state gave to others.
+    private static string AdviseUsedCluster(PlacementSnapshot state)
+    {
+        const string Steps = "stop the workers that 'vectron-pd workers' lists, and keep their disks. "
+            + "Look for the nodes' old data directories, as on a volume that is not mounted, and start the nodes on "
+            + "them. If the data is gone, empty the nodes again, and run 'vectron-pd restore FILE' with the old "
+            + "cluster's newest backup. Only then start those workers";
+        return state.Collections.IsEmpty
+            ? Steps
+            : $"{Steps}. Either way, you lose the {Plural.Of(state.Collections.Count, "collection")} created here";
+    }
+}
