@@ -19,6 +19,7 @@ internal sealed class CallLogLimiter : ILogEventSink, IDisposable
         3100, 3102, // A client's call was slow, or failed unexpectedly.
         3110, 3112, // A worker's heartbeat does not match the state.
         3131, // A client did not read its answers.
+        3264, // A worker with a used disk got no id.
     ];
 
     private const int MaxLinesPerKind = 5;

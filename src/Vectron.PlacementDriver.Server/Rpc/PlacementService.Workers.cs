@@ -19,6 +19,7 @@ internal sealed partial class PlacementService
         RegisterWorkerRequest request, ServerCallContext context)
     {
         var command = addressChecker.CheckAndNormalize(replication.Current, WorkerRequests.ToCommand(request));
+        await lostStateGuard.CheckAsync(command, context);
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new RegisterWorkerResponse
         {
@@ -31,6 +32,7 @@ internal sealed partial class PlacementService
     public override async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
     {
         var command = WorkerRequests.ToCommand(request);
+        await lostStateGuard.LeaveFirstLevelAsync(context);
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
         if (outcome.Reason == RejectionReason.NotFound)
         {

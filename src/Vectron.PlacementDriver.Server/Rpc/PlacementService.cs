@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
@@ -15,5 +16,5 @@ internal sealed partial class PlacementService(
     StateReader reader, RouteReader routes, ListResponder lists, CommandProposer proposer, ForecastRunner forecasts,
     IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
     CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker,
-    TimeProvider time, ILogger<PlacementService> logger)
+    LostStateGuard lostStateGuard, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
@@ -84,6 +85,8 @@ internal static class RpcSetup
             .AddSingleton<CollectionStatusCache>()
             .AddSingleton<RerankerRoundRobin>()
             .AddSingleton<OperatorNotices>()
+            .AddSingleton<LostStateGuard>()
+            .AddSingleton<OldBackupFinder>()
             .AddSingleton<RaftAddressIndex>()
             .AddSingleton<WorkerAddressChecker>()
             // Register reflection manually, because AddGrpcReflection would also list the services of other listeners.

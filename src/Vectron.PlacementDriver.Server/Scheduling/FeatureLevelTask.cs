@@ -54,7 +54,7 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
 
     private bool IsQueryDue() => lastQueryTimestamp is not { } last || time.GetElapsedTime(last) >= QueryInterval;
 
-    // A member that did not answer has level 0, which prevents a raise.
-    private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
+    /// <summary>The level that all members support. It is 0 if one did not answer, which prevents a raise.</summary>
+    public static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
         members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
 }

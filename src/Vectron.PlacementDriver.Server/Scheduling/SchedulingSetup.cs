@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.Server.LostStates;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -17,6 +18,7 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, LivenessMonitor>()
         .AddSingleton<IScheduledTask, HungReplicaMonitor>()
         .AddSingleton<IScheduledTask, MoveScheduler>()
+        .AddSingleton<IScheduledTask, LostStateMonitor>()
         .AddSingleton<IScheduledTask, FreezeMonitor>()
         .AddSingleton<IScheduledTask, ServingMonitor>()
         .AddSingleton<IScheduledTask, RestoreMonitor>()

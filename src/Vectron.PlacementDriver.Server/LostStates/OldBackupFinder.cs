@@ -1,0 +1,161 @@
+using System.Collections.Concurrent;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Server.LostStates;
+
+/// <summary>Looks for workers in the newest backup of each cluster in this node's <c>-backup-dir</c>.</summary>
+/// <remarks>Only a cluster that never had a shard asks, so its own backups hold no replicas, and never match.</remarks>
+internal sealed partial class OldBackupFinder(
+    PlacementDriverOptions options, TimeProvider time, ILogger<OldBackupFinder> logger)
+{
+    private static readonly EnumerationOptions AnyLetterCase =
+        new() { MatchCasing = MatchCasing.CaseInsensitive, IgnoreInaccessible = false };
+
+    private readonly Lock sync = new();
+    private readonly ConcurrentDictionary<string, OldBackup> backupsByPath = new(StringComparer.Ordinal);
+    private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
+    private Task scan = Task.CompletedTask;
+    private long? scanTimestamp;
+
+    /// <summary>
+    /// Reads the directory, unless a scan is running or began within the given time. The scan has a thread of its own,
+    /// because a network volume can hang.
+    /// </summary>
+    public Task ScanAsync(TimeSpan maxAge)
+    {
+        if (options.BackupDirectory is not { } directory)
+        {
+            return Task.CompletedTask;
+        }
+
+        lock (sync)
+        {
+            var isFresh = scanTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < maxAge;
+            if (scan.IsCompleted && !isFresh)
+            {
+                scanTimestamp = time.GetTimestamp();
+                scan = DedicatedThread.Run(() => Scan(directory));
+            }
+
+            return scan;
+        }
+    }
+
+    /// <summary>Returns the command that records a backup of one of these workers; null if there is no news.</summary>
+    public Command? PlanRecord(PlacementSnapshot state, IEnumerable<string> raftAddresses)
+    {
+        foreach (var backup in backupsByPath.Values.OrderByDescending(backup => backup.HighestShardId))
+        {
+            if (raftAddresses.FirstOrDefault(backup.HasReplicasAt) is not { } raftAddress)
+            {
+                continue;
+            }
+
+            if (LostState.IsGuarded(state))
+            {
+                return LostState.PlanBackupRecord(
+                    state, options.NodeId, raftAddress, backup.HighestWorkerId, backup.HighestShardId);
+            }
+
+            if (IsNewProblem(nameof(Log.LevelTooLow)))
+            {
+                Log.LevelTooLow(logger, raftAddress, backup.Path, state.FeatureLevel);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Warns that a worker could not wait for the scan.</summary>
+    public void ReportSlowScan() => Warn(options.BackupDirectory!, "reading it takes too long, and continues");
+
+    /// <summary>Frees what the scans have found.</summary>
+    public void Clear()
+    {
+        if (!backupsByPath.IsEmpty)
+        {
+            backupsByPath.Clear();
+        }
+    }
+
+    private void Scan(string directory)
+    {
+        try
+        {
+            var files = Directory.GetFiles(directory, "*.jsonl", AnyLetterCase);
+            foreach (var deletedFile in backupsByPath.Keys.Except(files))
+            {
+                backupsByPath.TryRemove(deletedFile, out _);
+            }
+
+            var newestFirst = files.Select(OldBackup.ReadTotals).OrderByDescending(backup => backup.AppliedIndex);
+            foreach (var filesOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid, backup => backup.Path))
+            {
+                ReadUntilOneIsIntact(filesOfCluster);
+            }
+        }
+        catch (DirectoryNotFoundException)
+        {
+            Warn(directory, "the directory does not exist");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Warn(directory, failure.Message);
+        }
+    }
+
+    private void ReadUntilOneIsIntact(IEnumerable<string> files)
+    {
+        foreach (var file in files)
+        {
+            // A damaged file is read again, because it may have been in the middle of a copy.
+            if (backupsByPath.GetValueOrDefault(file) is not { Problem: null } backup)
+            {
+                backup = OldBackup.ReadAll(file);
+                backupsByPath[file] = backup;
+            }
+
+            if (backup.Problem is null)
+            {
+                return;
+            }
+
+            Warn(file, backup.Problem);
+        }
+    }
+
+    private void Warn(string path, string problem)
+    {
+        if (IsNewProblem($"{path}: {problem}"))
+        {
+            Log.Unreadable(logger, path, problem);
+        }
+    }
+
+    private bool IsNewProblem(string problem)
+    {
+        lock (sync)
+        {
+            return loggedProblems.Add(problem);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(
+            3262, LogLevel.Warning,
+            "This new cluster cannot check whether {Path} has an earlier cluster's backup of its workers: {Problem}. "
+            + "If the workers' disks have been used before, find the old state before you create a collection")]
+        public static partial void Unreadable(ILogger logger, string path, string problem);
+
+        [LoggerMessage(
+            3263, LogLevel.Warning,
+            "These nodes seem to have lost their state: the worker at {RaftAddress} holds replicas in {Path}. "
+            + "Feature level {Level} does not skip the old ids, so new collections may get old vectors. "
+            + "Find the old state, or skip the ids with 'vectron-pd freeze declare' and 'vectron-pd freeze leave'")]
+        public static partial void LevelTooLow(ILogger logger, string raftAddress, string path, int level);
+    }
+}

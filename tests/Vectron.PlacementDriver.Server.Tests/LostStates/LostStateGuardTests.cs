@@ -1,0 +1,207 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.LostStates;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Tests.Scheduling;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.LostStates;
+
+/// <summary>Workers call an empty node before its own tasks have initialized the cluster or raised the level.</summary>
+public sealed class LostStateGuardTests : IDisposable
+{
+    private const ulong SkippedIds = 1 << 20;
+
+    private readonly string directory = Directory.CreateTempSubdirectory().FullName;
+    private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
+    private readonly RecordingLogger<OldBackupFinder> scanLog = new();
+    private readonly InMemoryReplicationHost cluster;
+
+    public LostStateGuardTests() => cluster = new(time, featureLevel: FeatureLevels.First);
+
+    private IEnumerable<string> Warnings => scanLog.Lines.Select(line => line.Message);
+
+    public void Dispose() => Directory.Delete(directory, recursive: true);
+
+    [Fact]
+    public async Task FirstCall_FromARunningWorker_SkipsIdsInsteadOfFreezing()
+    {
+        await using var server = await StartAsync();
+
+        var response = await server.Placement.HeartbeatAsync(new() { WorkerId = "2", RunningShards = { 7 } });
+
+        response.Ok.Should().BeFalse();
+        (await RegisterAsync(server, "w1")).Should().BeGreaterThan(SkippedIds);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "\n", "saved.jsonl", "w1")]
+    [InlineData("utf-16", "\r\n", "SAVED.JSONL", "W1")]
+    public async Task FirstCall_FromAWorkerOfABackup_SkipsIds(string encoding, string newLine, string name, string host)
+    {
+        var text = CreateBackup('a', "w1").ReplaceLineEndings(newLine);
+        await File.WriteAllTextAsync(Path.Combine(directory, name), text, Encoding.GetEncoding(encoding));
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, host)).Should().BeGreaterThan(SkippedIds);
+        Warnings.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Backups_InWhichTheWorkerHoldsNoReplicaAnyMore_AreNoHint()
+    {
+        Save("newer", CreateBackup('a', "other", idleHost: "w1"));
+        Save("older", CreateBackup('a', "w1"));
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, "w1")).Should().Be(1);
+    }
+
+    [Fact]
+    public async Task Backup_BehindADamagedOneAndALaterCluster_IsStillFound()
+    {
+        Save("later-cluster", CreateBackup('b', "other", idleHost: "w1"));
+        Save("cut", string.Join('\n', CreateBackup('a', "w1", idleHost: "w2").Split('\n')[..2]));
+        Save("garbage", "[1]");
+        Save("intact", CreateBackup('a', "w1"));
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, "w1")).Should().BeGreaterThan(SkippedIds);
+        Warnings.Should().HaveCount(2)
+            .And.ContainMatch("*cut.jsonl*its end is missing*").And.ContainMatch("*garbage.jsonl*not a backup*");
+    }
+
+    [Fact]
+    public async Task MissingDirectory_IsReportedOnce_AndRefusesNobody()
+    {
+        await using var server = await StartAsync(Path.Combine(directory, "missing"));
+
+        (await RegisterAsync(server, "w1")).Should().Be(1);
+        time.Advance(TimeSpan.FromSeconds(1));
+        (await RegisterAsync(server, "w2")).Should().Be(2);
+
+        Warnings.Should().ContainSingle().Which.Should().Contain("does not exist");
+    }
+
+    [LinuxFact("creates a named pipe")]
+    public async Task HangingDirectory_LetsTheWorkerRegister_AndIsRecordedLater()
+    {
+        Save("intact", CreateBackup('a', "w1"));
+        var pipe = Path.Combine(directory, "hanging.jsonl");
+        using var mkfifo = Process.Start("mkfifo", [pipe]);
+        await mkfifo.WaitForExitAsync();
+        await using var server = await StartAsync();
+
+        var registration = RegisterAsync(server, "w1");
+        await Eventually.TrueAsync(() =>
+        {
+            if (LostState.IsGuarded(cluster.Current) && scanLog.Lines.Count == 0)
+            {
+                time.Advance(TimeSpan.FromMilliseconds(250));
+            }
+
+            return registration.IsCompleted;
+        });
+
+        (await registration).Should().Be(1);
+        Warnings.Should().ContainMatch("*takes too long*");
+
+        await using (File.Open(pipe, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+        {
+            File.Delete(pipe);
+        }
+
+        await server.Services.GetRequiredService<OldBackupFinder>().ScanAsync(TimeSpan.MaxValue);
+        Initialize(cluster, 'b');
+        var log = new RecordingLogger<LostStateMonitor>();
+        var monitor = ActivatorUtilities.CreateInstance<LostStateMonitor>(server.Services, log);
+        cluster.Apply(monitor.GetNextCommand()!);
+
+        monitor.GetNextCommand().Should().BeNull();
+        monitor.GetNextCommand().Should().BeNull();
+        log.Lines.Should().ContainSingle().Which.Message.Should()
+            .Match("*a state that these nodes lack*w1:9191*stop the*");
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.RemovedReplicas)]
+    [InlineData(FeatureLevels.Newest)]
+    public async Task UsedDisk_AtEveryLevel_GetsOnlyItsKnownId(int featureLevel)
+    {
+        cluster.MaxFeatureLevel = featureLevel;
+        await using var server = await StartAsync();
+        var register = () => RegisterAsync(server, "w1", "has_data");
+
+        var refusal = await register.Should().ThrowAsync<RpcException>().WithMessage("*gets no new id*");
+
+        refusal.Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
+        cluster.Current.NextWorkerId.Should().Be(1);
+        var id = await RegisterAsync(server, "w1");
+        (await register()).Should().Be(id);
+    }
+
+    [Fact]
+    public async Task Backup_AtALevelThatCannotSkipIds_IsLogged()
+    {
+        cluster.MaxFeatureLevel = FeatureLevels.RemovedReplicas;
+        Save("intact", CreateBackup('a', "w1"));
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, "w1")).Should().Be(1);
+        Warnings.Should().ContainMatch("*lost their state*freeze declare*");
+    }
+
+    private static RegisterWorkerRequest CreateRegistration(string host, string capability = "write") =>
+        new() { GrpcAddress = $"{host}:9090", RaftAddress = $"{host}:9191", Capabilities = { capability } };
+
+    private static async Task<ulong> RegisterAsync(RunningServer server, string host, string capability = "write")
+    {
+        var response = await server.Placement.RegisterWorkerAsync(CreateRegistration(host, capability));
+        return ulong.Parse(response.WorkerId, CultureInfo.InvariantCulture);
+    }
+
+    private static void Initialize(InMemoryReplicationHost host, char uid) =>
+        host.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uid, 32)), ClusterSettings.Default));
+
+    private Task<RunningServer> StartAsync(string? backupDirectory = null) => RunningServer.StartAsync(
+        cluster,
+        time,
+        mapPeerEndpoints: null,
+        options => options with { BackupDirectory = backupDirectory ?? directory },
+        services => services.RemoveAll<IScheduledTask>().AddSingleton<ILogger<OldBackupFinder>>(scanLog));
+
+    private void Save(string name, string text) => File.WriteAllText(Path.Combine(directory, $"{name}.jsonl"), text);
+
+    // The idle worker registers last, so it holds no replica, and the backup has a higher log index.
+    private string CreateBackup(char uid, string host, string? idleHost = null)
+    {
+        var old = new InMemoryReplicationHost(time);
+        Initialize(old, uid);
+        old.Apply(WorkerRequests.ToCommand(CreateRegistration(host)));
+        old.Apply(WorkerRequests.ToCommand(new HeartbeatRequest { WorkerId = "1" }));
+        old.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+        if (idleHost is not null)
+        {
+            old.Apply(WorkerRequests.ToCommand(CreateRegistration(idleHost)));
+        }
+
+        using var bytes = new MemoryStream();
+        SnapshotCodec.Write(old.Current, bytes);
+        return Encoding.UTF8.GetString(bytes.ToArray());
+    }
+}
