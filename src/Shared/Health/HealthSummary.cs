@@ -7,7 +7,7 @@ internal static class HealthSummary
 {
     private const string NoOutage = "every shard still has a leader and a majority, so reads and writes should work";
 
-    // These risks describe how the cluster was set up. Their advice would distract from an error.
+    // These risks describe how the cluster was set up. Their details would distract from an error.
     private static readonly string[] SetupRisks = ["copies", "basic-workers", "room", "node-redundancy", "node-count"];
 
     // A missing worker has these effects even while clients notice nothing.
@@ -35,7 +35,11 @@ internal static class HealthSummary
 
             var notes = SummaryText.ListProblems(alike).Skip(1).Append(cause.Outlook).ToList();
             var canWait = hasError && !cause.Degrades && SetupRisks.Contains(cause.Check);
-            if (!canWait)
+            if (canWait)
+            {
+                cause = new HealthFinding(cause) { Problem = SummaryText.Abbreviate(cause.Problem) };
+            }
+            else
             {
                 notes.Add(SummaryText.DescribeStep(alike));
             }

@@ -92,6 +92,14 @@ public sealed class HealthSummaryTests
         Summarize(found)[^1].Notes.Contains("advice").Should().Be(hasAdvice);
 
     [Fact]
+    public void RiskOfTheSetup_BesideAnError_KeepsOnlyTheFact()
+    {
+        var risk = new HealthFinding(Parse("copies?")) { Problem = "2 shards (1, 2) might be empty, so none moves" };
+
+        Summarize(Parse("clock"), risk)[1].Cause.Problem.Should().Be("2 shards might be empty");
+    }
+
+    [Fact]
     public void JoinedPauses_KnowEveryKindOfScheduling() =>
         SchedulingCommand.Kinds.Should().HaveCount(RepeatedPauses.KindCount);
 
