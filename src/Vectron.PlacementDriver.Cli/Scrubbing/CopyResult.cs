@@ -90,7 +90,7 @@ internal sealed record CopyResult(
         CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
         CopyStatus.PoorIndex when MissesOldVectors =>
-            $"has a poor index: its searches found none of {OldVectorCheck.MissesOfPoorIndex} older vectors "
+            $"has a poor index: its searches missed {OldVectorCheck.MissesOfPoorIndex} older vectors "
             + "that it stores, as happens without VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",

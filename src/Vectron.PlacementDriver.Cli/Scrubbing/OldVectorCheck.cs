@@ -9,11 +9,14 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCopies shard, ScrubMemory memory)
 {
-    /// <summary>An index is poor if it misses this many of the oldest remembered vectors in a row.</summary>
+    /// <summary>An index is poor if it misses this many of the oldest remembered vectors.</summary>
     public const int MissesOfPoorIndex = 8;
 
     /// <summary>Half of a shard's remembered vectors may change before the check must rely on younger ones.</summary>
     public const int VectorsPerShard = 2 * MissesOfPoorIndex;
+
+    // One hit is not enough, because the vectors of one visit can lie in both old and young segments.
+    private const int HitsOfGoodIndex = 5;
 
     private const int MaxIdLength = 1_024;
     private const int CandidatesPerVacancy = 2;
@@ -57,11 +60,12 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
         return kept;
     }
 
-    // The oldest vectors decide. Otherwise one young replacement would make a poor index look good.
+    // The oldest vectors decide. Otherwise young replacements would make a poor index look good.
     private async Task<bool> MissesOldestAsync(
         CopyProbe replica, List<RememberedVector> oldestFirst, CancellationToken cancellationToken)
     {
         var ranking = new SearchRanking(replica, shard.Distance);
+        var hitCount = 0;
         var missCount = 0;
         foreach (var vector in oldestFirst)
         {
@@ -74,24 +78,28 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
             var results = await replica.SearchAsync(stored.Vector_, ResultCount, cancellationToken);
             if (results.Contains(vector.Id))
             {
-                return false;
+                hitCount++;
             }
-
-            // Equal vectors may fill the results, and a client may have changed the vector during the search.
-            var belongsInResults = results.Count < ResultCount
-                || await ranking.IsNearerThanFurthestAsync(stored, query: stored, results, cancellationToken);
-            if (belongsInResults && vector.Matches(await replica.GetAsync(vector.Id, cancellationToken)))
+            else if (await ShouldHaveFoundAsync(stored, results))
             {
                 missCount++;
             }
 
-            if (missCount == MissesOfPoorIndex)
+            if (hitCount == HitsOfGoodIndex || missCount == MissesOfPoorIndex)
             {
-                return true;
+                break;
             }
         }
 
-        return false;
+        return missCount == MissesOfPoorIndex;
+
+        // Equal vectors may fill the results, and a client may have changed the vector during the search.
+        async Task<bool> ShouldHaveFoundAsync(Vector sought, IReadOnlyList<string> results)
+        {
+            var belongsInResults = results.Count < ResultCount
+                || await ranking.IsNearerThanFurthestAsync(sought, query: sought, results, cancellationToken);
+            return belongsInResults && sought.Equals(await replica.GetAsync(sought.Id, cancellationToken));
+        }
     }
 
     // A vector is remembered only if it is found by the same search that later visits repeat.

@@ -29,7 +29,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         Write(12);
         Skip(oldIds);
 
-        (await VisitAsync()).Should().Contain("worker 3 has a poor index: its searches found none of 8 older vectors");
+        (await VisitAsync()).Should().Contain("worker 3 has a poor index: its searches missed 8 older vectors");
 
         var nextStep = PoorIndex!.Advice.Split(". ")[0];
         nextStep.Should().StartWith("set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0");
@@ -47,9 +47,24 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     public async Task Index_IsPoorFromEightMisses_EvenBesideYoungerVectors(int oldCount, bool isPoor)
     {
         await StartAsync(oldCount);
-        Write(2);
+        Write(8);
         await VisitAsync();
         Skip(oldIds);
+
+        await VisitAsync();
+
+        (PoorIndex is not null).Should().Be(isPoor);
+    }
+
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(5, false)]
+    public async Task Index_IsGoodFromFiveHitsAmongTheFirstVectors(int hitCount, bool isPoor)
+    {
+        await StartAsync(hitCount);
+        var skippedIds = Write(8);
+        await VisitAsync();
+        Skip(skippedIds);
 
         await VisitAsync();
 
