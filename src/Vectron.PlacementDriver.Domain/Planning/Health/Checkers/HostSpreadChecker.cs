@@ -28,9 +28,7 @@ internal sealed class HostSpreadChecker : ShardChecker
     {
         var host = context.Hosts.FindCriticalHost(context.Snapshot.Shards[shardIds[0]])!;
         var addHost = context.Hosts.Count < HostsToSurviveFailure ? "add workers on a third host, and " : "";
-        var advice = $"{addHost}set VECTRON_RACK on each worker to the name of its host. "
-            + "The workers of one host must also share their zone. Once they have restarted, the driver spreads "
-            + "the replicas over the racks";
+        var advice = $"{addHost}set VECTRON_RACK on each worker to the name of its host (see docs/hosts.md)";
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas on one host, "

@@ -20,24 +20,26 @@ internal sealed class PoorIndexChecker : ShardChecker
     {
         var shards = shardIds.Select(id => context.Snapshot.Shards[id]);
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => shard.GetPoorIndexWorkerIds()));
+        var nextStep = GetNextStep(context.Snapshot, workerIds);
         return new Violation(
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "has", "have")} a poor index on "
                 + $"{Wording.FormatWorkers(workerIds)}, where searches miss stored vectors",
-            GetAdvice(context.Snapshot, workerIds));
+            $"{nextStep}. Without that setting, searches skip older vectors. Keep the scrubber running, "
+                + "because only it checks those. If the index stays poor, repair it, then scrub again")
+        {
+            NextStep = nextStep,
+        };
     }
 
     // The state does not say why an index is poor. The setting comes first, because a new collection would need it too.
-    private static string GetAdvice(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
+    private static string GetNextStep(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
     {
         var isRestartRisky = workerIds.Any(id => snapshot.FindWorker(id) is { HasFullSnapshots: false });
         var caution = isRestartRisky
-            ? ", but first read docs/vectron-workers.md: without full_snapshots, a restart can lose vectors "
-                + "and ruin searches"
+            ? ", but note that without full_snapshots, a restart can lose vectors and ruin searches"
             : "";
         return "set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0 on the workers that lack it, "
-            + $"and restart them in turn{caution}. "
-            + "Without that setting, searches skip older vectors. Keep the scrubber running, because only it checks "
-            + "those. If the index stays poor, repair it as docs/vectron-workers.md describes, then scrub again";
+            + $"and restart them in turn{caution}. First read 'Repair a poor index' in docs/vectron-workers.md";
     }
 }
