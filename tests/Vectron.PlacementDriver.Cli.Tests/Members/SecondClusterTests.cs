@@ -22,7 +22,7 @@ public sealed class SecondClusterTests
         await using var founder = await StartSecondClusterAsync(cluster);
 
         // A freeze skips ids, but gives none out.
-        await RunUntilDoneAsync("freeze", "declare", "--yes", "-a", founder.Addresses.Grpc);
+        await RunUntilDoneAsync("freeze", "declare", "-a", founder.Addresses.Grpc);
         await RunUntilDoneAsync("freeze", "leave", "--yes", "-a", founder.Addresses.Grpc);
         await StartOtherNodesAsync(cluster);
         await founder.WaitForOutputAsync(Finding);

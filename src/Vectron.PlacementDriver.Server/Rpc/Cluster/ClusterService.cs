@@ -23,7 +23,14 @@ internal sealed class ClusterService(
         // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
         // the members' reports most when there is no leader.
         var membersTask = monitor.SurveyAsync(deadlines.GetToken(context));
-        _ = await reader.ReadAsync(context);
+
+        // A node of a second cluster refuses every other read. Its own status tells the operator why.
+        var explainsRefusal = replication.Status.IsSecondCluster && RpcMetadata.IsLocalReadRequested(context);
+        if (!explainsRefusal)
+        {
+            _ = await reader.ReadAsync(context);
+        }
+
         var members = await membersTask;
         var snapshot = await reader.GetStateInTurnAsync(context);
         return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, members);
