@@ -29,9 +29,25 @@ public sealed class WorkerAddressTests : ServiceFixture
         await RegisterAsync("10.0.0.2:9000", "localhost:9100");
 
         notices.GetRecent().Should().ContainSingle().Which.Should().Be(
-            "two workers, 10.0.0.1:9000 and 10.0.0.2:9000, register with the same raft address localhost:9100 and are both treated as worker 1: give each its own address");
+            "two workers, 10.0.0.1:9000 and 10.0.0.2:9000, register with the same raft address localhost:9100 and are "
+            + "both treated as worker 1. If both run, stop the newer one, and give it its own raft address and a new "
+            + "data directory. The original must keep its raft address, which identifies its disk");
         Time.Advance(TimeSpan.FromHours(2));
         notices.GetRecent().Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("w1", "localhost", "w1")]
+    [InlineData("w1", "localhost", "localhost", "w1", "w1")]
+    [InlineData("w1", "localhost", "w1", "typo", "w1")]
+    public async Task RegisterWorker_CorrectedGrpcAddress_RaisesNoNotice(params string[] hosts)
+    {
+        foreach (var host in hosts)
+        {
+            await RegisterAsync($"{host}:9090", "w1:9191");
+        }
+
+        Server.Services.GetRequiredService<OperatorNotices>().GetRecent().Should().BeEmpty();
     }
 
     private async Task<RegisterWorkerResponse> RegisterAsync(string grpcAddress, string raftAddress) =>

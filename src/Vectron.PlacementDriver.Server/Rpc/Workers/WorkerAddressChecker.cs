@@ -15,7 +15,11 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
 {
     private const int MaxTrackedChanges = 10_000;
 
-    // If the gRPC address changes back within this time, we assume two workers rather than one worker that has moved.
+    private const string Advice =
+        "If both run, stop the newer one, and give it its own raft address and a new data directory. "
+        + "The original must keep its raft address, which identifies its disk";
+
+    // A change of the gRPC address counts as a reversal only within this time of the previous change.
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
 
     // Keep the category name of earlier releases: operators filter by it.
@@ -49,14 +53,16 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
         bool isFlapping;
         lock (sync)
         {
-            isFlapping = UndoesRecentChange(worker, newGrpcAddress);
+            // One reversal is usually a corrected mistake. Only a second one in a row suggests two workers.
+            var isReversal = UndoesRecentChange(worker, newGrpcAddress);
+            isFlapping = isReversal && lastChangeByRaftAddress[worker.RaftAddress].IsReversal;
             if (lastChangeByRaftAddress.Count >= MaxTrackedChanges)
             {
                 lastChangeByRaftAddress.Clear();
             }
 
             lastChangeByRaftAddress[worker.RaftAddress] =
-                new AddressChange(OldGrpcAddress: worker.GrpcAddress, time.GetTimestamp());
+                new AddressChange(OldGrpcAddress: worker.GrpcAddress, isReversal, time.GetTimestamp());
         }
 
         if (isFlapping)
@@ -82,7 +88,7 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
         var bothAddresses = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
         var isNewNotice = notices.Add(
             $"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} "
-            + $"and are both treated as worker {worker.Id}: give each its own address");
+            + $"and are both treated as worker {worker.Id}. {Advice}");
         if (isNewNotice)
         {
             Log.SameAddress(logger, worker.RaftAddress, bothAddresses, worker.Id);
@@ -92,11 +98,13 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
     private static bool IsSameAddress(string first, string second) =>
         first.Equals(second, StringComparison.OrdinalIgnoreCase);
 
-    private readonly record struct AddressChange(string OldGrpcAddress, long Timestamp);
+    private readonly record struct AddressChange(string OldGrpcAddress, bool IsReversal, long Timestamp);
 
     private static partial class Log
     {
-        [LoggerMessage(3111, LogLevel.Error, "Two workers, {GrpcAddresses}, register with the same raft address {RaftAddress} and are both treated as worker {WorkerId}, so requests reach either of them. Give each its own address")]
+        [LoggerMessage(3111, LogLevel.Error,
+            "Two workers, {GrpcAddresses}, register with the same raft address {RaftAddress} and are both treated as "
+            + "worker {WorkerId}, so requests reach either of them. " + Advice)]
         public static partial void SameAddress(ILogger logger, string raftAddress, string grpcAddresses, ulong workerId);
     }
 }
