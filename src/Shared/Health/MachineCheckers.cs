@@ -14,16 +14,37 @@ internal static class MachineCheckers
     private const long MaxClockOffsetMs = 2_000;
     private const double MinFreeFraction = 0.10;
 
-    /// <summary>Reports clocks that differ from the answering node's by more than a round trip can explain.</summary>
+    /// <summary>Reports the clocks that differ from most others. If no majority agrees, it blames no node.</summary>
     public static IEnumerable<HealthFinding> CheckClocks(GetClusterStatusResponse status)
     {
-        foreach (var node in status.GetAnsweringMembers().Where(IsClockOff))
+        const string Effect = "this could make the 20 s route leases expire early or late";
+        var nodes = status.GetAnsweringMembers().OrderBy(node => node.ClockOffsetMs).ToArray();
+        if (nodes.Length == 0)
         {
-            var offsetSeconds = (node.ClockOffsetMs / 1000.0).ToString("0.0", CultureInfo.InvariantCulture);
+            yield break;
+        }
+
+        // The offsets are relative to the answering node, whose own clock may be the wrong one.
+        var median = nodes[nodes.Length / 2];
+        var outliers = nodes.Where(node => DoClocksDiffer(node, median)).ToArray();
+        var doesMajorityAgree = outliers.Length * 2 < nodes.Length;
+        if (!doesMajorityAgree)
+        {
+            var nodeIds = nodes.Select(node => node.NodeId).Order().ToArray();
             yield return Findings.Error(
-                $"the clock of {node.Describe()} is {offsetSeconds} s off from the clock of the node that answered; "
-                    + "this could make the 20 s route leases expire early or late",
-                "synchronize the machines' clocks, for example with chrony",
+                $"the clocks of nodes {string.Join(", ", nodeIds)} differ by up to "
+                    + $"{FormatClockOffset(nodes[^1], nodes[0])}; {Effect}",
+                "synchronize these machines' clocks, for example with chrony",
+                nodeIds);
+            yield break;
+        }
+
+        foreach (var node in outliers)
+        {
+            yield return Findings.Error(
+                $"the clock of {node.Describe()} is {FormatClockOffset(node, median)} off from the majority's; "
+                    + Effect,
+                "synchronize that machine's clock, for example with chrony",
                 node.NodeId);
         }
     }
@@ -145,12 +166,16 @@ internal static class MachineCheckers
         return [.. steps, $"Then move {Cure}"];
     }
 
-    private static bool IsClockOff(NodeStatus node)
+    // An offset cannot be measured more precisely than the round trip.
+    private static bool DoClocksDiffer(NodeStatus first, NodeStatus second)
     {
-        var roundTripMs = node.RoundTripUs / 1000;
+        var roundTripMs = Math.Max(first.RoundTripUs, second.RoundTripUs) / 1000;
         var toleranceMs = Math.Max(MaxClockOffsetMs, roundTripMs);
-        return Math.Abs(node.ClockOffsetMs) > toleranceMs;
+        return Math.Abs(first.ClockOffsetMs - second.ClockOffsetMs) > toleranceMs;
     }
+
+    private static string FormatClockOffset(NodeStatus node, NodeStatus reference) =>
+        string.Create(CultureInfo.InvariantCulture, $"{(node.ClockOffsetMs - reference.ClockOffsetMs) / 1000.0:0.0} s");
 
     private static bool IsDiskNearlyFull(NodeStatus node)
     {

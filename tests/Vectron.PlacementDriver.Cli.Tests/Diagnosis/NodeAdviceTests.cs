@@ -93,6 +93,25 @@ public sealed class NodeAdviceTests
         finding.Advice.Should().StartWith("renew the authority's certificate");
     }
 
+    [Theory]
+    [InlineData("", new long[] { 0, -60_000, -60_000 }, "node 1 at n1:7001 is 60.0 s off", new ulong[] { 1 })]
+    [InlineData("", new long[] { 0, 60_000, 0 }, "node 2 at n2:7001 is 60.0 s off", new ulong[] { 2 })]
+    [InlineData("", new long[] { 0, 9_000, -9_000 }, "differ by up to 18.0 s", new ulong[] { 1, 2, 3 })]
+    [InlineData("down", new long[] { 0, 9_000, 0 }, "differ by up to 9.0 s", new ulong[] { 1, 2 })]
+    public void WrongClock_IsBlamedOnlyIfTheOthersAgree(string variant, long[] offsetsMs, string problem, ulong[] ids)
+    {
+        var status = CreateClusterStatus(variant);
+        foreach (var (node, offsetMs) in status.Nodes.Zip(offsetsMs))
+        {
+            node.ClockOffsetMs = offsetMs;
+        }
+
+        var finding = MachineCheckers.CheckClocks(status).Should().ContainSingle().Subject;
+
+        finding.Problem.Should().Contain(problem);
+        finding.NodeIds.Should().Equal(ids);
+    }
+
     private static HealthFinding Find(GetClusterStatusResponse status, string check) =>
         NodeCheckerList.Run(status).Last(finding => finding.Check == check);
 }
