@@ -16,8 +16,8 @@ internal sealed record PageChange
     /// <summary>The state's revision: the number of changes applied to the state.</summary>
     public required long Revision { get; init; }
 
-    /// <summary>The cluster's clock, in Unix milliseconds.</summary>
-    public required long Clock { get; init; }
+    /// <summary>The cluster's clock, in Unix milliseconds. It runs on while the state does not change.</summary>
+    public long Clock { get; init; }
 
     /// <summary>The cluster's number; 0 before its first command.</summary>
     public required ulong Cluster { get; init; }
@@ -89,7 +89,6 @@ internal sealed record PageChange
         {
             Whole = previous is null,
             Revision = newSnapshot.Revision,
-            Clock = newSnapshot.ClockUnixMs,
             Cluster = newSnapshot.Identity?.Number ?? 0,
             Uid = newSnapshot.Identity?.Uid ?? "",
             FeatureLevel = newSnapshot.FeatureLevel,

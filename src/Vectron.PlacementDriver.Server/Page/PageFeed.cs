@@ -109,7 +109,7 @@ internal sealed class PageFeed(
         var localNode = replication.Status;
         var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
         var change = PageChange.Between(position.State, state, DescribeNode(localNode), status, newEntries);
-        return change with { Samples = newSamples };
+        return change with { Samples = newSamples, Clock = replication.NowUnixMs };
     }
 
     private TimeSpan GetPauseAfter(PageChange change, long startTimestamp)

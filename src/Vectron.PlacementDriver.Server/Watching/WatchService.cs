@@ -57,7 +57,7 @@ internal sealed class WatchService(
 
         var requestedHealth = request.ShardHealth ? health : null;
         var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = requestedHealth };
-        var session = new WatchSession(feed, view, confirmer, nodeId, output);
+        var session = new WatchSession(feed, view, confirmer, nodeId, () => replication.NowUnixMs, output);
         return session.RunAsync(resumeRevision, cancellationToken);
     }
 

@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// Progress confirms that the watcher is up to date.
 /// </summary>
 internal sealed class WatchSession(
-    WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, WatchOutput output)
+    WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, Func<long> getNowUnixMs,
+    WatchOutput output)
 {
     // This revision is older than any in the feed, so a watcher that starts from it first gets a snapshot.
     private const long NoRevision = -1;
@@ -69,6 +70,9 @@ internal sealed class WatchSession(
     {
         await output.TakeTurnAsync(cancellationToken);
         var snapshot = feed.LatestState;
+
+        // The state's own clock stands still while nothing is written, for example while all workers are silent.
+        var nowUnixMs = getNowUnixMs();
         var isFirst = true;
         foreach (var part in view.GetSnapshotParts(snapshot))
         {
@@ -82,7 +86,7 @@ internal sealed class WatchSession(
                     Last = part.IsLast,
                     ClusterUid = GetClusterUid(snapshot),
                     NodeId = nodeId,
-                    ClockUnixMs = snapshot.ClockUnixMs,
+                    ClockUnixMs = nowUnixMs,
                     State = part.Build(),
                 },
                 cancellationToken);
@@ -130,7 +134,7 @@ internal sealed class WatchSession(
             Revision = snapshot.Revision,
             ClusterUid = GetClusterUid(snapshot),
             NodeId = nodeId,
-            ClockUnixMs = snapshot.ClockUnixMs,
+            ClockUnixMs = getNowUnixMs(),
             ConfirmationUs = (long)confirmationDuration.TotalMicroseconds,
         };
         await output.WriteAsync(response, cancellationToken);

@@ -61,6 +61,19 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     }
 
     [Fact]
+    public async Task Feed_WhileNothingIsWritten_ReportsARunningClock()
+    {
+        await AddWorkersAsync(1);
+        Time.Advance(TimeSpan.FromSeconds(20));
+        using var reader = await OpenFeedAsync(useCompression: false);
+
+        var state = await ReadNextMessageAsync(reader);
+
+        var heardUnixMs = state.GetProperty("workers")[0].GetProperty("beat").GetInt64();
+        state.GetProperty("clock").GetInt64().Should().BeGreaterThanOrEqualTo(heardUnixMs + 20_000);
+    }
+
+    [Fact]
     public async Task Feed_WhenACollectionIsDeleted_ReportsItAsGone()
     {
         await AddWorkersAsync(3);

@@ -33,6 +33,17 @@ public sealed class WatchServiceTests : ServiceFixture
     }
 
     [Fact]
+    public async Task Watch_WhileNothingIsWritten_ReportsARunningClock()
+    {
+        AddWorker(1);
+        Time.Advance(TimeSpan.FromSeconds(20));
+
+        await using var watch = StartWatch(new WatchRequest());
+
+        (await watch.ReadNextAsync()).ClockUnixMs.Should().Be(Time.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    [Fact]
     public async Task Watch_DrainAndUndrain_ReportsBothChanges()
     {
         AddWorker(1);

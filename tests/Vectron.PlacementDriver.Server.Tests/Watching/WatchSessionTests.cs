@@ -126,7 +126,8 @@ public sealed class WatchSessionTests
     {
         var progressConfirmer = new ProgressConfirmer(replication, new FakeTimeProvider(), TimeSpan.FromSeconds(1));
         var feed = new WatchFeed(replication, maxBytes: FeedCapacity * 1_000);
-        var session = new WatchSession(feed, view, progressConfirmer, 1, new WatchOutput(writer, read: null));
+        var session = new WatchSession(
+            feed, view, progressConfirmer, 1, () => replication.NowUnixMs, new WatchOutput(writer, read: null));
         return Task.Run(() => session.RunAsync(null, cancellationToken), CancellationToken.None);
     }
 
