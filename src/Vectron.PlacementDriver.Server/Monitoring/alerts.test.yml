@@ -336,7 +336,7 @@ tests:
   - name: shards without a leader
     interval: 15s
     input_series:
-      - {series: 'vectron_pd_shards_without_leader{job="vectron-pd",instance="pd1:8001"}', values: '0x4 3x40'}
+      - {series: 'vectron_pd_violations{job="vectron-pd",check="shards-leaderless"}', values: '0x4 3x40'}
     alert_rule_test:
       - {eval_time: 2m, alertname: VectronShardsWithoutLeader, exp_alerts: []}
       - eval_time: 4m
@@ -347,6 +347,15 @@ tests:
               summary: "3 shards have no serving leader"
               description: "Their workers have not elected or reported one. Check the workers' logs."
               runbook_url: docs/troubleshooting.md#vectronshardswithoutleader
+
+  - name: tenants that sign up all the time
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_shards_without_leader{job="vectron-pd"}', values: '4x70'}
+      - {series: 'vectron_pd_violations{job="vectron-pd",check="shards-starting",severity="warning"}', values: '4x70'}
+    alert_rule_test:
+      - {eval_time: 65m, alertname: VectronShardsWithoutLeader, exp_alerts: []}
+      - {eval_time: 65m, alertname: VectronHealthWarning, exp_alerts: []}
 
   - name: silent workers
     interval: 15s

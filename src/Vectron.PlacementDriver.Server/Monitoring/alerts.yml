@@ -156,8 +156,9 @@ groups:
           description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
           runbook_url: docs/troubleshooting.md#vectronshardsreduced
 
+      # Unlike vectron_pd_shards_without_leader, this check leaves out new shards that are still starting.
       - alert: VectronShardsWithoutLeader
-        expr: max by (job) (vectron_pd_shards_without_leader) > 0
+        expr: max by (job) (vectron_pd_violations{check="shards-leaderless"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -193,9 +194,9 @@ groups:
           runbook_url: docs/troubleshooting.md#vectronhealtherror
 
       # Two warnings describe a choice, not a fault: three workers with three replicas ("room"), and a single node.
-      # An overdue scrub has its own alert.
+      # An overdue scrub has its own alert. Some shards are always starting while tenants sign up.
       - alert: VectronHealthWarning
-        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!~"room|node-redundancy|scrub-overdue"}) > 0
+        expr: max by (job, check) (vectron_pd_violations{severity="warning",check!~"room|node-redundancy|scrub-overdue|shards-starting"}) > 0
         for: 1h
         labels: {severity: info}
         annotations:
