@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Shared;
 internal readonly record struct MeasuredLoad(
     double? CpuPercent, double? MemoryPercent, double? DiskPercent, long? Vectors)
 {
-    // Vectron's workers always send this for both the processor and the disk.
+    // Vectron's workers always send this for both the processor and the disk. Their memory figure is no percentage
+    // either: it is the mebibytes in use, divided by 100.
     private const int Placeholder = 50_000;
 
     /// <summary>
@@ -14,7 +15,7 @@ internal readonly record struct MeasuredLoad(
     public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors)
     {
         double? cpuPercent = HasCpu(cpu, disk) ? ToPercent(cpu) : null;
-        double? memoryPercent = memory > 0 ? ToPercent(memory) : null;
+        double? memoryPercent = memory > 0 && !ArePlaceholders(cpu, disk) ? ToPercent(memory) : null;
         double? diskPercent = HasDisk(cpu, disk) ? ToPercent(disk) : null;
         long? vectorCount = vectors > 0 ? vectors : null;
         return new MeasuredLoad(cpuPercent, memoryPercent, diskPercent, vectorCount);

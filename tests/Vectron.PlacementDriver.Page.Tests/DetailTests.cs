@@ -41,11 +41,11 @@ public sealed class DetailTests(Browser browser)
         await fixture.Server.Placement.HeartbeatAsync(
             new() { WorkerId = "1", CpuUsagePercent = 50, MemoryUsagePercent = 2, DiskUsagePercent = 50 });
 
-        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(1);
+        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(0);
         await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("watch those disks yourself");
         await fixture.NavigateAsync("workers/1");
         await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog))
-            .ToContainTextAsync("CPUnot reportedMemory2%Disknot reportedVectorsnot reported");
+            .ToContainTextAsync("CPUnot reportedMemorynot reportedDisknot reportedVectorsnot reported");
         await fixture.NavigateAsync("overview");
         await Assertions.Expect(fixture.Page.Locator(".tiles")).ToContainTextAsync("Vectorsnot reported");
         fixture.BrowserErrors.Should().BeEmpty();

@@ -31,7 +31,7 @@ public sealed class WorkersReportTests
     }
 
     [Theory]
-    [InlineData(50_000, 0, "*not reported*not reported*2%*not reported*watch the worker's disk*")]
+    [InlineData(50_000, 0, "*not reported*not reported*not reported*not reported*watch the worker's disk*")]
     [InlineData(0, 700, "* 700 * 0% * 2% * 50%*")]
     public void Load_IsShownOnlyIfMeasured_AndScriptsGetItAsSent(int cpu, long count, string expected)
     {
