@@ -67,6 +67,27 @@ public sealed class LimitTests
         cluster.Current.GetFindingsText("limits").Should().Contain("4 MiB").And.Contain("shards_per_collection");
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void FullLists_AreNotRelievedByNewWorkers_UnlessTheCollectionUsesOnlyTheirZone()
+    {
+        var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 1_000 });
+        CreateUntilRefused(cluster);
+        foreach (var number in Enumerable.Range(4, 3))
+        {
+            cluster.SendHeartbeat(cluster.Register(number, zone: "new").Id);
+        }
+
+        var refusal = CreateUntilRefused(cluster);
+
+        cluster.Worker(4).Shards.Count.Should().BeLessThan(cluster.Worker(1).Shards.Count / 2);
+        refusal.Should().Contain("Delete collections").And.NotContain("Add workers");
+        cluster.Current.GetFindingsText("limits").Should().ContainAll("alone do not help", "vectron-pd rebalance");
+        var newZone = CollectionPlacement.Anywhere with { UseZones = ["new"] };
+        var options = new CollectionOptions(Shards: 0, ReplicationFactor: 0, newZone, false, Forced: false);
+        cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options }).IsAccepted.Should().BeTrue();
+    }
+
     [Theory]
     [InlineData(2, 499, false)]
     [InlineData(2, 500, true)]
@@ -87,5 +108,17 @@ public sealed class LimitTests
         ChangeWarnings.Of(creation, cluster.Current, cluster.Current)
             .Any(warning => warning.Contains("500 replicas on 2 cores", StringComparison.Ordinal))
             .Should().Be(isCrowded);
+    }
+
+    private static string CreateUntilRefused(TestCluster cluster)
+    {
+        while (true)
+        {
+            var outcome = cluster.CreateCollection($"c{cluster.Current.Collections.Count}");
+            if (!outcome.IsAccepted)
+            {
+                return outcome.Message.ToString();
+            }
+        }
     }
 }

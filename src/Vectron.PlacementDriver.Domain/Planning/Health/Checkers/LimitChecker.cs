@@ -77,11 +77,15 @@ internal sealed class LimitChecker : ClusterChecker
         var (consequence, advice) = worker.IsSearchOnly
             ? ("beyond that limit, search-only workers get no more lists", FewerShards)
             : ("collections that would exceed that limit are refused",
-                $"{FewerShards}, or "
-                    + context.Advice.PrependRemedyIfUnmovable(worker.Shards, "add workers to take over some shards"));
+                $"{FewerShards}. {ExplainNewWorkers(context, worker)}");
         var warning = new Violation(Severity.Warning, problem + consequence, advice) { WorkerIds = [worker.Id] };
         return use with { Warning = warning };
     }
+
+    // Every worker gets its share of a new collection, so one full list refuses it, however empty the others are.
+    private static string ExplainNewWorkers(HealthContext context, Worker worker) =>
+        "New workers alone do not help. To grow, "
+        + context.Advice.PrependRemedyIfUnmovable(worker.Shards, "add workers and run 'vectron-pd rebalance'");
 
     private static long CountEntriesOfNewCollection(HealthContext context, Worker worker)
     {

@@ -19,9 +19,7 @@ internal sealed class ListSizeChecker : ClusterChecker
                 Severity.Error,
                 $"no assignment list can be delivered to {Wording.FormatWorkers(workerIds)}, "
                     + "because such a list would be longer than the 4 MiB that clients accept",
-                "delete collections and lower shards_per_collection for new ones, or "
-                    + context.Advice.PrependRemedyIfUnmovable(
-                        context.Snapshot.Shards.Keys, "add workers to take over some shards"));
+                "delete collections and lower shards_per_collection for new ones");
         }
     }
 }
