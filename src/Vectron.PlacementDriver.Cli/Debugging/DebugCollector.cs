@@ -23,7 +23,7 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
     private const double TimeoutsInTotal = 2.7;
 
     private static readonly string[] ReportNames =
-        ["status", "doctor", "members", "settings", "workers", "moves", "history"];
+        ["status", "doctor", "members", "settings", "workers", "collections", "shard-problems", "moves", "history"];
 
     private readonly DebugArchive archive = new();
 
@@ -78,9 +78,12 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
 
     private Task AddStateReportsAsync(Session source, PlacementCallOptions call, CancellationToken token)
     {
+        var picture = ClusterStateReader.FetchWithHealthAsync(source, call, token);
         return Task.WhenAll(
             TryAddAsync("settings", ReadSettingsAsync()),
             TryAddAsync("workers", ReadWorkersAsync()),
+            TryAddAsync("collections", ReadCollectionsAsync()),
+            TryAddAsync("shard-problems", ReadShardProblemsAsync()),
             TryAddAsync("moves", ReadMovesAsync()),
             TryAddAsync("history", ReadHistoryAsync()));
 
@@ -90,9 +93,13 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
         async Task<Report> ReadWorkersAsync()
         {
             var scheduling = await source.Admin.GetSchedulingAsync(new GetSchedulingRequest(), call, token);
-            var picture = await ClusterStateReader.FetchWithHealthAsync(source, call, token);
-            return WorkersReport.Of(picture, scheduling.Value) with { ShowAllColumns = true };
+            return WorkersReport.Of(await picture, scheduling.Value) with { ShowAllColumns = true };
         }
+
+        async Task<Report> ReadCollectionsAsync() => CollectionsReport.Of(await picture);
+
+        async Task<Report> ReadShardProblemsAsync() =>
+            ShardsReport.Of(await picture, collection: null, workerId: null, problemsOnly: true);
 
         async Task<Report> ReadMovesAsync() =>
             MovesReport.Of((await source.Admin.GetProgressAsync(new GetProgressRequest(), call, token)).Value);

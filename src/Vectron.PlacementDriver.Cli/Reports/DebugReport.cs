@@ -42,6 +42,7 @@ internal sealed record DebugReport(
         }
 
         console.WriteLine(Disclosure);
+        console.WriteLine("The file has no logs. Please send each node's log with it, from before the problem began.");
     }
 
     /// <summary>A part that could not be fetched, and why.</summary>

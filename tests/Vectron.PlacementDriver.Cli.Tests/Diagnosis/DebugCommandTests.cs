@@ -32,6 +32,9 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
         entries["settings.txt"].Should().Be((await cluster.RunAsync("settings", "get")).Output);
         entries["settings.json"].Should().Be((await cluster.RunAsync("settings", "get", "-o", "json")).Output);
         entries["workers.txt"].Should().ContainAll("worker-4:9190", "worker-4:9191");
+        entries["collections.txt"].Should().Be((await cluster.RunAsync("collections")).Output);
+        entries["shard-problems.txt"].Should().Be((await cluster.RunAsync("shards", "--problems")).Output);
+        entries["README.txt"].Should().Contain("each node's log");
         entries["versions.txt"].Should().MatchRegex(@"vectron-pd: \d+\.\d+").And.MatchRegex(@"node 3: \d+\.\d+");
         entries["metrics/node-3.txt"].Should().ContainAll("service_instance_id=\"1/3\"", "vectron_pd_");
         entries["README.txt"].Should().NotContain(file.Folder.Name);

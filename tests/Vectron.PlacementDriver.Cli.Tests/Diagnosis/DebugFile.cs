@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 internal sealed class DebugFile : IDisposable
 {
     public static readonly string[] Reports =
-        ["status", "doctor", "members", "settings", "workers", "moves", "history"];
+        ["status", "doctor", "members", "settings", "workers", "collections", "shard-problems", "moves", "history"];
 
     public DirectoryInfo Folder { get; } = Directory.CreateTempSubdirectory("vectron-pd-debug-");
 
