@@ -34,7 +34,7 @@ internal static class UsageError
         if (parsed.UnmatchedTokens.Count > 0)
         {
             // Name only the first unknown word, because the later words are probably its arguments.
-            yield return DescribeUnmatched(command, parsed.UnmatchedTokens[0]);
+            yield return DescribeUnmatched(parsed, parsed.UnmatchedTokens[0]);
         }
         else if (OnlyGroupsSubcommands(command))
         {
@@ -48,15 +48,39 @@ internal static class UsageError
         }
     }
 
-    private static string DescribeUnmatched(Command command, string word)
+    private static string DescribeUnmatched(ParseResult parsed, string word)
     {
         if (word.StartsWith('-'))
         {
             return $"unknown option '{word}'";
         }
 
-        var expectsCommand = command is { Subcommands.Count: > 0, Arguments.Count: 0 };
+        // In "pause rebalance", the parser skips the unknown word and finds the command "rebalance".
+        var leadingTokens = parsed.Tokens.TakeWhile(token => token.Type != TokenType.Command);
+        var isFirstWord = leadingTokens.Any(token => token.Value == word);
+        var suggestions = FindFullCommands(parsed.RootCommandResult.Command, word).ToArray();
+        if (isFirstWord && suggestions.Length > 0)
+        {
+            return $"unknown command '{word}': use '{string.Join("' or '", suggestions)}'";
+        }
+
+        var expectsCommand = parsed.CommandResult.Command is { Subcommands.Count: > 0, Arguments.Count: 0 };
         return expectsCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
+    }
+
+    // The first word may be a command of the server program, or a subcommand that was typed without its group.
+    private static IEnumerable<string> FindFullCommands(Command root, string word)
+    {
+        if (word is "inspect" or "dump" or "diff" or "salvage")
+        {
+            return [$"vectron-placementdriver {word} PATH"];
+        }
+
+        return
+            from parent in root.Subcommands
+            from subcommand in parent.Subcommands
+            where subcommand.Name == word
+            select string.Join(' ', ["vectron-pd", parent.Name, word, .. subcommand.Arguments.Select(FormatArgument)]);
     }
 
     private static bool OnlyGroupsSubcommands(Command command) => command.Action is null;

@@ -58,6 +58,7 @@ internal static class OfflineCommands
 
         try
         {
+            RejectDataDirectoryFlag(args);
             if (args is [_, var path, ..])
             {
                 await WarnAboutInnerFoldersAsync(path, error);
@@ -80,6 +81,21 @@ internal static class OfflineCommands
         {
             await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.DataDirectoryRefused;
+        }
+    }
+
+    // A node takes its directory as a flag, so operators try the same here.
+    private static void RejectDataDirectoryFlag(string[] args)
+    {
+        if (args is not [var command, var first, .. var rest])
+        {
+            return;
+        }
+
+        if (first.Split('=', 2) is ["-data-dir" or "--data-dir", .. var attachedValue])
+        {
+            var operands = string.Join(' ', attachedValue.Concat(rest).DefaultIfEmpty("PATH"));
+            throw new FormatException($"leave out -data-dir, and run 'vectron-placementdriver {command} {operands}'");
         }
     }
 

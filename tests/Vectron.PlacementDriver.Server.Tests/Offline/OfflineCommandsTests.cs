@@ -19,4 +19,18 @@ public sealed class OfflineCommandsTests
         exitCode.Should().Be(ServerExitCode.WrongSettings);
         errors.ToString().Should().Contain($"argument {position} is empty");
     }
+
+    [Theory]
+    [InlineData("inspect -data-dir data", "inspect data")]
+    [InlineData("dump --data-dir=data 7", "dump data 7")]
+    [InlineData("inspect -data-dir", "inspect PATH")]
+    public async Task DataDirectoryFlag_GetsTheRightCommand(string typed, string meant)
+    {
+        await using var errors = new StringWriter();
+
+        var exitCode = await OfflineCommands.RunAsync(typed.Split(' '), Stream.Null, errors, CancellationToken.None);
+
+        exitCode.Should().Be(ServerExitCode.WrongSettings);
+        errors.ToString().Should().Contain($"run 'vectron-placementdriver {meant}'");
+    }
 }
