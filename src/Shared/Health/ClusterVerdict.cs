@@ -25,9 +25,9 @@ internal static class ClusterVerdict
 
     private const string NoLiveReplicaStatus = "none";
 
-    // The checks that find failing reads and writes, data that is about to be lost, or the common cause of these.
+    // The checks that find failing reads and writes, data that is about to be lost, or a likely cause of these.
     private static readonly string[] OutageChecks =
-        ["common-cause", "shards-no-majority", "shards-leaderless", "last-copy"];
+        ["common-cause", "shards-no-majority", "shards-leaderless", "last-copy", "worker-suspect"];
 
     /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
     /// <param name="status">The response. It already has the findings about workers and shards.</param>
