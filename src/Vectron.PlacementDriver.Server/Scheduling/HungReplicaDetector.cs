@@ -41,9 +41,10 @@ internal sealed class HungReplicaDetector
         stalls.Clear();
     }
 
-    /// <summary>Forgets the stalls of replicas that their workers no longer have.</summary>
+    /// <summary>Forgets the reports of deleted shards, and the stalls of replicas that left their workers.</summary>
     public void ForgetUnassignedReplicas(PlacementSnapshot state)
     {
+        reportTimes.ForgetDeletedShards(state.Shards.ContainsKey);
         var unassigned = stalls.Keys.Where(replica => !IsAssigned(state, replica)).ToArray();
         foreach (var replica in unassigned)
         {

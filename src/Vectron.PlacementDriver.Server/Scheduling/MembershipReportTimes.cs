@@ -45,6 +45,31 @@ internal sealed class MembershipReportTimes
         }
     }
 
+    /// <summary>Frees the pages whose shards are all gone. Ids are never reused, so pages would pile up.</summary>
+    public void ForgetDeletedShards(Func<ulong, bool> shardExists)
+    {
+        ulong[] pageNumbers;
+        lock (sync)
+        {
+            pageNumbers = [.. pages.Keys];
+        }
+
+        // The search runs outside the lock, so that heartbeats do not wait for it.
+        foreach (var pageNumber in pageNumbers)
+        {
+            var shardIds = Enumerable.Range(0, PageSize).Select(slot => (pageNumber * PageSize) + (ulong)slot);
+            if (shardIds.Any(shardExists))
+            {
+                continue;
+            }
+
+            lock (sync)
+            {
+                pages.Remove(pageNumber);
+            }
+        }
+    }
+
     /// <summary>Whether a worker has reported the members of any shard.</summary>
     public bool HasReported(ulong workerId)
     {
