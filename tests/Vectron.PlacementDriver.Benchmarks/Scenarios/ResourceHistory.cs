@@ -16,6 +16,9 @@ internal sealed class ResourceHistory(ProcessCluster cluster)
     /// <summary>The highest resident memory of any node, in megabytes.</summary>
     public double PeakResident => nodes.Max(samples => samples.Max(sample => sample.Resident));
 
+    /// <summary>The largest growth of a node's memory without mapped files in the second half, in percent.</summary>
+    public double LargestGrowth => nodes.Max(samples => ComputePercentGrowth(samples[(samples.Count / 2)..]));
+
     /// <summary>Adds a sample of each node.</summary>
     public async Task SampleAsync(CancellationToken cancellationToken)
     {
@@ -50,6 +53,21 @@ internal sealed class ResourceHistory(ProcessCluster cluster)
         }
 
         int GetQuarter(NodeSample sample) => Math.Min(4, 1 + (int)(4 * sample.Minutes / run.Duration.TotalMinutes));
+    }
+
+    // Fits a line by least squares, and returns how much it rises from the first sample to the last.
+    private static double ComputePercentGrowth(List<NodeSample> samples)
+    {
+        if (samples.Count < 2)
+        {
+            throw new InvalidOperationException("the run is too short to measure growth: raise --seconds");
+        }
+
+        var meanTime = samples.Average(sample => sample.Minutes);
+        var mean = samples.Average(sample => sample.Anonymous);
+        var slope = samples.Sum(sample => (sample.Minutes - meanTime) * (sample.Anonymous - mean))
+            / samples.Sum(sample => Math.Pow(sample.Minutes - meanTime, 2));
+        return 100 * slope * (samples[^1].Minutes - samples[0].Minutes) / mean;
     }
 
     // Only a full collection shows what is alive. The next sample is an upper limit, because it comes a little later.

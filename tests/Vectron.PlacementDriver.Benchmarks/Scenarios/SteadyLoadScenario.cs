@@ -70,6 +70,10 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         {
             AtMost = loadPercent == 0 ? 130 : null,
         });
+        run.Record(new Figure("largest growth of memory, excluding mapped files", [history.LargestGrowth], "%")
+        {
+            AtMost = 1,
+        });
         history.Record(run, Name);
     }
 
