@@ -15,6 +15,7 @@ internal static class NodeCheckerList
         ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
         ("certificate", CheckCertificates),
         (RefusedClientChecker.Name, RefusedClientChecker.Check),
+        ("worker-unknown", RefusedClientChecker.CheckUnknownDisks),
         ("node-waiting", AvailabilityCheckers.CheckServing),
         ("node-redundancy", AvailabilityCheckers.CheckRedundancy),
         ("node-count", AvailabilityCheckers.CheckNodeCount),

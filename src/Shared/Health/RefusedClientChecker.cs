@@ -35,7 +35,18 @@ internal static class RefusedClientChecker
         yield return finding;
     }
 
-    /// <summary>Returns the recent refusals of all nodes.</summary>
+    /// <summary>Reports the unknown workers that got no id, because their disks have held shards.</summary>
+    public static IEnumerable<HealthFinding> CheckUnknownDisks(GetClusterStatusResponse status) => ListAll(status)
+        .Where(refusal => refusal.HasUnknownDisk)
+        .DistinctBy(refusal => refusal.WorkerRaftAddress)
+        .Select(refusal => Findings.Warning(
+            $"the unknown worker at {refusal.WorkerRaftAddress} was refused, because its disk has held shards",
+            "check its raft address and its driver address, and keep its disk. Its log names the other causes"));
+
+    /// <summary>Returns all nodes' recent refusals of credentials.</summary>
     public static IEnumerable<ClientRefusal> FindRefusals(GetClusterStatusResponse status) =>
+        ListAll(status).Where(refusal => !refusal.HasUnknownDisk);
+
+    private static IEnumerable<ClientRefusal> ListAll(GetClusterStatusResponse status) =>
         status.GetAnsweringMembers().SelectMany(node => node.ClientRefusals);
 }

@@ -6,9 +6,12 @@ using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 
@@ -17,7 +20,7 @@ namespace Vectron.PlacementDriver.Server.LostStates;
 /// <summary>Runs before a worker's call, and gives the state machine what it needs to recognize a lost state.</summary>
 internal sealed partial class LostStateGuard(
     IReplicationHost replication, OldBackupFinder backups, DeadlineTokens deadlines, PlacementDriverOptions options,
-    TimeProvider time, ILogger<LostStateGuard> logger)
+    ClientRefusalTracker refusals, TimeProvider time, ILogger<LostStateGuard> logger)
 {
     // Vectron's worker gives its registration 2 s, and exits after five failures.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
@@ -34,7 +37,7 @@ internal sealed partial class LostStateGuard(
     public Task LeaveFirstLevelAsync(ServerCallContext call) =>
         IsJustFounded(replication.Current) ? RaiseLevelAsync(call) : Task.CompletedTask;
 
-    /// <summary>Records an earlier cluster's backup of the worker, and logs the refusal of a used disk.</summary>
+    /// <summary>Records an earlier cluster's backup of the worker, and reports the refusal of a used disk.</summary>
     /// <exception cref="RpcException">The worker's disk has held shards, and it would need a new id.</exception>
     public async Task CheckAsync(RegisterWorker registration, ServerCallContext call)
     {
@@ -56,10 +59,25 @@ internal sealed partial class LostStateGuard(
         }
 
         Log.Refused(logger, rejection.Message);
+        refusals.RecordUnknownDisk(registration.RaftAddress);
         if (!LostState.IsGuarded(state))
         {
             // At later levels, the state machine refuses the worker itself, and records that.
             throw RpcStatus.Rejected(rejection);
+        }
+    }
+
+    /// <summary>
+    /// Passes on the shards in a heartbeat that is denied, because its id belongs to another worker. A new cluster may
+    /// have given away the id of a worker that still runs.
+    /// </summary>
+    public async Task RecordDeniedAsync(HeartbeatRequest heartbeat, ServerCallContext call)
+    {
+        var state = replication.Current;
+        if (LostState.IsPossible(state) && LostState.IsGuarded(state))
+        {
+            // No worker has the id 0, so the heartbeat can only count as a sign.
+            await ProposeAsync(WorkerRequests.ToCommand(heartbeat) with { WorkerId = 0 }, call);
         }
     }
 

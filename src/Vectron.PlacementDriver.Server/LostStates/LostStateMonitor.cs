@@ -80,10 +80,10 @@ internal sealed partial class LostStateMonitor(
 
     private static partial class Log
     {
-        [LoggerMessage(3260, LogLevel.Error, "Old workers are refused, because {Problem}. To recover, {Advice}")]
+        [LoggerMessage(3260, LogLevel.Error, "Old workers are refused, because {Problem}. What to do: {Advice}")]
         public static partial void OldWorkersRefused(ILogger logger, string problem, string advice);
 
-        [LoggerMessage(3261, LogLevel.Warning, "This cluster is new, but {Problem}. To recover, {Advice}")]
+        [LoggerMessage(3261, LogLevel.Warning, "This cluster is new, but {Problem}. What to do: {Advice}")]
         public static partial void PossibleLoss(ILogger logger, string problem, string advice);
     }
 }

@@ -24,6 +24,10 @@ internal sealed class ClientRefusalTracker(TimeProvider time)
     public void RecordDenied(Identity caller, IPAddress? from, string reason, string workerRaftAddress = "") =>
         Record(authenticated, CreateRefusal(caller, from, reason, workerRaftAddress));
 
+    /// <summary>Records that an unknown worker got no id, because its disk has held shards.</summary>
+    public void RecordUnknownDisk(string raftAddress) =>
+        Record(authenticated, new ClientRefusal { WorkerRaftAddress = raftAddress, HasUnknownDisk = true });
+
     /// <summary>Records that a caller had no valid credentials.</summary>
     public void RecordUnauthenticated(Identity? claimed, IPAddress? from, string reason)
     {

@@ -16,6 +16,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
 using Vectron.PlacementDriver.Testing;
 
@@ -151,6 +152,8 @@ public sealed class LostStateGuardTests : IDisposable
 
         refusal.Which.StatusCode.Should().Be(StatusCode.FailedPrecondition);
         cluster.Current.NextWorkerId.Should().Be(1);
+        server.Services.GetRequiredService<ClientRefusalTracker>().Describe()
+            .Should().ContainSingle(each => each.HasUnknownDisk && each.WorkerRaftAddress == "w1:9191");
         var id = await RegisterAsync(server, "w1");
         (await register()).Should().Be(id);
     }

@@ -1,5 +1,7 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
@@ -23,6 +25,19 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         var heartbeat = await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
 
         heartbeat.Ok.Should().BeTrue();
+    }
+
+    [Fact]
+    public async Task Heartbeat_OfAnOldWorkerWhoseIdWasGivenAway_IsDeniedButShowsTheLostState()
+    {
+        server.Replication.Apply(WorkerRequests.ToCommand(CreateRegisterRequest("w2.test:9191")));
+        var heartbeat = new HeartbeatRequest { WorkerId = "1", RunningShards = { 7 } };
+
+        var call = () => CreateClient("worker").HeartbeatAsync(heartbeat).ResponseAsync;
+
+        (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
+        LostState.Describe(server.Replication.Current).Should().NotBeNull();
+        server.Replication.Current.Workers[1].State.Should().Be(Domain.Workers.WorkerState.Joining);
     }
 
     [Fact]

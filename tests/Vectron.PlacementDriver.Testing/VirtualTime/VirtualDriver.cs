@@ -194,6 +194,7 @@ public sealed class VirtualDriver : IDisposable
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton<CallGate>()
             .AddSingleton<ClientCertificateTracker>()
+            .AddSingleton<ClientRefusalTracker>()
             .AddSingleton<MemberMonitor>()
             .AddMetrics()
             .AddPlacementRpc()
