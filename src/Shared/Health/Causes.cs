@@ -15,11 +15,9 @@ internal static class Causes
 
     private static readonly string[] SilenceSymptoms = ["common-cause", "worker-down", "worker-suspect"];
 
+    // A deliberate reset is reported for a day too, so a worker that fails meanwhile must keep its own advice.
     private static readonly string[] LostStateSymptoms =
-    [
-        "frozen", "worker-joining", "worker-later", "worker-disk", "worker-ignores-lists", "shards-starting", "room",
-        .. SilenceSymptoms, .. MissingReplicaSymptoms,
-    ];
+        ["worker-later", "worker-disk", "worker-unknown", "replication-factor", "room"];
 
     /// <summary>Ranks the findings that precede even errors, because they make other advice wrong; else 0.</summary>
     public static int GetPrecedence(HealthFinding finding) => finding.Check switch
@@ -86,6 +84,7 @@ internal static class Causes
         // Nothing explains why a driver has only one node.
         _ when symptom.Check == "node-redundancy" && !Findings.IsError(symptom) => false,
 
+        "lost-state" when symptom.Check == "frozen" => Findings.IsError(cause),
         "lost-state" => LostStateSymptoms.Contains(symptom.Check),
         "second-cluster" when symptom.Check is "node-down" or "node-directory" => ShareNode(cause, symptom),
 

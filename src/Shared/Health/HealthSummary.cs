@@ -8,7 +8,8 @@ internal static class HealthSummary
     private const string NoOutage = "every shard still has a leader and a majority, so reads and writes should work";
 
     // These risks describe how the cluster was set up. Their details would distract from an error.
-    private static readonly string[] SetupRisks = ["copies", "basic-workers", "room", "node-redundancy", "node-count"];
+    private static readonly string[] SetupRisks =
+        ["copies", "basic-workers", "room", "host-spread", "node-redundancy", "node-count"];
 
     // A missing worker has these effects even while clients notice nothing.
     private static readonly string[] ReducedRedundancy =

@@ -38,17 +38,18 @@ internal static partial class SummaryText
         ? GetStep(finding).Replace($" {id}'", " ID'", StringComparison.Ordinal)
         : GetStep(finding);
 
-    /// <summary>Describes symptoms of one kind without advice, except for a warning of data loss.</summary>
+    /// <summary>Describes symptoms of one kind without advice, except for a warning of further harm.</summary>
     public static IEnumerable<string> DescribeEffect(List<HealthFinding> alike)
     {
         // The reason why a shard waits repeats the cause, and has advice of its own.
         var progress = WaitingShard().Replace(alike[0].Outlook, "").TrimEnd(' ', '.');
         var ending = progress.Length > 0 ? $". {progress}" : "";
-        if (alike[0].Check == "last-copy")
+        ending += alike[0].Check switch
         {
-            ending += ", so do not stop or wipe a worker that holds one";
-        }
-
+            "last-copy" => ", so do not stop or wipe a worker that holds one",
+            "shards-at-risk" => ", so stop no other worker",
+            _ => "",
+        };
         return ListProblems(alike).Select(problem => ShardIdList().Replace(problem, "") + ending);
     }
 

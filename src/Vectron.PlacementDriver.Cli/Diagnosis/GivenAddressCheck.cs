@@ -33,7 +33,9 @@ internal static class GivenAddressCheck
             return;
         }
 
-        var isStateElsewhere = status.Counts.Shards == 0 && answers.Any(answer => answer.Status.Counts.Shards > 0);
+        // The last node of a lost cluster has shards too, but no leader. It must not hide the advice to restore.
+        var isStateElsewhere = status.Counts.Shards == 0
+            && answers.Any(answer => answer.Status is { Counts.Shards: > 0, LeaderNodeId: > 0 });
         if (isStateElsewhere)
         {
             SecondCluster.ReplaceFindings(status, finding);

@@ -12,9 +12,12 @@ public sealed class HealthSummaryTests
     [InlineData("shards-leaderless worker-down@1 certificate@1", "certificate@1(worker-down@1 shards-leaderless)")]
     [InlineData("worker-down@1 worker-down@2 certificate@1", "certificate@1(worker-down@1) worker-down@2()")]
     [InlineData("common-cause@1@2 client-refused?@1", "client-refused?@1() common-cause@1@2()")]
-    [InlineData("clock frozen replication-factor lost-state?", "lost-state?(frozen replication-factor) clock()")]
+    [InlineData("clock frozen replication-factor lost-state", "lost-state(frozen replication-factor) clock()")]
+    [InlineData("shards-leaderless worker-down@1 lost-state?", "lost-state?() worker-down@1(shards-leaderless)")]
+    [InlineData("frozen lost-state?", "lost-state?() frozen()")]
     [InlineData("clock lost-state second-cluster?", "second-cluster?() lost-state() clock()")]
-    [InlineData("frozen worker-down@1 shards-at-risk", "frozen() worker-down@1(shards-at-risk)")]
+    [InlineData(
+        "frozen worker-down@1 shards-at-risk", "frozen() worker-down@1(shards-at-risk, so stop no other worker)")]
     [InlineData("leader node-waiting node-down", "node-down(leader node-waiting)")]
     [InlineData("shards-no-majority shards-leaderless worker-down@1", "worker-down@1(shards-no-majority)")]
     [InlineData("a-later-check worker-down@1", "a-later-check() worker-down@1()")]
@@ -87,6 +90,7 @@ public sealed class HealthSummaryTests
     [Theory]
     [InlineData("room?", true)]
     [InlineData("clock room?", false)]
+    [InlineData("clock host-spread?", false)]
     [InlineData("clock trust-replicas?", true)]
     public void AdviceOnTheSetup_WaitsUntilErrorsAreGone(string found, bool hasAdvice) =>
         Summarize(found)[^1].Notes.Contains("advice").Should().Be(hasAdvice);

@@ -167,6 +167,8 @@ public sealed class LostStateEvidenceTests
         refusal.Message.ToString().Should()
             .Match("*lost its state*old a backup*another cluster*raft address has changed*disk-lost*empty*destroys*");
         Loss!.Severity.Should().Be(Severity.Error);
+        Wait(cluster.Current.Settings.UnhealthyAfterMs);
+        Loss!.Advice.Should().NotContain("do nothing", "the worker has exited, and could never register");
 
         cluster.Restore(Backup).IsAccepted.Should().BeTrue();
         cluster.Register(2, "", WorkerCapability.HasData).Id.Should().Be(2);
@@ -221,12 +223,12 @@ public sealed class LostStateEvidenceTests
     public void Advice_NamesTheOldDirectoriesBeforeARestore_AndStopsRegisteredWorkersFirst()
     {
         cluster.Apply(OldHeartbeat);
-        Loss!.Advice.Should().Match("look for the nodes' old data directories*keep the workers running*restore FILE*");
+        Loss!.Advice.Should().Match("look for the nodes' old data directories*restore FILE*Keep running workers*");
 
         StartWorker(1);
         CreateFirstShard();
         Loss!.Advice.Should()
-            .Match("stop the workers*old data directories*empty the nodes again*restore FILE*lose the 1 collection*");
+            .Match("if you need*stop the workers*old data directories*empty the nodes again*restore*lose the 1 coll*");
     }
 
     private ulong StartWorker(int number)

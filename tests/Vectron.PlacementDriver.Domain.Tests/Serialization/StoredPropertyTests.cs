@@ -60,7 +60,7 @@ public sealed class StoredPropertyTests
             Shards = state.Shards.SetItem(9, state.Shards[9] with { Bootstrapped = false }),
             NeverLedShards = [9],
             ReservedWorkerIds = [40],
-            LostStateSigns = new(MessageCode.OldWorkerReported.With(40), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
+            LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
         };
     }
 

@@ -11,8 +11,8 @@ public static class LostState
 {
     internal const string Problem = "the workers belong to a state that these nodes lack";
     internal const string Advice = "look for the nodes' old data directories, as on a volume that is not mounted, "
-        + "and start the nodes on them. If the data is gone, keep the workers running, start no others, "
-        + "and run 'vectron-pd restore FILE' with the newest backup";
+        + "and start the nodes on them. If the data is gone, run 'vectron-pd restore FILE' with the newest backup. "
+        + "Keep running workers running, and start the others only afterwards";
 
     /// <summary>Whether the cluster has never given out or skipped a shard id, so that signs of a loss count.</summary>
     public static bool IsPossible(PlacementSnapshot state) =>

@@ -42,7 +42,7 @@ internal static partial class EnglishMessages
             "worker {0} has seen a newer state than the driver's, so it gets no assignments"),
 
         // Signs of a lost state, and what follows from them.
-        (MessageCode.OldWorkerReported, "worker {0} reported shards that this cluster never created"),
+        (MessageCode.OldWorkerReported, "a worker reported shards that this cluster never created"),
         (MessageCode.OldDiskSeen, "the unknown worker at {0} has shards on its disk"),
         (MessageCode.OldBackupFound,
             "the worker at {0} holds replicas in an earlier cluster's backup, which node {1} has in its -backup-dir"),

@@ -27,8 +27,7 @@ internal static class LostStateEvidence
         }
 
         var unknown = UnknownValues.Find(draft, heartbeat);
-        var sign = MessageCode.OldWorkerReported.With(heartbeat.WorkerId);
-        var signs = AddSign(draft, sign, unknown.WorkerId, unknown.ShardId);
+        var signs = AddSign(draft, MessageCode.OldWorkerReported.With(), unknown.WorkerId, unknown.ShardId);
         draft.SetLostStateSigns(signs with { OldWorkerUnixMs = draft.ClockUnixMs });
     }
 
@@ -103,6 +102,7 @@ internal static class LostStateEvidence
 
         return signs with
         {
+            LastSign = sign,
             UpdatedUnixMs = draft.ClockUnixMs,
             SeenWorkerId = RaiseIfPlausible(signs.SeenWorkerId, workerId),
             SeenShardId = RaiseIfPlausible(signs.SeenShardId, shardId),

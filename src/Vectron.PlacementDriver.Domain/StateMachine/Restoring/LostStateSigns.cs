@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>What a new cluster has seen of a lost state. <see cref="LostStateEvidence"/> has the rules.</summary>
-/// <param name="FirstSign">What first suggested the loss.</param>
+/// <param name="LastSign">What last suggested the loss.</param>
 /// <param name="UpdatedUnixMs">When the last sign was seen, or the ids were skipped.</param>
-internal sealed record LostStateSigns(CodedMessage FirstSign, long UpdatedUnixMs)
+internal sealed record LostStateSigns(CodedMessage LastSign, long UpdatedUnixMs)
 {
     /// <summary>When a worker of the lost state last reported shards or was refused; null if none has.</summary>
     public long? OldWorkerUnixMs { get; init; }

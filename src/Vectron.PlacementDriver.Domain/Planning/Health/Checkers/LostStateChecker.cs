@@ -19,12 +19,10 @@ internal sealed class LostStateChecker : ClusterChecker
             return null;
         }
 
-        var problem = MessageCode.StateSeemsLost.With(state.LostStateSigns!.FirstSign).ToString();
+        var sign = state.LostStateSigns!.LastSign;
+        var problem = MessageCode.StateSeemsLost.With(sign).ToString();
         var recovery = RestoreRule.IsUnused(state) ? LostState.Advice : AdviseUsedCluster(state);
-        var otherCause = severity == Severity.Error
-            ? "If the refused workers belong to another cluster, correct their driver addresses instead"
-            : "If you meant to start afresh, do nothing: the old shard ids are skipped, and this warning lasts a day";
-        return new Violation(severity, problem, $"{recovery}. {otherCause}");
+        return new Violation(severity, problem, $"{recovery}. {AdviseIfNothingIsLost(sign, severity)}");
     }
 
     /// <summary>An error while old workers report or are refused, then a warning for a day, and then null.</summary>
@@ -41,10 +39,23 @@ internal sealed class LostStateChecker : ClusterChecker
         return hasOldWorkers ? Severity.Error : Severity.Warning;
     }
 
+    private static string AdviseIfNothingIsLost(CodedMessage sign, Severity severity)
+    {
+        if (sign.Code == MessageCode.OldDiskSeen)
+        {
+            return "If no state was lost, the refused worker's log names the other causes";
+        }
+
+        return severity == Severity.Error
+            ? "If no state was lost, stop the unknown workers, or correct their driver addresses"
+            : "If you meant to start afresh, do nothing: the old shard ids are skipped, and this warning lasts a day";
+    }
+
     // Workers crash if they run on under ids that the old state gave to others.
     private static string AdviseUsedCluster(PlacementSnapshot state)
     {
-        const string Steps = "stop the workers that 'vectron-pd workers' lists, and keep their disks. "
+        const string Steps = "if you need the old collections, "
+            + "stop the workers that 'vectron-pd workers' lists, and keep their disks. "
             + "Look for the nodes' old data directories, as on a volume that is not mounted, and start the nodes on "
             + "them. If the data is gone, empty the nodes again, and run 'vectron-pd restore FILE' with the old "
             + "cluster's newest backup. Only then start those workers";
