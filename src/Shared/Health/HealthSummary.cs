@@ -7,7 +7,7 @@ internal static class HealthSummary
 {
     private const string NoOutage = "every shard still has a leader and a majority, so reads and writes should work";
 
-    // These risks describe how the cluster was set up. Their details would distract from an error.
+    // These risks describe how the cluster was set up. Their details would distract from an outage.
     private static readonly string[] SetupRisks =
         ["copies", "basic-workers", "room", "host-spread", "node-redundancy", "node-count"];
 
@@ -21,7 +21,7 @@ internal static class HealthSummary
         var findings = RepeatedPauses.Join([.. ClusterVerdict.GetFindings(health).Where(each => !each.HasCommonCause)]);
         var roots = findings.ConvertAll(finding => Causes.FindRoot(finding, findings));
         var causes = findings.Where(roots.Contains).ToList();
-        var hasError = findings.Exists(Findings.IsError);
+        var hasOutage = findings.Exists(IsOutage);
 
         List<SummaryEntry> entries = [];
         foreach (var alike in GroupAlike(causes))
@@ -35,7 +35,7 @@ internal static class HealthSummary
             }
 
             var notes = SummaryText.ListProblems(alike).Skip(1).Append(cause.Outlook).ToList();
-            var canWait = hasError && !cause.Degrades && SetupRisks.Contains(cause.Check);
+            var canWait = hasOutage && !cause.Degrades && SetupRisks.Contains(cause.Check);
             if (canWait)
             {
                 cause = new HealthFinding(cause) { Problem = SummaryText.Abbreviate(cause.Problem) };
@@ -52,6 +52,9 @@ internal static class HealthSummary
 
         return [.. entries];
     }
+
+    private static bool IsOutage(HealthFinding finding) =>
+        Findings.IsError(finding) || finding.Check is "worker-suspect" or RefusedClientChecker.Name;
 
     private static bool SparesClients(HealthFinding finding) => finding.Degrades
         ? ReducedRedundancy.Contains(finding.Check)

@@ -90,6 +90,7 @@ public sealed class HealthSummaryTests
     [Theory]
     [InlineData("room?", true)]
     [InlineData("clock room?", false)]
+    [InlineData("worker-suspect?@1 room?", false)]
     [InlineData("clock host-spread?", false)]
     [InlineData("clock trust-replicas?", true)]
     public void AdviceOnTheSetup_WaitsUntilErrorsAreGone(string found, bool hasAdvice) =>
