@@ -125,7 +125,7 @@ internal sealed class SnapshotBuilder
             Pauses = globalValues.Pauses,
             Freeze = globalValues.Freeze,
             SkippedShardIds = globalValues.SkippedShardIds,
-            LostStateSigns = globalValues.LostState,
+            LostStateSigns = globalValues.LostStateSigns,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

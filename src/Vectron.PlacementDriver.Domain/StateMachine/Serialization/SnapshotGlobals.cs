@@ -43,7 +43,7 @@ internal sealed record SnapshotGlobals
     public ImmutableArray<ulong>? StrangerIds { get; init; }
 
     [SinceLevel(FeatureLevels.LostStates)]
-    public LostStateSigns? LostState { get; init; }
+    public LostStateSigns? LostStateSigns { get; init; }
 
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
     public IncomingBackup? Incoming { get; init; }

@@ -89,7 +89,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         SkippedShardIds = snapshot.SkippedShardIds,
         // Ids that unregistered workers are using, and that must not be assigned to other workers.
         StrangerIds = snapshot.ReservedWorkerIds,
-        LostState = snapshot.LostStateSigns,
+        LostStateSigns = snapshot.LostStateSigns,
         Incoming = snapshot.IncomingBackup,
     };
 

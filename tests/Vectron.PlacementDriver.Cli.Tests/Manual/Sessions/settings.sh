@@ -20,5 +20,5 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly backup-dir
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
-as=node example upgrading.md '-max-feature-level 7' >>node.log &
+as=node example upgrading.md '-max-feature-level 8' >>node.log &
 await prints 'feature level 7' vectron-pd status
