@@ -21,4 +21,4 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly backup-dir
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
 as=node example upgrading.md '-max-feature-level 8' >>node.log &
-await prints 'feature level 7' vectron-pd status
+await prints 'feature level 8' vectron-pd status
