@@ -53,8 +53,8 @@ internal static class HealthSummary
         return [.. entries];
     }
 
-    private static bool IsOutage(HealthFinding finding) =>
-        Findings.IsError(finding) || finding.Check is "worker-suspect" or RefusedClientChecker.Name;
+    private static bool IsOutage(HealthFinding finding) => Findings.IsError(finding)
+        || finding.Check is "worker-suspect" or "replicas-outside-group" or RefusedClientChecker.Name;
 
     private static bool SparesClients(HealthFinding finding) => finding.Degrades
         ? ReducedRedundancy.Contains(finding.Check)

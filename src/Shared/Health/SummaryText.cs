@@ -53,8 +53,9 @@ internal static partial class SummaryText
         return ListProblems(alike).Select(problem => ShardIdList().Replace(problem, "") + ending);
     }
 
-    /// <summary>Shortens a problem to the fact, without its consequence or the ids of shards.</summary>
-    public static string Abbreviate(string problem) => ShardIdList().Replace(problem.Split(", so ")[0], "");
+    /// <summary>Shortens a problem to the fact, without its consequence, its reason or the ids of shards.</summary>
+    public static string Abbreviate(string problem) =>
+        ShardIdList().Replace(problem.Split(", so ")[0].Split(", because ")[0], "");
 
     private static string GetStep(HealthFinding finding) =>
         finding.NextStep.Length > 0 ? finding.NextStep : finding.Advice;

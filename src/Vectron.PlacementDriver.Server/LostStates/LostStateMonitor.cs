@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Scheduling;
 
@@ -17,7 +18,7 @@ internal sealed partial class LostStateMonitor(
     private static readonly TimeSpan ErrorInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
-    private long? lastLogTimestamp;
+    private (long Timestamp, bool WasUnused)? lastLog;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -62,12 +63,15 @@ internal sealed partial class LostStateMonitor(
 
         var isError = loss.Severity == Severity.Error;
         var interval = isError ? ErrorInterval : WarningInterval;
-        if (lastLogTimestamp is { } last && time.GetElapsedTime(last) < interval)
+
+        // The steps change when the first worker registers, so they are then logged again at once.
+        var isUnused = RestoreRule.IsUnused(state);
+        if (lastLog is { } last && last.WasUnused == isUnused && time.GetElapsedTime(last.Timestamp) < interval)
         {
             return;
         }
 
-        lastLogTimestamp = time.GetTimestamp();
+        lastLog = (time.GetTimestamp(), isUnused);
         if (isError)
         {
             Log.OldWorkersRefused(logger, loss.Problem, loss.Advice);

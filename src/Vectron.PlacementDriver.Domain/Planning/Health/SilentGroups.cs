@@ -19,7 +19,8 @@ internal sealed class SilentGroups
     private const int MinSilentPercent = 90;
 
     private const int MaxListedPlaces = 3;
-    private const string Connection = "the workers' proxy and, with TLS, its certificates";
+    private const string Connection =
+        "the workers' proxy, which needs the nodes' HTTP port too, and, with TLS, its certificates";
 
     private readonly SortedSet<ulong> groupedIds = [];
 

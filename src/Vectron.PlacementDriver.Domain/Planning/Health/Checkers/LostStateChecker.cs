@@ -58,7 +58,8 @@ internal sealed class LostStateChecker : ClusterChecker
             + "stop the workers that 'vectron-pd workers' lists, and keep their disks. "
             + "Look for the nodes' old data directories, as on a volume that is not mounted, and start the nodes on "
             + "them. If the data is gone, empty the nodes again, and run 'vectron-pd restore FILE' with the old "
-            + "cluster's newest backup. Only then start those workers";
+            + "cluster's newest backup. 'vectron-pd backup list DIR' shows each file's cluster, and the very "
+            + "newest may belong to this new one. Start those workers last";
         return state.Collections.IsEmpty
             ? Steps
             : $"{Steps}. Either way, you lose the {Plural.Of(state.Collections.Count, "collection")} created here";

@@ -17,9 +17,9 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Warning,
-                InvariantText.Of($"each shard needs {maxReplicationFactor} replicas ")
-                    + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers, ")
-                    + "so no worker is left for a repair",
+                "no worker is left for a repair, "
+                    + InvariantText.Of($"because each shard needs {maxReplicationFactor} replicas ")
+                    + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers"),
                 context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"));
         }
     }
