@@ -21,7 +21,8 @@ public sealed class DamagedClusterTests(Browser browser)
         await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync("Degraded");
         var (all, risks) = (await fixture.Page.Locator(".problems li").CountAsync(), await fixture.Page.Locator(".problems li .badge").CountAsync());
         (all - risks).Should().Be(1, "the silent worker explains the findings about shards");
-        await Assertions.Expect(fixture.Page.Locator(".health")).ToContainTextAsync($"Degraded: 1 problem, {risks} risk");
+        await Assertions.Expect(fixture.Page.Locator(".health"))
+            .ToContainTextAsync($"Degraded: 1 problem, {risks} risk");
     }
 
     [SkippableFact]

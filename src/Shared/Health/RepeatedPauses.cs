@@ -43,7 +43,8 @@ internal static partial class RepeatedPauses
         };
     }
 
-    private static string GetPart(HealthFinding pause, string name) => PauseText().Match(pause.Problem).Groups[name].Value;
+    private static string GetPart(HealthFinding pause, string name) =>
+        PauseText().Match(pause.Problem).Groups[name].Value;
 
     [GeneratedRegex(@"^(?<kind>\S+) has been paused since (?<time>.+?)(?<reason>: .*)?$")]
     private static partial Regex PauseText();

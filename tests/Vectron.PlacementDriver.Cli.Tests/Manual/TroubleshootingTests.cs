@@ -12,7 +12,8 @@ public sealed partial class TroubleshootingTests
     private static readonly string[] Alerts = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "alerts.yml")).Split("- alert: ")[1..];
 
     [Fact]
-    public void EveryAlert_HasAnEntry() => ShouldHaveEntries("troubleshooting.md", HeadingRegex(), Alerts.Select(GetName));
+    public void EveryAlert_HasAnEntry() =>
+        ShouldHaveEntries("troubleshooting.md", HeadingRegex(), Alerts.Select(GetName));
 
     [Fact]
     public void EveryAlert_LinksToItsEntry() => Alerts
@@ -35,7 +36,8 @@ public sealed partial class TroubleshootingTests
     {
         var text = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, page));
         var names = expected.ToArray();
-        var entries = entry.Matches(text).SelectMany(match => match.Groups[1].Captures).Select(capture => capture.Value).ToArray();
+        var entries = entry.Matches(text).SelectMany(match => match.Groups[1].Captures)
+            .Select(capture => capture.Value).ToArray();
 
         names.Except(entries).Should().BeEmpty($"each needs an entry in {page}");
         entries.Except(names).Should().BeEmpty($"{page} should describe only what exists");

@@ -101,7 +101,8 @@ public sealed class ExplainerTests
     {
         cluster.Apply(new DeclareRestore(""));
 
-        Explain()[^1].Should().Be("It is waiting for an operator to unfreeze the cluster: an operator declared the freeze.");
+        Explain()[^1].Should()
+            .Be("It is waiting for an operator to unfreeze the cluster: an operator declared the freeze.");
     }
 
     [Fact]

@@ -76,7 +76,8 @@ public sealed class FreezeConfirmationTests
         cluster.Apply(new DeclareRestore("night backup"));
 
         cluster.Apply(new DrainWorker(1)).Message.ToString().Should()
-            .Be("worker '1' cannot be drained while the cluster is frozen: an operator declared the freeze: night backup");
+            .Be("worker '1' cannot be drained while the cluster is frozen: "
+                + "an operator declared the freeze: night backup");
     }
 
     [Fact]

@@ -245,7 +245,8 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await CreateOperationsClient().DeclareRestoreAsync(new DeclareRestoreRequest { Reason = "tape 7" });
 
-        (await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Reason.Should().Be("an operator declared the freeze: tape 7");
+        (await CreateOperationsClient().GetSchedulingAsync(new GetSchedulingRequest())).Freeze.Reason
+            .Should().Be("an operator declared the freeze: tape 7");
     }
 
     [Theory]

@@ -17,7 +17,8 @@ internal static partial class EnglishMessages
         (MessageCode.CollectionExists, "collection {0:q} already exists"),
         (MessageCode.CollectionNotCreated, "collection {0:q} cannot be created"),
         (MessageCode.CollectionNotDeleted, "collection {0:q} cannot be deleted"),
-        (MessageCode.ListTooLong, "collection {0:q} cannot be created: worker {1} has {2} shards, and more shards would make its assignment list exceed the 4 MiB that workers accept. "
+        (MessageCode.ListTooLong, "collection {0:q} cannot be created: worker {1} has {2} shards, "
+            + "and more shards would make its assignment list exceed the 4 MiB that workers accept. "
             + "Delete collections, and give new ones fewer shards (shards_per_collection). "
             + "New workers help only once replicas have moved to them"),
         (MessageCode.TooManyCollections, "the cluster has {0:collection}, and the limit is {1}: delete a collection, or raise max_collections"),
