@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     /// <summary>The newest format of a backup, which is the newest feature level that this library knows.</summary>
-    public static uint NewestBackupVersion => 9;
+    public static uint NewestBackupVersion => 10;
 
     private readonly CallRunner runner;
 

@@ -18,6 +18,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel4 = MessageCode.MembersNotHeardSinceMove;
     private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
     private const MessageCode FirstCodeOfLevel9 = MessageCode.FreezeDeclared;
+    private const MessageCode FirstCodeOfLevel10 = MessageCode.LeaderReportsNoIndex;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -137,6 +138,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
         < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
         < FeatureLevels.LostStates => FirstCodeOfLevel9,
+        < FeatureLevels.IndexedSnapshots => FirstCodeOfLevel10,
         _ => null,
     };
 

@@ -132,6 +132,9 @@ internal static partial class EnglishMessages
         (MessageCode.SuccessorNotFollowing, "the leader of shard {0}, worker {1}, has yet to report that it follows {2}"),
         (MessageCode.SuccessorIncomplete,
             "the leader of shard {0}, worker {1}, has yet to report that it has all the data of {2}"),
+        (MessageCode.LeaderReportsNoIndex,
+            "shard {0} needs one write: its leader, worker {1}, reports no applied index, so a new replica would "
+            + "stay empty"),
         // A sentence fragment that says what is being waited for.
         (MessageCode.NextHeartbeat, "the next heartbeat"),
     ];

@@ -210,7 +210,10 @@ internal enum MessageCode
     TooFewTakePart, ReplicaTakesNoPart, SourceInCachedRoutes,
     AllReplicasMarked, LossNoLongerAccepted,
 
-    // The remaining codes were added at feature level 9. Add new codes at the end.
+    // These codes were added at feature level 9.
     FreezeDeclared, FreezeDeclaredBecause,
     OldWorkerReported, OldDiskSeen, OldBackupFound, StateSeemsLost, LostIdsSkipped, NoIdForUsedDisk,
+
+    // The remaining codes were added at feature level 10. Add new codes at the end.
+    LeaderReportsNoIndex,
 }

@@ -242,6 +242,9 @@ public static class FeatureLevels
     /// <summary>A freeze that an operator declares has a reason of its own, instead of that of a restore.</summary>
     internal const int DeclaredFreezes = 9;
 
+    /// <summary>A snapshot counts as full only if the leader that sends it reports an applied index.</summary>
+    internal const int IndexedSnapshots = 10;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = LostStates;
+    public const int Newest = IndexedSnapshots;
 }
