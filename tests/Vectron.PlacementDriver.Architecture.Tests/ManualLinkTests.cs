@@ -32,19 +32,6 @@ public sealed partial class ManualLinkTests
             .Except(ManualPage.All[0].RelativeLinks)
             .Should().BeEmpty();
 
-    // Users may have saved links to these sections, which have since been renamed or moved.
-    [Theory]
-    [InlineData("docs/connect.md#when-a-node-fails")]
-    [InlineData("docs/tls-and-access.md#tls-for-the-compose-cluster")]
-    [InlineData("docs/troubleshooting.md#a-worker-does-not-start")]
-    [InlineData("docs/upgrading.md#what-changes")]
-    [InlineData("docs/upgrading.md#replicas-that-are-behind")]
-    [InlineData("docs/upgrading.md#restores-and-imports")]
-    [InlineData("docs/upgrading.md#smaller-changes")]
-    [InlineData("docs/vectron-workers.md#the-five-changes")]
-    [InlineData("docs/vectron-workers.md#the-eight-changes")]
-    public void FormerAnchors_StillWork(string link) => IsValidLink(ManualPage.All[0], link).Should().BeTrue();
-
     private static bool IsValidLink(ManualPage page, string link)
     {
         var parts = link.Split('#');

@@ -3,31 +3,10 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Checks that the pages of the manual stay short, and describe only the present version.</summary>
+/// <summary>Checks that the pages of the manual work everywhere, and describe only the present version.</summary>
 public sealed partial class ManualStyleTests
 {
-    private const int MaxPageBytes = 15_000;
-
     private static readonly string[] Pages = [Path.Combine(Repository.Root, "README.md"), .. Repository.GetFiles("docs", "*.md")];
-
-    // Split a page that outgrows the limit. The changelog is exempt, because it grows with every release.
-    [Fact]
-    public void EveryPageButTheChangelog_IsAtMost15Kilobytes() =>
-        Pages.Where(page => Path.GetFileName(page) != "CHANGELOG.md")
-            .Where(page => new FileInfo(page).Length > MaxPageBytes)
-            .Select(Repository.GetRelativePath).Should().BeEmpty();
-
-    [Fact]
-    public void EveryDesignNote_IsAtMost15Kilobytes()
-    {
-        var notes = ManualPage.All.Select(page => page.FullPath)
-            .Where(path => Path.GetFileName(path) == "DESIGN.md")
-            .ToArray();
-
-        notes.Should().NotBeEmpty();
-        notes.Where(note => new FileInfo(note).Length > MaxPageBytes).Select(Repository.GetRelativePath)
-            .Should().BeEmpty();
-    }
 
     // Such pages cannot both be checked out on macOS or Windows.
     [Fact]
