@@ -5,16 +5,13 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Finds advertised addresses that other machines cannot reach, or that several nodes or workers share.</summary>
 internal static class AddressCheckers
 {
-    /// <summary>The name of the check.</summary>
-    public const string Name = "advertised";
-
     /// <summary>Checks the addresses of the nodes.</summary>
     public static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status) =>
         FindLoopbackNodes(status).Concat(FindDuplicateNodes(status));
 
     /// <summary>Checks the addresses of the workers.</summary>
     public static HealthFinding[] CheckWorkers(IReadOnlyCollection<WorkerAddresses> workers) =>
-        Findings.OfCheck(Name, FindLoopbackWorkers(workers).Concat(FindDuplicateWorkers(workers)));
+        Findings.OfCheck(Checks.Advertised, FindLoopbackWorkers(workers).Concat(FindDuplicateWorkers(workers)));
 
     private static IEnumerable<HealthFinding> FindLoopbackNodes(GetClusterStatusResponse status)
     {

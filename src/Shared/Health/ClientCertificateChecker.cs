@@ -30,7 +30,7 @@ internal static class ClientCertificateChecker
 
     /// <summary>Whether a finding is one of this checker's errors.</summary>
     public static bool IsRefusal(HealthFinding finding) =>
-        finding is { Check: "certificate", NodeIds.Count: 0 } && Findings.IsError(finding);
+        finding.Is(Checks.Certificate) && finding.NodeIds.Count == 0 && Findings.IsError(finding);
 
     /// <summary>Returns each client's worst unreplaced certificate if it has a state; earliest expiry first.</summary>
     public static ClientCertificateUse[] FindClients(GetClusterStatusResponse status, ClientCertificateState state) =>

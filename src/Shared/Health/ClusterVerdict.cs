@@ -99,5 +99,5 @@ internal static class ClusterVerdict
         return OutageChecks.Contains(finding.Check);
     }
 
-    private static bool IsAboutAdvertisedAddress(HealthFinding finding) => finding.Check == AddressCheckers.Name;
+    private static bool IsAboutAdvertisedAddress(HealthFinding finding) => finding.Is(Checks.Advertised);
 }

@@ -31,27 +31,31 @@ internal static class Findings
         Problem = problem,
         Advice = advice,
         NodeIds = { nodeIds },
+        Summary = new SummaryParts(),
     };
 
     /// <summary>Gives findings the name of their check. If there are many, the last one sums up those that are left out.</summary>
-    public static HealthFinding[] OfCheck(string check, params IEnumerable<HealthFinding> findings)
+    public static HealthFinding[] OfCheck(CheckDefinition check, params IEnumerable<HealthFinding> findings)
     {
         var listed = findings.ToArray();
 
         // The summary takes a line itself, so it is used only if it replaces at least two findings.
         if (listed.Length > MaxPerCheck + 1)
         {
-            var summary = Summarize(check, omitted: listed[MaxPerCheck..]);
+            var summary = Summarize(check.Name, omitted: listed[MaxPerCheck..]);
             listed = [.. listed[..MaxPerCheck], summary];
         }
 
         foreach (var finding in listed)
         {
-            finding.Check = check;
+            finding.Check = check.Name;
         }
 
         return listed;
     }
+
+    /// <summary>Whether a finding comes from a check.</summary>
+    public static bool Is(this HealthFinding finding, CheckDefinition check) => finding.Check == check.Name;
 
     /// <summary>Whether a finding is an error. An unknown severity counts as an error.</summary>
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;

@@ -54,7 +54,7 @@ internal static class HealthSummary
     }
 
     private static bool IsOutage(HealthFinding finding) => Findings.IsError(finding)
-        || finding.Check is "worker-suspect" or "replicas-outside-group" or RefusedClientChecker.Name;
+        || finding.Check is "worker-suspect" or "replicas-outside-group" or "client-refused";
 
     private static bool SparesClients(HealthFinding finding) => finding.Degrades
         ? ReducedRedundancy.Contains(finding.Check)

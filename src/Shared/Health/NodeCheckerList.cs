@@ -6,36 +6,38 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>The checkers of the driver's own nodes. They read what the nodes report, which is not part of the replicated state.</summary>
 internal static class NodeCheckerList
 {
-    // Most urgent first. Names never change, because scripts and alerts match them.
-    private static readonly (string Name, Func<GetClusterStatusResponse, IEnumerable<HealthFinding>> Check)[] All =
+    // Most urgent first.
+    private static readonly (CheckDefinition Check, Checker Run)[] All =
     [
-        (SecondCluster.Name, SecondCluster.Check),
-        ("leader", AvailabilityCheckers.CheckLeader),
-        ("node-down", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
-        ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
-        ("certificate", CheckCertificates),
-        (RefusedClientChecker.Name, RefusedClientChecker.Check),
-        ("worker-unknown", RefusedClientChecker.CheckUnknownDisks),
-        ("node-waiting", AvailabilityCheckers.CheckServing),
-        ("node-redundancy", AvailabilityCheckers.CheckRedundancy),
-        ("node-count", AvailabilityCheckers.CheckNodeCount),
-        ("node-overloaded", MachineCheckers.CheckLoad),
-        ("lag", AvailabilityCheckers.CheckLag),
-        ("clock", MachineCheckers.CheckClocks),
-        ("disk", MachineCheckers.CheckDiskSpace),
-        ("disk-slow", MachineCheckers.CheckDiskSpeed),
-        ("noticed", MachineCheckers.CheckNotices),
-        (AddressCheckers.Name, AddressCheckers.CheckNodes),
-        ("version", VersionCheckers.CheckVersions),
-        ("feature-level", VersionCheckers.CheckFeatureLevel),
+        (Checks.SecondCluster, SecondCluster.Check),
+        (Checks.Leader, AvailabilityCheckers.CheckLeader),
+        (Checks.NodeDown, status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
+        (Checks.NodeDirectory, status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
+        (Checks.Certificate, CheckCertificates),
+        (Checks.ClientRefused, RefusedClientChecker.Check),
+        (Checks.WorkerUnknown, RefusedClientChecker.CheckUnknownDisks),
+        (Checks.NodeWaiting, AvailabilityCheckers.CheckServing),
+        (Checks.NodeRedundancy, AvailabilityCheckers.CheckRedundancy),
+        (Checks.NodeCount, AvailabilityCheckers.CheckNodeCount),
+        (Checks.NodeOverloaded, MachineCheckers.CheckLoad),
+        (Checks.Lag, AvailabilityCheckers.CheckLag),
+        (Checks.Clock, MachineCheckers.CheckClocks),
+        (Checks.Disk, MachineCheckers.CheckDiskSpace),
+        (Checks.DiskSlow, MachineCheckers.CheckDiskSpeed),
+        (Checks.Noticed, MachineCheckers.CheckNotices),
+        (Checks.Advertised, AddressCheckers.CheckNodes),
+        (Checks.Version, VersionCheckers.CheckVersions),
+        (Checks.FeatureLevel, VersionCheckers.CheckFeatureLevel),
     ];
 
+    private delegate IEnumerable<HealthFinding> Checker(GetClusterStatusResponse status);
+
     /// <summary>The names of all checks.</summary>
-    public static ImmutableArray<string> CheckNames { get; } = [.. All.Select(checker => checker.Name)];
+    public static ImmutableArray<string> CheckNames { get; } = [.. All.Select(checker => checker.Check.Name)];
 
     /// <summary>Runs all checkers.</summary>
     public static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) =>
-        All.SelectMany(checker => Findings.OfCheck(checker.Name, checker.Check(status)));
+        All.SelectMany(checker => Findings.OfCheck(checker.Check, checker.Run(status)));
 
     private static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) =>
     [

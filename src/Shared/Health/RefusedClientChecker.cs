@@ -5,9 +5,6 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Reports the workers and gateways that nodes refuse, unless their certificates have only expired.</summary>
 internal static class RefusedClientChecker
 {
-    /// <summary>The name of the check.</summary>
-    public const string Name = "client-refused";
-
     private const int MaxNamed = 10;
 
     /// <summary>Reports all refused clients in one finding, with the reason for the first.</summary>

@@ -5,9 +5,6 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Reports a node that has founded an empty cluster beside the one that it belongs to.</summary>
 internal static class SecondCluster
 {
-    /// <summary>The name of the check.</summary>
-    public const string Name = "second-cluster";
-
     /// <summary>Reports the members that have founded a second cluster.</summary>
     public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
         status.GetMembers()
@@ -24,7 +21,7 @@ internal static class SecondCluster
                 + "The other nodes have the state, and their leader readmits it. "
                 + "If the new cluster is intended, stop the old nodes instead",
             nodeId);
-        finding.Check = Name;
+        finding.Check = Checks.SecondCluster.Name;
         return finding;
     }
 
@@ -42,5 +39,7 @@ internal static class SecondCluster
 
     /// <summary>Whether a status comes from a node that knows that it has founded a second cluster.</summary>
     public static bool IsSourceOf(GetClusterStatusResponse status) =>
-        status.Health?.NodeFindings is [{ Check: Name } finding] && finding.NodeIds.Contains(status.AnsweringNodeId);
+        status.Health?.NodeFindings is [var finding]
+        && finding.Is(Checks.SecondCluster)
+        && finding.NodeIds.Contains(status.AnsweringNodeId);
 }

@@ -37,12 +37,12 @@ internal static class BasicChecks
         return findingsByCheck.SelectMany(findings => Findings.OfCheck(findings.Key, findings));
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckScheduling(
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckScheduling(
         GetSchedulingResponse scheduling, ClusterCounts counts)
     {
         if (scheduling.Freeze is { } freeze)
         {
-            yield return ("frozen", Findings.Error(
+            yield return (Checks.Frozen, Findings.Error(
                 $"the cluster is frozen, and nothing is placed, moved or removed: {freeze.Reason}",
                 "run 'vectron-pd scheduling' for details"));
         }
@@ -50,7 +50,7 @@ internal static class BasicChecks
         if (scheduling.WorkersWithTooLongLists.Count > 0)
         {
             var workerIds = string.Join(", ", scheduling.WorkersWithTooLongLists);
-            yield return ("list-too-long", Findings.Error(
+            yield return (Checks.ListTooLong, Findings.Error(
                 $"these workers get no assignment list, because it is larger than 4 MiB: {workerIds}",
                 "delete collections, or add workers" + EmptyReplicasNote));
         }
@@ -62,24 +62,25 @@ internal static class BasicChecks
 
             // Every error makes the cluster degraded. A warning does so only if Degrades is set.
             finding.Degrades = counts.DoubtfulShards > 0;
-            yield return ("copies", finding);
+            yield return (Checks.Copies, finding);
         }
 
         foreach (var pause in SchedulingReport.Of(scheduling).Pauses)
         {
             var advice = $"when the reason no longer applies, run 'vectron-pd scheduling resume {pause.Kind}'";
-            yield return ("paused", Findings.Warning(pause.Describe(), advice));
+            yield return (Checks.Paused, Findings.Warning(pause.Describe(), advice));
         }
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckShards(ClusterPicture picture)
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckShards(ClusterPicture picture)
     {
         ShardCheck[] checks =
         [
-            new("shards-no-majority", IsError: true, "without a live majority", LacksMajority),
-            new("shards-leaderless", IsError: true, "without a serving leader", shard => !shard.Health.HasLeader),
-            new("shards-at-risk", IsError: true, "that lose their majority if one more worker fails", HasBareMajority),
-            new("shards-under-replicated", IsError: false, "with too few replicas", IsUnderReplicated),
+            new(Checks.ShardsNoMajority, IsError: true, "without a live majority", LacksMajority),
+            new(Checks.ShardsLeaderless, IsError: true, "without a serving leader", shard => !shard.Health.HasLeader),
+            new(Checks.ShardsAtRisk, IsError: true, "that lose their majority if one more worker fails",
+                HasBareMajority),
+            new(Checks.ShardsUnderReplicated, IsError: false, "with too few replicas", IsUnderReplicated),
         ];
         var servingShards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming);
         foreach (var check in checks)
@@ -94,7 +95,7 @@ internal static class BasicChecks
                 finding.Degrades = true;
                 finding.Count = shards.Length;
                 finding.ShardIds.AddRange(shards.Take(MaxShardIds).Select(shard => shard.ShardId));
-                yield return (check.Name, finding);
+                yield return (check.Definition, finding);
             }
         }
     }
@@ -107,7 +108,8 @@ internal static class BasicChecks
 
     private static bool IsUnderReplicated(ShardView shard) => shard.Health.UnderReplicated;
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorker(WorkerView worker, bool isFrozen)
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckWorker(
+        WorkerView worker, bool isFrozen)
     {
         var subject = $"worker {worker.WorkerId} at {worker.GrpcAddress}";
         var results = CheckWorkerLiveness(worker, subject).Concat(CheckWorkerData(worker, subject, isFrozen));
@@ -123,12 +125,12 @@ internal static class BasicChecks
         }
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerLiveness(
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckWorkerLiveness(
         WorkerView worker, string subject)
     {
         if (worker.Health is "silent" or "down")
         {
-            yield return ("worker-down", Findings.Create(
+            yield return (Checks.WorkerDown, Findings.Create(
                 isError: worker.Replicas > 0,
                 $"{subject} is {worker.Health}",
                 "if it runs, check its connection to the driver. Otherwise start it again; "
@@ -138,58 +140,58 @@ internal static class BasicChecks
 
         if (worker.Health == "retired")
         {
-            yield return ("worker-retired", Findings.Warning(
+            yield return (Checks.WorkerRetired, Findings.Warning(
                 $"{subject} is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"));
         }
 
         if (worker.Health == "joining")
         {
-            yield return ("worker-joining", Findings.Warning(
+            yield return (Checks.WorkerJoining, Findings.Warning(
                 $"{subject} has registered, but sent no heartbeat since", "see its log"));
         }
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerData(
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckWorkerData(
         WorkerView worker, string subject, bool isFrozen)
     {
         var runsStrangeShard = worker.StrangeShardId != 0;
         if (worker.ShowsLaterState)
         {
             var nextStep = isFrozen ? "see 'vectron-pd scheduling'" : "run 'vectron-pd freeze declare'";
-            yield return ("worker-later", Findings.Error(
+            yield return (Checks.WorkerLater, Findings.Error(
                 $"{subject} reports a newer state than the driver has, so it gets empty lists",
                 $"mount the right data directory; if the driver was put back to an old state, {nextStep}"));
         }
         else if (runsStrangeShard)
         {
-            yield return ("worker-disk", Findings.Error(
+            yield return (Checks.WorkerDisk, Findings.Error(
                 $"{subject} runs shard {worker.StrangeShardId}, which was never assigned to it",
                 "mount the right data directory"));
         }
 
         if (worker.HungShards.Count > 0)
         {
-            yield return ("worker-hung", Findings.Error(
+            yield return (Checks.WorkerHung, Findings.Error(
                 $"{subject} does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"));
         }
 
         if (worker.Load.DiskMilliPercent > FullDiskMilliPercent)
         {
-            yield return ("worker-disk-full", Findings.Warning(
+            yield return (Checks.WorkerDiskFull, Findings.Warning(
                 $"{subject} has used {worker.Load.DiskMilliPercent / 1000}% of its disk",
                 "add workers and rebalance, or give it a larger disk" + EmptyReplicasNote));
         }
 
         if (worker is { Serving: true, Draining: true, Replicas: 0 })
         {
-            yield return ("worker-drained", Findings.Warning(
+            yield return (Checks.WorkerDrained, Findings.Warning(
                 $"{subject} is drained",
                 $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'. "
                 + DeletedDiskAdvice.For(worker.WorkerId)));
         }
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerCount(ClusterPicture picture)
+    private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckWorkerCount(ClusterPicture picture)
     {
         var workerCount = picture.Workers.Values.Count(worker => worker is { SearchOnly: false, Healthy: true });
         var highestUsedFactor = picture.Collections.Values
@@ -200,18 +202,19 @@ internal static class BasicChecks
         var factor = Math.Max(highestUsedFactor, factorForNewCollections);
         if (workerCount < factor)
         {
-            yield return ("replication-factor", Findings.Error(
+            yield return (Checks.ReplicationFactor, Findings.Error(
                 $"the replication factor is {factor}, but the number of healthy workers that can hold replicas is {workerCount}",
                 "start more workers, or lower replication_factor for new collections" + EmptyReplicasNote));
         }
 
         if (highestUsedFactor > 1 && workerCount == highestUsedFactor)
         {
-            yield return ("room", Findings.Warning(
+            yield return (Checks.Room, Findings.Warning(
                 "after the next failure, no worker is left to take the missing replicas",
                 "run at least one worker more than replicas" + EmptyReplicasNote));
         }
     }
 
-    private sealed record ShardCheck(string Name, bool IsError, string Problem, Func<ShardView, bool> IsViolated);
+    private sealed record ShardCheck(
+        CheckDefinition Definition, bool IsError, string Problem, Func<ShardView, bool> IsViolated);
 }

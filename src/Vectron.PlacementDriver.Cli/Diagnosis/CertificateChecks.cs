@@ -38,7 +38,7 @@ internal static class CertificateChecks
             nowUnixMs,
             "every node rejects your calls",
             first.Authority.Length == 0 ? "request a new certificate" : CertificateExpiry.AuthorityAdvice);
-        return Findings.OfCheck("certificate", findings);
+        return Findings.OfCheck(Checks.Certificate, findings);
     }
 
     // The client reads this file to connect, and reports what is wrong with it. So skip the check if it cannot be read.

@@ -18,7 +18,7 @@ internal static class GivenAddressCheck
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
         var addresses = GlobalOptions.GetAddresses(session.ParseResult);
-        var isAlreadyReported = status.Health.NodeFindings.Any(finding => finding.Check == SecondCluster.Name);
+        var isAlreadyReported = status.Health.NodeFindings.Any(finding => finding.Is(Checks.SecondCluster));
         if (addresses.Length == 1 || isAlreadyReported)
         {
             return;
@@ -74,7 +74,7 @@ internal static class GivenAddressCheck
         }
 
         var problem = $"the addresses lead to different clusters: {string.Join("; ", clusters)}";
-        return Findings.OfCheck(SecondCluster.Name, Findings.Error(problem, Advice)).Single();
+        return Findings.OfCheck(Checks.SecondCluster, Findings.Error(problem, Advice)).Single();
     }
 
     private static string DescribeCluster(IGrouping<string, StatusSurvey.Answer> cluster)

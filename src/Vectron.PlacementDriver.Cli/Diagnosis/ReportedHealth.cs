@@ -14,12 +14,6 @@ internal static class ReportedHealth
     /// <summary>The status to show if nothing was found, but not every check could run.</summary>
     public const string UnknownStatus = "unknown";
 
-    /// <summary>The check that reports a node which cannot evaluate workers and shards.</summary>
-    public const string OldVersionCheck = "health-unknown";
-
-    /// <summary>The check that reports a failed linearizable read.</summary>
-    public const string NoAnswerCheck = "no-answer";
-
     /// <summary>The message that explains why the status is <see cref="UnknownStatus"/>.</summary>
     public const string OldVersionProblem =
         "the node that answered runs a version that is too old to report stopped replicas and incomplete copies, so only basic checks were made";
@@ -116,7 +110,7 @@ internal static class ReportedHealth
         }
 
         var oldVersionWarning = Findings.Warning(OldVersionProblem, OldVersionRemedy);
-        oldVersionWarning.Check = OldVersionCheck;
+        oldVersionWarning.Check = Checks.HealthUnknown.Name;
         health.Findings.Add(oldVersionWarning);
         return health;
     }
@@ -147,7 +141,7 @@ internal static class ReportedHealth
             problem: "the cluster is not responding, so this report shows the local state of one node, "
                 + $"which may be outdated: {reason}",
             advice: "check that a majority of the nodes are running, and that --address lists all of them");
-        finding.Check = NoAnswerCheck;
+        finding.Check = Checks.NoAnswer.Name;
         return finding;
     }
 }

@@ -70,7 +70,7 @@ internal sealed record MemoryUse(long NeededBytes, long LimitBytes, ImmutableArr
                 + $"are refused for lack of memory: {DescribeUse()}",
             _ => $"new collections, higher factors and splits are refused for lack of memory: {DescribeUse()}",
         };
-        return Findings.OfCheck(LimitUse.CheckName, Findings.Create(isError: isRefusing, problem, Cure, NodeIds));
+        return Findings.OfCheck(Checks.Limits, Findings.Create(isError: isRefusing, problem, Cure, NodeIds));
     }
 
     private string DescribeUse() => string.Create(

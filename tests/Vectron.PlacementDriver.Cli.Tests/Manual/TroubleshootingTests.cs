@@ -28,8 +28,8 @@ public sealed partial class TroubleshootingTests
         [
             .. HealthReport.CheckNames,
             .. NodeCheckerList.CheckNames,
-            ReportedHealth.NoAnswerCheck,
-            ReportedHealth.OldVersionCheck,
+            Checks.NoAnswer.Name,
+            Checks.HealthUnknown.Name,
         ]);
 
     private static void ShouldHaveEntries(string page, Regex entry, IEnumerable<string> expected)

@@ -63,7 +63,8 @@ public sealed class RefusedWorkerAdviceTests : ServiceFixture
             Nodes = { new NodeStatus { Member = true, ClientCertificates = { refusals } } },
             Health = new() { Findings = { findings } },
         };
-        status.Health.NodeFindings.AddRange(Findings.OfCheck("certificate", ClientCertificateChecker.Check(status)));
+        status.Health.NodeFindings.AddRange(
+            Findings.OfCheck(Checks.Certificate, ClientCertificateChecker.Check(status)));
         return status;
     }
 

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -48,7 +49,7 @@ internal static class MoveFindings
     private static string DescribeAsAssumption(Finding finding)
     {
         // A drain has its own wording, because the worker is only assumed to be draining.
-        var problem = finding.CheckName == DrainChecker.CheckName
+        var problem = finding.CheckName == Checks.WorkerDraining.Name
             ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait."
             : $"In that case: {Wording.ToSentence(finding.Problem)}";
         return $"{problem} {finding.Obstacles}".TrimEnd();

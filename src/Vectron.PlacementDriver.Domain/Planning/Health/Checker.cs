@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -9,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal abstract class Checker
 {
-    /// <summary>The checker's name, as shown in findings and metrics. It never changes.</summary>
-    public abstract string Name { get; }
+    /// <summary>The check whose name the findings and metrics show.</summary>
+    public abstract CheckDefinition Definition { get; }
 
     /// <summary>Whether a warning makes the cluster count as degraded. An error always does.</summary>
     public virtual bool DegradesCluster => false;

@@ -29,10 +29,30 @@ public sealed record Finding(
     public bool HasCommonCause { get; init; }
 
     /// <summary>
-    /// What a summary shows in place of <see cref="Advice"/>: one step, with any warning of data loss that belongs to
-    /// it. If it is empty, a summary shows all of the advice.
+    /// What a summary shows in place of <see cref="Advice"/>: one step, with every warning of harm, and with any
+    /// command that nothing else replaces. If it is empty, a summary shows all of the advice.
     /// </summary>
     public string NextStep { get; init; } = "";
+
+    /// <summary>
+    /// A short form of <see cref="Problem"/>, for a summary that shows the finding without its step: beneath its cause,
+    /// or as a risk that can wait. If it is empty, a summary shows the whole problem.
+    /// </summary>
+    public string Brief { get; init; } = "";
+
+    /// <summary>
+    /// The advice that a summary keeps even where it leaves out the step: a warning of harm, or the only command that
+    /// helps. Empty if fixing the cause is all there is to do.
+    /// </summary>
+    public string Essential { get; init; } = "";
+
+    /// <summary>One problem for all findings that have this text too; empty if a summary lists each.</summary>
+    public string GroupProblem { get; init; } = "";
+
+    /// <summary>
+    /// The step for several findings of this kind, with "ID" for the worker's id. Empty if the step names no worker.
+    /// </summary>
+    public string GroupStep { get; init; } = "";
 
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";

@@ -85,7 +85,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         var isError = violation.Severity == Severity.Error;
         var degradesCluster = isError || checker.DegradesCluster || violation.DegradesCluster;
         return new Finding(
-            checker.Name,
+            checker.Definition.Name,
             violation.Severity,
             degradesCluster,
             Count: Math.Max(violation.WorkerIds.Length, 1),
@@ -99,6 +99,10 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             Obstacles = violation.Outlook,
             HasCommonCause = violation.HasCommonCause,
             NextStep = violation.NextStep,
+            Brief = violation.Brief,
+            Essential = violation.Essential,
+            GroupProblem = violation.GroupProblem,
+            GroupStep = violation.GroupStep,
         };
     }
 
@@ -106,7 +110,8 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
     {
         var summary = new Violation(
             Severity: omitted.Max(violation => violation.Severity),
-            Problem: $"the check {checker.Name} also fails for {Plural.Of(omitted.Length, "more " + noun)}",
+            Problem: $"the check {checker.Definition.Name} also fails for "
+                + Plural.Of(omitted.Length, "more " + noun),
             Advice: "fix the ones above, then check again",
             DegradesCluster: omitted.Any(violation => violation.DegradesCluster));
         return ToFinding(checker, summary) with

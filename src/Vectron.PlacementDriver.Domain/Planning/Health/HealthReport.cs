@@ -46,7 +46,7 @@ public sealed class HealthReport
 
     /// <summary>The names of all checks.</summary>
     public static ImmutableArray<string> CheckNames { get; } =
-        [.. CheckerList.All.Select(checker => checker.Name).Distinct(StringComparer.Ordinal)];
+        [.. CheckerList.All.Select(checker => checker.Definition.Name).Distinct(StringComparer.Ordinal)];
 
     /// <summary>What is wrong: errors first, then in the order of <see cref="CheckerList"/>.</summary>
     public ImmutableArray<Finding> Findings { get; }

@@ -5,10 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Share">The share that is in use; 1 at the limit.</param>
 public sealed record LimitUse(string Name, double Share)
 {
-    /// <summary>The name of the check that warns of all limits.</summary>
-    public const string CheckName = "limits";
-
-    /// <summary>The check warns from this share of the size at which refusals begin.</summary>
+    /// <summary>The check <c>limits</c> warns from this share of the size at which refusals begin.</summary>
     public const double WarningShare = 0.8;
 
     /// <summary>The warning; null while the limit is far.</summary>

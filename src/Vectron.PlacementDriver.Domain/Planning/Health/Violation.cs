@@ -18,6 +18,18 @@ internal sealed record Violation(Severity Severity, string Problem, string Advic
     /// <inheritdoc cref="Finding.NextStep"/>
     public string NextStep { get; init; } = "";
 
+    /// <inheritdoc cref="Finding.Brief"/>
+    public string Brief { get; init; } = "";
+
+    /// <inheritdoc cref="Finding.Essential"/>
+    public string Essential { get; init; } = "";
+
+    /// <inheritdoc cref="Finding.GroupProblem"/>
+    public string GroupProblem { get; init; } = "";
+
+    /// <inheritdoc cref="Finding.GroupStep"/>
+    public string GroupStep { get; init; } = "";
+
     /// <inheritdoc cref="Finding.HasCommonCause"/>
     public bool HasCommonCause { get; init; }
 }

@@ -71,5 +71,12 @@ internal static class HealthDescription
         Advice = finding.Advice,
         NextStep = finding.NextStep,
         HasCommonCause = finding.HasCommonCause,
+        Summary = new SummaryParts
+        {
+            Brief = finding.Brief,
+            Essential = finding.Essential,
+            GroupProblem = finding.GroupProblem,
+            GroupStep = finding.GroupStep,
+        },
     };
 }

@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 using Decision = Vectron.PlacementDriver.Protocol.Admin.V1.Decision;
 using SchedulingPause = Vectron.PlacementDriver.Protocol.Admin.V1.SchedulingPause;
 
@@ -119,7 +120,7 @@ internal static class OperationsResponses
     {
         // The check "copies" finds the replicas that might lack vectors.
         var copyProblems = health.Findings
-            .Where(finding => finding.CheckName == "copies")
+            .Where(finding => finding.CheckName == Checks.Copies.Name)
             .Select(finding => finding.Problem);
         var response = new GetSchedulingResponse { DoubtfulCopies = string.Join("; ", copyProblems) };
         response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));

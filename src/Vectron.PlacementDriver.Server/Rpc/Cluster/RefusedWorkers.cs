@@ -22,7 +22,7 @@ internal static class RefusedWorkers
 
     private static void RelateOtherRefusals(GetClusterStatusResponse status, PlacementSnapshot snapshot)
     {
-        if (status.Health.NodeFindings.FirstOrDefault(each => each.Check == RefusedClientChecker.Name) is { } finding)
+        if (status.Health.NodeFindings.FirstOrDefault(each => each.Is(Checks.ClientRefused)) is { } finding)
         {
             var addresses = RefusedClientChecker.FindRefusals(status)
                 .Select(refusal => refusal.WorkerRaftAddress)
@@ -54,7 +54,7 @@ internal static class RefusedWorkers
             NameSilencedWorkers(finding, [.. silenced.Select(each => each.Key)]);
         }
 
-        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "worker-down"))
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Is(Checks.WorkerDown)))
         {
             if (finding.WorkerIds is [var workerId] && refusalsByWorker.TryGetValue(workerId, out var refusal))
             {
@@ -65,7 +65,7 @@ internal static class RefusedWorkers
             }
         }
 
-        foreach (var finding in status.Health.Findings.Where(finding => finding.Check == "common-cause"))
+        foreach (var finding in status.Health.Findings.Where(finding => finding.Is(Checks.CommonCause)))
         {
             // A large group lists only its first workers, so any refused worker may belong to it.
             var omitsWorkers = finding.Count > finding.WorkerIds.Count;

@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports shards that would lose their majority if one more replica failed.</summary>
 internal sealed class AtRiskChecker : ShardChecker
 {
-    public override string Name => "shards-at-risk";
+    public override CheckDefinition Definition => Checks.ShardsAtRisk;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -9,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class BasicWorkerChecker : ClusterChecker
 {
-    public override string Name => "basic-workers";
+    public override CheckDefinition Definition => Checks.BasicWorkers;
 
     public override bool CanBlockMoves => true;
 

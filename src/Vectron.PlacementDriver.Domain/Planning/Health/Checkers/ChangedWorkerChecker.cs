@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -10,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class ChangedWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-changed";
+    public override CheckDefinition Definition => Checks.WorkerChanged;
 
     public override bool CanBlockMoves => true;
 

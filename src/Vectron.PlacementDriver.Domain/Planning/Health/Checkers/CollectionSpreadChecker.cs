@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -21,7 +22,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
     // The search for an emptier worker gives up after this many pairs of a worker and a shard.
     private const int MaxPairsToTry = 1_000;
 
-    public override string Name => "collection-spread";
+    public override CheckDefinition Definition => Checks.CollectionSpread;
 
     /// <summary>Finds the lopsided collections, each with its fullest worker and a worker that could take a replica.</summary>
     public static IEnumerable<(Collection Collection, Worker Fullest, Worker Emptier)> FindLopsided(

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports what several silent workers share, because that has probably failed, and not their disks.</summary>
 internal sealed class CommonCauseChecker : ClusterChecker
 {
-    public override string Name => "common-cause";
+    public override CheckDefinition Definition => Checks.CommonCause;
 
     public override bool DegradesCluster => true;
 

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ internal sealed class CrowdedWorkerChecker : ClusterChecker
     // An idle replica costs Vectron's worker about a thousandth of a core, so these take a quarter of it.
     private const int ReplicasPerCore = 250;
 
-    public override string Name => "worker-crowded";
+    public override CheckDefinition Definition => Checks.WorkerCrowded;
 
     /// <summary>Returns one warning about all crowded workers among the given ones; null if there are none.</summary>
     public static Violation? Check(HealthContext context, IEnumerable<Worker> workers)

@@ -2,13 +2,14 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports replicas that lack something which another one holds, where the scrub could not tell which one is wrong.</summary>
 internal sealed class DifferingCopyChecker : ShardChecker
 {
-    public override string Name => "copies-differ";
+    public override CheckDefinition Definition => Checks.CopiesDiffer;
 
     public override bool DegradesCluster => true;
 

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -19,7 +20,7 @@ internal sealed class DiskChecker : WorkerChecker
 {
     private const int CriticalMilliPercent = 95_000;
 
-    public override string Name => "worker-disk-full";
+    public override CheckDefinition Definition => Checks.WorkerDiskFull;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 

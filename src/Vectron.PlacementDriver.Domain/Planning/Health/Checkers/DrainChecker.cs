@@ -6,15 +6,14 @@ using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves replicas off draining workers. Each replica leaves after its replacement has caught up.</summary>
 internal sealed class DrainChecker : WorkerChecker
 {
-    public const string CheckName = "worker-draining";
-
-    public override string Name => CheckName;
+    public override CheckDefinition Definition => Checks.WorkerDraining;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 

@@ -1,13 +1,14 @@
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers whose drain has finished.</summary>
 internal sealed class DrainedWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-drained";
+    public override CheckDefinition Definition => Checks.WorkerDrained;
 
     public override Violation? Check(HealthContext context, Worker worker)
     {

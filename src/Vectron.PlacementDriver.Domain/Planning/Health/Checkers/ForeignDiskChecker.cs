@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class ForeignDiskChecker : WorkerChecker
 {
-    public override string Name => "worker-disk";
+    public override CheckDefinition Definition => Checks.WorkerDisk;
 
     public override bool DegradesCluster => true;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports a frozen cluster. Nothing else can be fixed until the freeze ends.</summary>
 internal sealed class FreezeChecker : ClusterChecker
 {
-    public override string Name => "frozen";
+    public override CheckDefinition Definition => Checks.Frozen;
 
     public override bool DegradesCluster => true;
 

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ internal sealed class HostSpreadChecker : ShardChecker
 {
     private const int HostsToSurviveFailure = 3;
 
-    public override string Name => "host-spread";
+    public override CheckDefinition Definition => Checks.HostSpread;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {

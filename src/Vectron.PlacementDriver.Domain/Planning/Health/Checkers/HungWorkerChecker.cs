@@ -3,13 +3,14 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers that send heartbeats but do not serve their replicas.</summary>
 internal sealed class HungWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-hung";
+    public override CheckDefinition Definition => Checks.WorkerHung;
 
     public override bool DegradesCluster => true;
 

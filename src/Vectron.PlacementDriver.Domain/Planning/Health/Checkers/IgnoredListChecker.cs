@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -13,7 +14,7 @@ internal sealed class IgnoredListChecker : WorkerChecker
 {
     private const long ReportAfterMs = 120_000;
 
-    public override string Name => "worker-ignores-lists";
+    public override CheckDefinition Definition => Checks.WorkerIgnoresLists;
 
     public override bool DegradesCluster => true;
 

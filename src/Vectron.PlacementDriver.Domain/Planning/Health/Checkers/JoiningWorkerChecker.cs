@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers that have registered but do not send heartbeats yet.</summary>
 internal sealed class JoiningWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-joining";
+    public override CheckDefinition Definition => Checks.WorkerJoining;
 
     public override bool DegradesCluster => true;
 

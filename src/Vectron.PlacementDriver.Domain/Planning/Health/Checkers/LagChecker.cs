@@ -3,13 +3,14 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers whose replicas are far behind their groups. See <see cref="LagAdvice"/>.</summary>
 internal sealed class LagChecker : WorkerChecker
 {
-    public override string Name => "replicas-behind";
+    public override CheckDefinition Definition => Checks.ReplicasBehind;
 
     public override Violation? Check(HealthContext context, Worker worker)
     {

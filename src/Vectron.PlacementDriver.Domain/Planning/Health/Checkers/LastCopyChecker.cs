@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -7,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class LastCopyChecker : ShardChecker
 {
-    public override string Name => "last-copy";
+    public override CheckDefinition Definition => Checks.LastCopy;
 
     public override bool DegradesCluster => true;
 

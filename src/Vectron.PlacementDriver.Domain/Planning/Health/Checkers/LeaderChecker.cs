@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports shards without a serving leader.</summary>
 internal sealed class LeaderChecker : ShardChecker
 {
-    public override string Name => "shards-leaderless";
+    public override CheckDefinition Definition => Checks.ShardsLeaderless;
 
     public override bool DegradesCluster => true;
 

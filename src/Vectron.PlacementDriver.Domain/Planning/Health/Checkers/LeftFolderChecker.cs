@@ -1,13 +1,14 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports the folders that a worker keeps because it was away when their collection was deleted.</summary>
 internal sealed class LeftFolderChecker : WorkerChecker
 {
-    public override string Name => "deleted-shard-folders";
+    public override CheckDefinition Definition => Checks.DeletedShardFolders;
 
     public override Violation? Check(HealthContext context, Worker worker)
     {

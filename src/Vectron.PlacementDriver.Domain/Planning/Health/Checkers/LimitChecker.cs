@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class LimitChecker : ClusterChecker
 {
-    public override string Name => LimitUse.CheckName;
+    public override CheckDefinition Definition => Checks.Limits;
 
     /// <summary>Measures the use of each limit.</summary>
     public static ImmutableArray<LimitUse> Measure(HealthContext context)

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Assignments;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers whose assignment lists are larger than the workers' gRPC clients accept.</summary>
 internal sealed class ListSizeChecker : ClusterChecker
 {
-    public override string Name => "list-too-long";
+    public override CheckDefinition Definition => Checks.ListTooLong;
 
     public override bool DegradesCluster => true;
 

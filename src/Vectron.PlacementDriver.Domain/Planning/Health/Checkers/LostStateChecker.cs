@@ -1,13 +1,14 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports a new cluster that seems to have taken the place of a lost state.</summary>
 internal sealed class LostStateChecker : ClusterChecker
 {
-    public override string Name => "lost-state";
+    public override CheckDefinition Definition => Checks.LostState;
 
     public override IEnumerable<Violation> Check(HealthContext context) =>
         FindViolation(context.Snapshot) is { } violation ? [violation] : [];

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <remarks>This includes shards without any live replica, whose health is <see cref="ShardHealth.None"/>.</remarks>
 internal sealed class MajorityChecker : ShardChecker
 {
-    public override string Name => "shards-no-majority";
+    public override CheckDefinition Definition => Checks.ShardsNoMajority;
 
     public override bool DegradesCluster => true;
 

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -24,7 +25,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         + "lost. Run 'vectron-pd scrub --all', which says what to do if they should exist, and if they were deleted. "
         + "Repair as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
-    public override string Name => "copies-marked";
+    public override CheckDefinition Definition => Checks.CopiesMarked;
 
     public override bool DegradesCluster => true;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports that balancing waits for new workers. See <see cref="NewcomerWait"/>.</summary>
 internal sealed class NewcomerChecker : ClusterChecker
 {
-    public override string Name => "balancing-waits";
+    public override CheckDefinition Definition => Checks.BalancingWaits;
 
     public override bool CanBlockMoves => true;
 

@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers that have seen a newer state than the driver's.</summary>
 internal sealed class NewerStateChecker : WorkerChecker
 {
-    public override string Name => "worker-later";
+    public override CheckDefinition Definition => Checks.WorkerLater;
 
     public override bool DegradesCluster => true;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports replicas that run but keep naming no leader, unless their shard counts as leaderless.</summary>
 internal sealed class OutsiderChecker : ShardChecker
 {
-    public override string Name => "replicas-outside-group";
+    public override CheckDefinition Definition => Checks.ReplicasOutsideGroup;
 
     public override bool DegradesCluster => true;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports shards that can lose vectors unnoticed, and have had no clean scrub for two days.</summary>
 internal sealed class OverdueScrubChecker : ShardChecker
 {
-    public override string Name => "scrub-overdue";
+    public override CheckDefinition Definition => Checks.ScrubOverdue;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports paused scheduling, because operators can easily forget to resume it.</summary>
 internal sealed class PauseChecker : ClusterChecker
 {
-    public override string Name => "paused";
+    public override CheckDefinition Definition => Checks.Paused;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

@@ -4,13 +4,14 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves replicas off workers that do not satisfy the collection's placement rules.</summary>
 internal sealed class PlacementRuleChecker : ShardChecker
 {
-    public override string Name => "collection-rules";
+    public override CheckDefinition Definition => Checks.CollectionRules;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports replicas whose searches miss many of the vectors that they hold, according to a scrub.</summary>
 internal sealed class PoorIndexChecker : ShardChecker
 {
-    public override string Name => "index-poor";
+    public override CheckDefinition Definition => Checks.IndexPoor;
 
     public override bool DegradesCluster => true;
 

@@ -4,13 +4,14 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves a replica to another rack if it shares a rack with other replicas of its shard.</summary>
 internal sealed class RackSpreadChecker : SpreadChecker
 {
-    public override string Name => "rack-spread";
+    public override CheckDefinition Definition => Checks.RackSpread;
 
     protected override bool IsEmptierRackEnough => true;
 

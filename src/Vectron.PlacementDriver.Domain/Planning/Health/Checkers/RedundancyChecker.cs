@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -14,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class RedundancyChecker : ShardChecker
 {
-    public override string Name => "shards-under-replicated";
+    public override CheckDefinition Definition => Checks.ShardsUnderReplicated;
 
     public override bool DegradesCluster => true;
 

@@ -1,12 +1,13 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports the <see cref="RemovedReplicas"/>, which can never rejoin their groups.</summary>
 internal sealed class RemovedReplicaChecker : ShardChecker
 {
-    public override string Name => "replicas-removed";
+    public override CheckDefinition Definition => Checks.ReplicasRemoved;
 
     public override bool DegradesCluster => true;
 

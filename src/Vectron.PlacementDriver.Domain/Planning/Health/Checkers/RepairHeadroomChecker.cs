@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Warns if there are exactly as many healthy workers as replicas per shard, which leaves none for a repair.</summary>
 internal sealed class RepairHeadroomChecker : ClusterChecker
 {
-    public override string Name => "room";
+    public override CheckDefinition Definition => Checks.Room;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

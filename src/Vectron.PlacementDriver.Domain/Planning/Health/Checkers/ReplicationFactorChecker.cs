@@ -1,13 +1,14 @@
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports a cluster with fewer healthy workers than the replication factor.</summary>
 internal sealed class ReplicationFactorChecker : ClusterChecker
 {
-    public override string Name => "replication-factor";
+    public override CheckDefinition Definition => Checks.ReplicationFactor;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -10,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class RestrictiveRuleChecker : ClusterChecker
 {
-    public override string Name => "rule-too-narrow";
+    public override CheckDefinition Definition => Checks.RuleTooNarrow;
 
     public override bool DegradesCluster => true;
 

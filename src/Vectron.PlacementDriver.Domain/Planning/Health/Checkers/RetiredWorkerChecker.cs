@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -9,7 +10,7 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
     private const string RepairAdvice = "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, "
         + "stop this worker, empty its data directory and start it: it gets a new id and can take the replicas";
 
-    public override string Name => "worker-retired";
+    public override CheckDefinition Definition => Checks.WorkerRetired;
 
     public override bool DegradesCluster => true;
 

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class ScrubDueChecker : ShardChecker
 {
-    public override string Name => "scrub-due";
+    public override CheckDefinition Definition => Checks.ScrubDue;
 
     /// <summary>
     /// Returns a sentence to append to the advice to scrub if the feature level is too low to record scrubs; otherwise

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class SearchOnlyChecker : WorkerChecker
 {
-    public override string Name => "search-only";
+    public override CheckDefinition Definition => Checks.SearchOnly;
 
     public override Violation? Check(HealthContext context, Worker worker)
     {

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -10,7 +11,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 {
     private const string Connection = "its proxy, its certificate and its network to the driver";
 
-    public override string Name => "worker-down";
+    public override CheckDefinition Definition => Checks.WorkerDown;
 
     public override bool DegradesCluster => true;
 

@@ -2,13 +2,14 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers that stalled moves are waiting for. See <see cref="StalledMoves"/>.</summary>
 internal sealed class SlowWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-slow";
+    public override CheckDefinition Definition => Checks.WorkerSlow;
 
     public override bool CanBlockMoves => true;
 

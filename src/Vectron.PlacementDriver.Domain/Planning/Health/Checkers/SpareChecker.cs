@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class SpareChecker : ShardChecker
 {
-    public override string Name => "no-spare";
+    public override CheckDefinition Definition => Checks.NoSpare;
 
     public override bool CanBlockMoves => true;
 

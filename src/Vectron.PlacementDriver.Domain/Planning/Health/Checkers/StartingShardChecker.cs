@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports the shards of a new collection that have not elected their first leader yet. That is no outage.</summary>
 internal sealed class StartingShardChecker : ShardChecker
 {
-    public override string Name => "shards-starting";
+    public override CheckDefinition Definition => Checks.ShardsStarting;
 
     /// <summary>Whether a shard is still within the time that it normally needs to elect its first leader.</summary>
     public static bool IsStarting(PlacementSnapshot snapshot, in ShardTally tally) =>

@@ -6,13 +6,14 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Finds shards with more replicas than their replication factor, and plans to remove the extras.</summary>
 internal sealed class SurplusChecker : ShardChecker
 {
-    public override string Name => "shards-over-replicated";
+    public override CheckDefinition Definition => Checks.ShardsOverReplicated;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 

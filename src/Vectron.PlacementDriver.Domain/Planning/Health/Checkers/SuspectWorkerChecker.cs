@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -7,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <remarks>The cluster stays healthy, because every restart of a proxy makes its workers suspect briefly.</remarks>
 internal sealed class SuspectWorkerChecker : ClusterChecker
 {
-    public override string Name => "worker-suspect";
+    public override CheckDefinition Definition => Checks.WorkerSuspect;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

@@ -1,9 +1,11 @@
+using Vectron.PlacementDriver.Shared.Health;
+
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Warns if <c>trust_replicas</c> is on, because complete copies are then not protected from removal.</summary>
 internal sealed class TrustReplicasChecker : ClusterChecker
 {
-    public override string Name => "trust-replicas";
+    public override CheckDefinition Definition => Checks.TrustReplicas;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -10,7 +11,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
 {
     private const int MaxSuggestions = 10;
 
-    public override string Name => "rule-unknown-name";
+    public override CheckDefinition Definition => Checks.RuleUnknownName;
 
     /// <summary>Describes each unknown zone or capability in the given rules.</summary>
     public static IEnumerable<string> DescribeUnknownNames(

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class UnprovenCopyChecker : ShardChecker
 {
-    public override string Name => "copies-unproven";
+    public override CheckDefinition Definition => Checks.CopiesUnproven;
 
     public override bool CanBlockMoves => true;
 

@@ -2,13 +2,14 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports workers that keep restarting. See <see cref="WorkerRestartHistory"/>.</summary>
 internal sealed class UnsteadyWorkerChecker : WorkerChecker
 {
-    public override string Name => "worker-unsteady";
+    public override CheckDefinition Definition => Checks.WorkerUnsteady;
 
     public override bool CanBlockMoves => true;
 

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -14,7 +15,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
 {
     private const int SmallZoneRatio = 3;
 
-    public override string Name => "zone-layout";
+    public override CheckDefinition Definition => Checks.ZoneLayout;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

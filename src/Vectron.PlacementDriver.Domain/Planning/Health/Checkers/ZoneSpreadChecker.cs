@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
@@ -12,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class ZoneSpreadChecker : SpreadChecker
 {
-    public override string Name => "zone-spread";
+    public override CheckDefinition Definition => Checks.ZoneSpread;
 
     // A replica must move to a less crowded zone.
     protected override bool IsEmptierRackEnough => false;
