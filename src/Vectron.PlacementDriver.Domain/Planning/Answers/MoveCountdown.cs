@@ -10,23 +10,25 @@ internal static class MoveCountdown
     private const long MinShownMs = 1_000;
 
     /// <summary>Formats the time until a move can start. A recent election may delay it beyond its due time.</summary>
-    public static string FormatTimeUntilStart(PlacementSnapshot snapshot, long dueUnixMs)
-    {
-        // A new leader of the driver starts no move until it has had time to notice silent workers.
-        var startUnixMs = NotBeforeElectionPlus(snapshot.Settings.UnhealthyAfterMs, snapshot, dueUnixMs);
-        var remainingMs = startUnixMs - snapshot.ClockUnixMs;
-        return Wording.FormatDuration(Math.Max(remainingMs, MinShownMs));
-    }
+    public static string FormatTimeUntilStart(PlacementSnapshot snapshot, long dueUnixMs) =>
+        Wording.FormatDuration(GetMsUntilStart(snapshot, dueUnixMs));
 
     /// <summary>Says when a worker's missing replica will be replaced. In the sentence, "it" is the worker.</summary>
     public static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var countsAsDeadUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
+        var replica = snapshot.GetReplica(shard, worker);
+        var countsAsDeadUnixMs = replica.DeathDeadlineUnixMs;
 
         // A silent worker must first be marked down, and a new leader counts the silence only from its election.
         var dueUnixMs = worker.IsServing
             ? countsAsDeadUnixMs
             : NotBeforeElectionPlus(snapshot.Settings.EffectiveDownAfterMs, snapshot, countsAsDeadUnixMs);
+
+        if (KeepsRestarting(replica, worker) && replica.LatestDeathUnixMs > dueUnixMs)
+        {
+            var limit = Wording.FormatTimeLimit(GetMsUntilStart(snapshot, replica.LatestDeathUnixMs));
+            return $"Unless it runs the shard again, repair starts in {limit} at the latest.";
+        }
 
         var isOverdue = dueUnixMs <= snapshot.ClockUnixMs;
         if (isOverdue)
@@ -46,6 +48,18 @@ internal static class MoveCountdown
         // A replica does not count as dead before its worker's maintenance ends.
         var waitsForMaintenance = dueUnixMs == worker.MaintenanceUntilUnixMs;
         return waitsForMaintenance ? $"{countdown}, when its maintenance ends." : $"{countdown}.";
+    }
+
+    // Each restart of such a worker would put off an ordinary countdown.
+    private static bool KeepsRestarting(in Replica replica, Worker worker) =>
+        replica.IsStopped
+        && (worker.RegisteredUnixMs > replica.StoppedSinceUnixMs || worker.IsUnstableAt(replica.State.ClockUnixMs));
+
+    private static long GetMsUntilStart(PlacementSnapshot snapshot, long dueUnixMs)
+    {
+        // A new leader of the driver starts no move until it has had time to notice silent workers.
+        var startUnixMs = NotBeforeElectionPlus(snapshot.Settings.UnhealthyAfterMs, snapshot, dueUnixMs);
+        return Math.Max(startUnixMs - snapshot.ClockUnixMs, MinShownMs);
     }
 
     // Returns the given time, or the end of a wait that began with the last election, whichever is later.

@@ -81,6 +81,14 @@ internal static class Wording
         _ => InvariantText.Of($"{ms / SecondMs} s"),
     };
 
+    /// <summary>Like <see cref="FormatDuration"/>, but rounds up, so that the limit holds.</summary>
+    public static string FormatTimeLimit(long ms) => ms switch
+    {
+        > 2 * HourMs => FormatDuration(ms + HourMs - 1),
+        > 2 * MinuteMs => FormatDuration(ms + MinuteMs - 1),
+        _ => FormatDuration(ms + SecondMs - 1),
+    };
+
     private static string FormatIdList(string noun, IReadOnlyCollection<ulong> ids) => ids.Count switch
     {
         0 => $"no {noun}",

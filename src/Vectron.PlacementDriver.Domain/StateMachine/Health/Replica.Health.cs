@@ -69,6 +69,14 @@ public readonly partial struct Replica
         }
     }
 
+    /// <summary>When a stopped replica will count as dead, however often its worker restarts.</summary>
+    /// <remarks>
+    /// Restarts delay the deadline up to twice the down timeout, and only a heartbeat shows that it has passed. A
+    /// worker that falls silent just before then must still be marked down.
+    /// </remarks>
+    internal long LatestDeathUnixMs =>
+        StoppedSinceUnixMs + (2 * State.Settings.DownAfterMs) + State.Settings.EffectiveDownAfterMs;
+
     /// <summary>
     /// Like <see cref="Health"/>, but assumes that a replica runs if it claims to lead, or if its shard is so new that
     /// no leader was ever reported. Routes and reports may rely on that. Membership changes may not.
