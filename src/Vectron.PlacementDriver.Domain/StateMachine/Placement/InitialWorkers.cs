@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Chooses the workers among which new shards are placed. If too few workers are available, workers that are suspect or
-/// in maintenance fill the gap, because a replica that is added later may never get the vectors.
+/// Chooses the workers among which new shards are placed. If too few workers are available, workers that are suspect, are
+/// in maintenance or have hung replicas fill the gap, because a replica that is added later may never get the vectors.
 /// </summary>
 internal static class InitialWorkers
 {
@@ -51,21 +51,28 @@ internal static class InitialWorkers
         IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules)
     {
         var suspects = eligible.Where(worker => worker.IsSuspect);
-        var inMaintenance = rules.Filter(FindInMaintenance(state));
-        return [.. suspects, .. inMaintenance];
+        var recovering = rules.Filter(FindRecovering(state));
+        return [.. suspects, .. recovering];
     }
 
-    // The workers that would be eligible if their maintenance were over.
-    private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
+    // The workers that would be eligible if their maintenance were over, and none of their replicas hung. Replicas that
+    // can elect no leader may count as hung, although their worker can start other shards.
+    private static ImmutableArray<Worker> FindRecovering(IPlacementState state)
     {
         var context = new PlacementContext(state);
-        var inMaintenance = state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false });
-        return [.. inMaintenance.Where(IsEligibleAfterwards)];
+        var acceptsHungReplicas = state.FeatureLevel >= FeatureLevels.ImpairedFallbacks;
+        var excluded = state.AllWorkers.Where(worker => worker.IsInMaintenance || worker.HasHungReplicas);
+        return [.. excluded.Where(worker => !worker.IsDown && IsEligibleAfterwards(worker))];
 
         bool IsEligibleAfterwards(Worker worker)
         {
-            var returned = worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready };
-            return DeciderChain.EvaluateWorker(new PlacementRequest(context, returned)) == Verdict.Yes;
+            var recovered = acceptsHungReplicas ? worker with { HungShards = null } : worker;
+            if (worker.IsInMaintenance)
+            {
+                recovered = recovered with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready };
+            }
+
+            return DeciderChain.EvaluateWorker(new PlacementRequest(context, recovered)) == Verdict.Yes;
         }
     }
 
@@ -86,12 +93,13 @@ internal static class InitialWorkers
         return chosen;
     }
 
-    // The best fallback is in maintenance but still serving, so it can start the shards. Next comes any other worker in
-    // maintenance, which is expected back. Last comes a suspect worker, which may have crashed.
+    // The best fallback is still serving, so it can start the shards, and has no hung replicas. Next comes a silent
+    // worker in maintenance, which is expected back. Last comes a suspect worker, which may have crashed.
     private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, LocationComparer byZone)
     {
         return fallbacks
             .OrderByDescending(CanStart)
+            .ThenBy(worker => worker.HasHungReplicas)
             .ThenByDescending(worker => worker.IsInMaintenance)
             .ThenBy(CountChosenInSameZone)
             .ThenBy(worker => worker.Shards.Count)

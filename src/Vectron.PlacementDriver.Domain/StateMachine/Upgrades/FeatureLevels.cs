@@ -245,6 +245,12 @@ public static class FeatureLevels
     /// <summary>A snapshot counts as full only if the leader that sends it reports an applied index.</summary>
     internal const int IndexedSnapshots = 10;
 
+    /// <summary>The state records that a worker with written replicas has stopped announcing <c>has_data</c>.</summary>
+    internal const int MissingData = 10;
+
+    /// <summary>Workers with hung replicas get a new shard if it would otherwise have too few replicas.</summary>
+    internal const int ImpairedFallbacks = 10;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = IndexedSnapshots;
 }

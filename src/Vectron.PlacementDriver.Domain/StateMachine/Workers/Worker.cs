@@ -235,6 +235,13 @@ public sealed partial record Worker
     public OutdatedEpoch? OutdatedEpoch { get; init; }
 
     /// <summary>
+    /// True from when a worker with written replicas stops announcing <see cref="WorkerCapability.HasData"/> until one
+    /// of its replicas names a leader; otherwise null. See <see cref="MissingData"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.MissingData)]
+    public bool? ReturnedWithoutData { get; init; }
+
+    /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
     [JsonIgnore]

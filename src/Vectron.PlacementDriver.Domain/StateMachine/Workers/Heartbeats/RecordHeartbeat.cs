@@ -169,6 +169,7 @@ public sealed record RecordHeartbeat(
             Suspected = null,
             Protocol = protocol,
             UnheardSinceMaintenance = null,
+            ReturnedWithoutData = MissingData.UpdateOnHeartbeat(before, this),
             LastReturn = WorkerRestartHistory.UpdateOnHeartbeat(draft, before),
             LastHeartbeatUnixMs = draft.ClockUnixMs,
             Load = Load.Clamp(),

@@ -137,6 +137,7 @@ public sealed record RegisterWorker(
             StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
             HungShards = null,
             WasScrubbed = null,
+            ReturnedWithoutData = MissingData.UpdateOnRegistration(draft, before, this),
             ShardLoads = [],
 
             // A restarted worker reports no applied log index until the next write, so its last indexes are kept.

@@ -12,9 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 /// has recovered.
 /// </summary>
 /// <remarks>
-/// Requests are routed to other replicas of these shards, and the worker gets no new replicas. Nothing is moved,
-/// because restarting the worker fixes the hang. If a hung replica misses more entries than its shard's Raft log
-/// retains, the worker's heartbeats show the lag, and the copy stops counting as proven (<c>CopyReason.Doubt</c>).
+/// Requests are routed to other replicas of these shards, and the worker gets no new replicas, unless a new shard would
+/// otherwise have too few. Nothing is moved, because restarting the worker fixes the hang. If a hung replica misses
+/// more entries than its shard's Raft log retains, the worker's heartbeats show the lag, and the copy stops counting as
+/// proven (<c>CopyReason.Doubt</c>).
 /// </remarks>
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {
