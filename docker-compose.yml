@@ -38,7 +38,7 @@ x-settings: &settings
   VECTRON_PD_RAFT_ADDR: 0.0.0.0:7001
   VECTRON_PD_HTTP_ADDR: 0.0.0.0:8001
   # Nodes refuse unencrypted traffic beyond loopback unless the network is declared trusted. Here the nodes use only the
-  # compose network, and their ports are published only on loopback. docs/secure-cluster.md shows how to turn TLS on.
+  # compose network, and their ports are published only on loopback. docs/getting-started.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
   # Keeps gateways going while the majority is lost: docs/connect.md.
   VECTRON_PD_STALE_ROUTES: 10m

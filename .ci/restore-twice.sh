@@ -1,6 +1,6 @@
 # Sourced by .ci/compose as its last part. Runs the Compose commands of docs/container-recovery.md twice on a new
 # cluster. The second restore finds the files of the first, and must not lose what was created in between.
-# Before it, TLS is turned on with the commands of docs/secure-cluster.md.
+# Before it, TLS is turned on with the commands of docs/getting-started.md.
 say "restored twice, with the manual's commands"
 $compose --profile demo --profile monitoring down --volumes --timeout 1 >"$work/down.log" 2>&1 ||
   fail "$(<"$work/down.log")"
@@ -61,10 +61,10 @@ worker_is_up() { in_container pd1 workers | grep ' up ' | grep -v suspect; }
 turn_tls_on() {
   say "TLS is turned on"
   follow installation.md 'docker run'
-  follow secure-cluster.md 'pd localhost'
-  follow tls-and-access.md '>> tls/tokens'
-  follow secure-cluster.md 'tls/scrub'
-  follow secure-cluster.md 'compose-tls.yml'
+  follow getting-started.md 'pd localhost'
+  follow secure-cluster.md '>> tls/tokens'
+  follow getting-started.md 'tls/scrub'
+  follow getting-started.md 'compose-tls.yml'
   vectron-pd certs create-worker worker-1.seed-1.simulated:7201 prometheus:9090
   metrics=(--cacert tls/ca.pem --cert tls/worker-prometheus_9090.pem https://localhost:8001/metrics)
 
@@ -80,8 +80,8 @@ turn_tls_on() {
     "$(image_of prom/prometheus)" --config.file=/tls/prometheus.yml
 
   rm tls/tokens
-  follow tls-and-access.md '>> tls/tokens'
-  follow secure-cluster.md 'tls/scrub'
+  follow secure-cluster.md '>> tls/tokens'
+  follow getting-started.md 'tls/scrub'
   for port in 8001 8002 8003; do
     until_true 60 "a new token opens the web page on port $port" curl --silent --fail --max-time 3 \
       --cacert tls/ca.pem --user "tom:$(<tls/tom.token)" "https://localhost:$port/ui/"

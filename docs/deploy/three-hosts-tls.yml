@@ -1,4 +1,4 @@
-# Turns TLS on for three-hosts.yml. Save it as compose.override.yml, and follow docs/secure-cluster.md.
+# Turns TLS on for three-hosts.yml. Save it as compose.override.yml, and follow docs/hosts.md.
 services:
   pd:
     environment:

@@ -7,7 +7,6 @@ public sealed class CodeBlockTests
     {
         ["needs Docker; .ci/compose starts and upgrades this cluster"] =
         [
-            ("README.md", "docker compose --profile demo up"),
             ("getting-started.md", "docker compose --profile demo up"),
             ("upgrading.md", "docker compose build"),
         ],
@@ -40,8 +39,6 @@ public sealed class CodeBlockTests
         ],
         ["needs Vectron's own programs"] =
         [
-            ("connect.md", "bin/worker"),
-            ("connect.md", "bin/apigateway"),
             ("first-vector.md", "bin/worker"),
             ("first-vector.md", "bin/apigateway"),
             ("first-vector.md", "/v1/collections"),
@@ -51,7 +48,7 @@ public sealed class CodeBlockTests
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),
-            ("installation.md", "sudo systemctl enable"),
+            ("secure-cluster.md", "sudo tar"),
             ("upgrading.md", "sudo systemctl stop"),
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =

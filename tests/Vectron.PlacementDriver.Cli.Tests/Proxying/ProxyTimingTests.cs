@@ -69,7 +69,7 @@ public sealed class ProxyTimingTests
     private static string GetDefault(string flag) =>
         File.ReadLines(Path.Combine(Repository.Root, "docs", "configuration.md"))
             .Single(line => line.StartsWith($"| `{flag}` |", StringComparison.Ordinal))
-            .Split('|')[4].Trim(' ', '`');
+            .Split('|')[3].Trim(' ', '`');
 
     private static string Write(ProxyClient client) => HaproxyConfig.Write(
         [new ProxyTarget(1, "10.0.0.1", 6001, 8001)], new("127.0.0.1:6000") { Client = client, TlsFiles = Files });

@@ -23,8 +23,11 @@ public sealed class ManualTests
         var setting = NodeSettings.Find(flag)!;
         var expectedDefault = setting.Default.Length == 0 ? "" : $"`{setting.Default}`";
 
-        ReadTableRows(ConfigurationPage).Should().ContainSingle(cells => cells[0] == $"`-{flag}`").Which.Take(4).Should().Equal(
-            $"`-{flag}`", $"`{setting.Variable}`", $"`{setting.Key}`", expectedDefault);
+        ReadTableRows(ConfigurationPage).Should().ContainSingle(cells => cells[0] == $"`-{flag}`")
+            .Which.Take(3).Should().Equal($"`-{flag}`", $"`{setting.Variable}`", expectedDefault);
+        setting.Key.Should().Be(
+            string.Concat(flag.Split('-').Select(word => char.ToUpperInvariant(word[0]) + word[1..])),
+            "the manual says that a key is the flag's name in Pascal case");
     }
 
     [Theory]

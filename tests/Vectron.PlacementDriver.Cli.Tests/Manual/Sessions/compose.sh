@@ -27,8 +27,4 @@ pd() {
 example roughly getting-started.md 'pd leader'
 await_ready pd2:8001
 
-example getting-started.md 'docker volume rm'
-example getting-started.md 'pd restore'
-sleep() { await pd freeze leave --dry-run; }
-example getting-started.md 'freeze leave'
 prints '^passed' example getting-started.md 'docker compose stop demo'

@@ -1,10 +1,6 @@
 # The first steps with one node, and what its data directory then holds.
-as=node example README.md 'PlacementDriver.Server' >>node.log &
-await_newest_level
-stop node
-
 as=node example getting-started.md 'dotnet run --project src/Vectron.PlacementDriver.Server' >>node.log &
-await_ready localhost:8001
+await_newest_level
 http_proxy=http://127.0.0.1:9 example getting-started.md 'Cli -c Release -- status'
 example command-line.md 'completion bash'
 
@@ -13,7 +9,6 @@ simulation=$!
 await_leaders simulator 32
 prints '^0 of 1000 local lookups differ' example api.md 'gateway localhost:6001'
 example getting-started.md 'alias vectron-pd'
-example connect.md 'route trial'
 stop simulator
 wait $simulation
 

@@ -1,56 +1,104 @@
-# Three hosts with TLS, three workers and a gateway behind real proxies: faults, a renewal, a new authority, and the way
-# back and forth. Each host is a directory that stands for its root, and has its own loopback address.
+# The guide from empty machines to a secure cluster, with real proxies. Then faults, a renewal, a new authority, the way
+# back and forth, and Compose. Each host is a directory that stands for its root, and has its own loopback address.
 needs haproxy openssl pgrep
 nodes=(pd1 pd2 pd3) workers=(w1 w2 w3) clients=(w1 w2 w3 edge)
 for n in 1 2 3; do echo "127.0.1.$n pd$n.example.com"; echo "127.0.2.$n w$n"; done >>"$SESSION/hosts"
 echo '127.0.2.4 edge' >>"$SESSION/hosts"
 for host in "${clients[@]}"; do mkdir -p "$host/etc/haproxy"; done
-mkdir "${nodes[@]}"
+for host in "${nodes[@]}"; do
+  mkdir -p "$host"/{etc/systemd/system,opt/vectron-placementdriver,var/lib/vectron-backups}
+  cp "$REPOSITORY"/src/Vectron.PlacementDriver.Server/Packaging/*.service "$host/opt/vectron-placementdriver"
+done
 install_program plain-client "$ASSEMBLIES/Vectron.PlacementDriver.Cli.Tests.dll"
 deploy=$REPOSITORY/docs/deploy
 without_tls=(--unset=VECTRON_PD_TLS_{CA,CERT,KEY})
+without_operator=("${without_tls[@]}" --unset=VECTRON_PD_ADDRESS)
+machine=$PWD
 
 # An election during the renewal would fail heartbeats, so a busy machine must not cause one.
 export VECTRON_PD_ELECTION_TIMEOUT_MIN=4s VECTRON_PD_ELECTION_TIMEOUT_MAX=6s
 
 step() { echo "--- $* ($SECONDS s)"; }
 
-# The session has only one user.
+# on HOST COMMAND...: runs a command in the host's directory.
+on() {
+  local host=$1 NODE=${1#pd} HOST=$1.example.com
+  cd "$host"
+  "${@:2}"
+  cd "$machine"
+}
+
+ssh() { on "${1%.example.com}" "${@:2}"; }
+
+# The session has only one user and one group, so it only records which groups exist.
 sudo() {
-  local words=("${@/#10001/0}")
-  "${words[@]/#\/etc/$host/etc}"
+  local words
+  case $1 in
+    groupadd) touch "${*: -1}.group" ;;
+    *)
+      [[ ! $* =~ -g\ ([a-z-]+) ]] || test -f "${BASH_REMATCH[1]}.group"
+      read -ra words < <(sed -E 's/ (-g [a-z-]+|-o 10001)//; s, /(etc|opt|var)/, \1/,g' <<<"$*")
+      "${words[@]}"
+      ;;
+  esac
 }
 
-# Prints the variables of a service on the host, from the deployment files. Those without a value come from .env.
-service_settings() {
-  local variables
-  variables=$(sed -n "/^  $1:/,/^$/p" "$host"/compose.yml $(find "$host" -maxdepth 1 -name compose.override.yml))
-  {
-    sed -nE 's/^ *(VECTRON_\w+): "(.*)"$/\1=\2/p' <<<"$variables"
-    sed -nE 's/^ *(VECTRON_\w+):$/^\1=/p' <<<"$variables" | grep -f - .env || true
-  } | sed -E "s/\\$\{NODE[^}]*\}/$NODE/; s/0\.0\.0\.0/$host.example.com/; s|=/|=$host/|"
-}
+# Turns the paths and the wildcard address of settings into those of the host.
+localize() { sed -E "s/0\.0\.0\.0/$host.example.com/; s,([= ])/(etc|var)/,\1$machine/$host/\2/,g"; }
 
-# Stands for "docker compose run scrub" on the host.
-as_scrubber() { env "${without_tls[@]}" --unset=VECTRON_PD_ADDRESS $(service_settings scrub) vectron-pd "$@"; }
+# unit_value UNIT KEY
+unit_value() { cat "$machine/$host/etc/systemd/system/$1.service"{,.d/*} | sed -n "s/^$2=-\?//p"; }
 
-# Starts the host's node. Like Compose, it restarts it only if its settings changed.
-docker() {
-  [[ $* == 'compose up --detach'* ]]
-  local settings
-  settings=$(service_settings pd)
-  if [ -f "$host.pid" ] && send 0 "$host" 2>/dev/null; then
-    [ "$settings" != "$(cat "$host.env")" ] || return 0
-    stop "$host"
-  fi
-  echo "$settings" >"$host.env"
-  as=$host env "${without_tls[@]}" $settings vectron-placementdriver -data-dir "$host/data" >>"$host.log" &
+unit_settings() { { unit_value "$1" Environment; cat "$machine/$host$(unit_value "$1" EnvironmentFile)"; } | localize; }
+
+# start_unit UNIT NAME: runs the unit's own command line with its settings.
+start_unit() {
+  local command
+  test -f "$machine/$host/$(unit_value "$1" SupplementaryGroups).group"
+  command=$(unit_value "$1" ExecStart | sed 's,^/opt/vectron-placementdriver/,,; s/ -log-format json//' | localize)
+  as=$machine/$2 env "${without_operator[@]}" $(unit_settings "$1") $command >>"$machine/$2.log" &
   disown
 }
 
-# Runs the host's HAProxy as its service does. On a busy machine, a healthy node may need seconds to answer a check.
 systemctl() {
-  [ "$*" = 'reload-or-restart haproxy' ]
+  case $* in
+    'enable --now vectron-placementdriver') start_unit "$3" "$host" ;;
+    'enable --now vectron-pd-scrub') start_unit "$3" scrubber ;;
+    'reload-or-restart haproxy') (cd "$machine" && reload_proxy) ;;
+    *) echo "no stand-in for: systemctl $*" >&2; return 1 ;;
+  esac
+}
+
+as_scrubber() { env "${without_operator[@]}" $(host=pd1 unit_settings vectron-pd-scrub) vectron-pd "$@"; }
+
+# Vectron's programs take the driver's address and their own from the guide's command lines.
+bin/worker() {
+  [[ $* =~ -pd-addrs\ 127.0.0.1:([0-9]+).*-raft-addr\ ([^ ]+):9191 ]]
+  start_client "$host" worker "$host:${BASH_REMATCH[1]}" "${BASH_REMATCH[2]}"
+}
+bin/apigateway() { start_client "$host" gateway "${PLACEMENT_DRIVER/127.0.0.1/$host}" docs; }
+
+# Prints the variables of a Compose service. Those without a value come from .env.
+service_settings() {
+  local variables
+  variables=$(sed -n "/^  $1:/,/^$/p" "$deploy"/three-hosts{,-tls}.yml)
+  {
+    sed -nE 's/^ *(VECTRON_\w+): "(.*)"$/\1=\2/p' <<<"$variables"
+    sed -nE 's/^ *(VECTRON_\w+):$/^\1=/p' <<<"$variables" | grep -f - .env || true
+  } | sed -E "s/\\$\{NODE[^}]*\}/$NODE/; s,=/backups,=backups," | localize
+}
+
+docker() {
+  [ "$*" = 'compose up --detach' ]
+  as=$machine/$host env "${without_operator[@]}" $(service_settings pd) \
+    vectron-placementdriver -data-dir var/lib/vectron-placementdriver >>"$machine/$host.log" &
+  disown
+}
+
+run_scrub_service() { env "${without_operator[@]}" $(service_settings scrub) vectron-pd "$@"; }
+
+# Runs the host's HAProxy as its service does. On a busy machine, a healthy node may need seconds to answer a check.
+reload_proxy() {
   sed -E "/^ *(user|group) haproxy/d; /^ *timeout check/d; s|/etc/haproxy|$PWD/$host&|g; s/bind 127\.0\.0\.1/bind $host/
     s/timeout connect .*/timeout connect 3s\n    timeout check 3s/" "$host/etc/haproxy/haproxy.cfg" >"$host.cfg"
   if [ -f "$host-proxy.pid" ]; then
@@ -62,18 +110,39 @@ systemctl() {
   fi
 }
 
-set_up_nodes() {
-  for host; do
-    echo "NODE=${host#pd}" >.env
-    example secure-cluster.md '/etc/vectron/node.pem'
+# copy_files HOST FILE...: gives the host only the files that the guide names for it.
+copy_files() {
+  rm -rf "$1/tls" && mkdir "$1/tls"
+  cp tls/ca.pem "${@:2}" "$1/tls"
+}
+
+install_node_files() {
+  for host in "${nodes[@]}"; do
+    copy_files "$host" tls/tokens "tls/node-${host#pd}.pem"
+    on "$host" example secure-cluster.md 'force vectron-node'
   done
 }
+
+install_scrubber_files() {
+  cp tls/operator-scrubber.pem pd1/tls
+  on pd1 example secure-cluster.md 'force vectron-scrub'
+}
+
+start_nodes() { for host; do start_unit vectron-placementdriver "$host"; done; }
+
+restart_nodes() {
+  for host in "${nodes[@]}"; do stop "$host"; done
+  start_nodes "${nodes[@]}"
+}
+
+write_settings() { for host in "${nodes[@]}"; do on "$host" example secure-cluster.md 'VECTRON_PD_NODE_ID'; done; }
 
 set_up_proxies() {
   for host in "${workers[@]}"; do cp worker.cfg "$host/etc/haproxy/haproxy.cfg"; done
   cp gateway.cfg edge/etc/haproxy/haproxy.cfg
   for host in "${clients[@]}"; do
-    FILE=$(cd tls && ls ./*-"$host".*pem) example secure-cluster.md 'reload-or-restart'
+    copy_files "$host" tls/*-"$host".*pem
+    on "$host" example secure-cluster.md 'reload-or-restart'
   done
 }
 
@@ -93,15 +162,12 @@ has_answer() { [ "$(wc -l <"$2.log")" -ge "$3" ] && prints "$1" tail -n 1 "$2.lo
 
 # start_client NAME ARGUMENT...
 start_client() {
-  touch "$1.log"
-  as=$1 plain-client "${@:2}" >>"$1.log" &
+  touch "$machine/$1.log"
+  as=$machine/$1 plain-client "${@:2}" >>"$machine/$1.log" &
   disown
 }
 
-count_announced_nodes() {
-  vectron-pd members --address pd1.example.com:6001 --ca tls/ca.pem --{cert,key}=tls/operator-anna.pem |
-    grep -c 'example.com:6001'
-}
+count_announced_nodes() { vectron-pd members | grep -c 'example.com:6001'; }
 
 count_sound_workers() { vectron-pd workers | grep ' up ' | grep -vc suspect; }
 
@@ -110,7 +176,8 @@ create_certificates() { example secure-cluster.md 'certs create-gateway' >/dev/n
 # Follows the manual after a change of the files in tls, and fails if any call has failed.
 hand_out_files() {
   for host in "${nodes[@]}"; do : >"$host.log"; done
-  set_up_nodes "${nodes[@]}"
+  install_node_files
+  install_scrubber_files
   for host in "${nodes[@]}"; do await grep 'New credentials are in use' "$host.log"; done
   await_answers ^fresh "${clients[@]}"
   set_up_proxies
@@ -125,24 +192,39 @@ http_status() {
     "https://$host.example.com:8001$1"
 }
 
-step 'from nothing'
+step 'the guide'
 create_certificates
-for host in "${nodes[@]}"; do
-  cp "$deploy/three-hosts.yml" "$host/compose.yml"
-  cp "$deploy/three-hosts-tls.yml" "$host/compose.override.yml"
-done
-set_up_nodes "${nodes[@]}"
+example secure-cluster.md '>> tls/tokens'
+write_settings >/dev/null
+install_node_files
+for host in "${nodes[@]}"; do on "$host" example secure-cluster.md 'enable --now vectron-placementdriver'; done
 await_nodes
-await env $(cat pd1.env) vectron-placementdriver healthcheck
+example secure-cluster.md 'export VECTRON_PD_ADDRESS'
 await prints '^3$' count_announced_nodes
-for host in "${nodes[@]}"; do as_scrubber backup - >/dev/null; done
 write_proxy_files
 set_up_proxies
-for host in "${workers[@]}"; do start_client "$host" worker "$host:6000" "$host.example.com"; done
+for host in "${workers[@]}"; do on "$host" example secure-cluster.md 'bin/worker'; done
 await_answers ^fresh "${workers[@]}"
 vectron-pd collections create docs --dimension 4
-start_client edge gateway edge:6000 docs
+echo secret >edge/jwt-secret
+on edge example secure-cluster.md 'bin/apigateway'
 await_answers ^fresh edge
+example secure-cluster.md 'route trial'
+
+install_scrubber_files
+on pd1 example secure-cluster.md 'enable --now vectron-pd-scrub'
+await grep -i 'scrub' scrubber.log
+as_scrubber backup - >/dev/null
+
+for host in "${nodes[@]}"; do await prints "node-${host#pd}-index.*jsonl$" ls "$host/var/lib/vectron-backups"; done
+example secure-cluster.md 'backup list'
+for n in 1 2 3; do vectron-pd backup check "$(ls backups/*-node-$n-*.jsonl | head -n 1)"; done
+
+prints 200 http_status /ui/ --user "any:$(cat tls/tom.token)"
+prints 401 http_status /ui/ --user any:wrong
+prints 200 http_status /metrics --cert tls/worker-prometheus_9090.pem
+stop scrubber
+cat scrubber.log
 
 step 'a proxy gives its own identity, and no other'
 start_client impostor worker w1:6000 w2.example.com
@@ -152,20 +234,20 @@ stop impostor KILL
 step 'a renewal of every certificate fails no call'
 for client in "${clients[@]}"; do : >"$client.log"; done
 cp -r tls old-tls
-example secure-cluster.md 'certs renew' >/dev/null
+example tls-and-access.md 'certs renew' >/dev/null
 for file in tls/*-*.pem; do [ "$(cat "$file")" != "$(cat "old-$file")" ]; done
 hand_out_files
 
 step 'a new authority fails no call, and shuts out the old certificates'
-example secure-cluster.md 'create-ca --dir' >/dev/null
+example tls-and-access.md 'create-ca --dir' >/dev/null
 hand_out_files
-example secure-cluster.md 'mv tls/next/ca.key'
+example tls-and-access.md 'mv tls/next/ca.key'
 vectron-pd() { [ "$2" = create-ca ] || command vectron-pd "$@" --overwrite; }
 create_certificates
 unset -f vectron-pd
 hand_out_files
 for host in "${nodes[@]}"; do await prints 200 http_status /metrics --cert old-tls/operator-anna.pem; done
-example secure-cluster.md 'rm -r tls/next' >/dev/null
+example tls-and-access.md 'rm -r tls/next' >/dev/null
 hand_out_files
 for host in "${nodes[@]}"; do
   await prints 401 http_status /metrics --cert old-tls/operator-anna.pem
@@ -184,22 +266,14 @@ stop pd1 KILL
 stop pd2 KILL
 await_answers '^stale w[123]' edge
 await_answers ^failed "${workers[@]}"
-set_up_nodes pd1 pd2
+start_nodes pd1 pd2
 await_nodes
 await_answers ^fresh "${clients[@]}"
 
-step 'a token opens the web page'
-example tls-and-access.md '>> tls/tokens'
-set_up_nodes pd3
-prints 401 http_status /ui/ --user "tom:$(cat tls/tom.token)"
-example secure-cluster.md 'VECTRON_PD_AUTH_TOKENS'
-await prints 200 http_status /ui/ --user "tom:$(cat tls/tom.token)"
-
 step 'back to plain text'
-rm pd?/compose.override.yml
-set_up_nodes "${nodes[@]}"
+sed -i '/_TLS_\|_AUTH_TOKENS/d; 1i VECTRON_PD_INSECURE=true' pd?/etc/vectron-placementdriver.env
+restart_nodes
 await_nodes
-as_scrubber members >/dev/null
 for role in worker gateway; do
   env "${without_tls[@]}" vectron-pd haproxy-config --for $role --user haproxy >$role.cfg
 done
@@ -211,13 +285,23 @@ step 'TLS for a running cluster'
 vectron-pd() { env "${without_tls[@]}" vectron-pd "$@"; }
 write_proxy_files
 unset -f vectron-pd
-for host in "${nodes[@]}"; do cp "$deploy/three-hosts-tls.yml" "$host/compose.override.yml"; done
-set_up_nodes "${nodes[@]}"
+write_settings >/dev/null
+restart_nodes
 set_up_proxies
 await_reloads
 await_nodes
 await_answers ^fresh "${clients[@]}"
 await prints ^pd vectron-pd leader
+
+step 'a node moves to Compose'
+stop pd3
+rm -r pd3/etc/vectron
+copy_files pd3 tls/{tokens,node-3.pem,operator-scrubber.pem}
+printf '%s\n' NODE=3 VECTRON_PD_AUTH_TOKENS=/etc/vectron/tokens >pd3/.env
+on pd3 example hosts.md '/etc/vectron/node.pem'
+await_nodes
+host=pd3 prints 200 http_status /ui/ --user "tom:$(cat tls/tom.token)"
+on pd3 run_scrub_service members
 
 # Silence makes a worker suspect only after 200 s here, which is longer than any wait. So the route changes only if the
 # node sees the worker's connection close, through the proxy.

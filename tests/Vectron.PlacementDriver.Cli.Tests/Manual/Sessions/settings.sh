@@ -9,7 +9,7 @@ await grep 'Check the settings' node.log
 grep -o 'Check the settings.*' node.log | shows configuration.md 'Check the settings'
 example configuration.md 'settings set'
 
-as=worker example workers.md 'worker localhost:6001' >>worker.log &
+as=worker example api.md 'worker localhost:6001' >>worker.log &
 await prints '1 up' vectron-pd status
 vectron-pd collections create docs --dimension 4 --replication-factor 1
 await grep 'now hosting: shard 1 of docs' worker.log

@@ -11,21 +11,20 @@ prints 'vectron://1/worker/workers-2\.workers\.default' vectron-pd certs list
 test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/deploy/sidecar-tls.yml | sed 's/$(POD)/workers-2/')"
 rm -r tls
 
-example secure-cluster.md 'pd localhost'
-example tls-and-access.md '>> tls/tokens'
+example getting-started.md 'pd localhost'
+example secure-cluster.md '>> tls/tokens'
 
-# The service's settings file, with the certificate of node 2. The node waits for the others.
-mkdir service && cp tls/node-2.pem service/node.pem && cp tls/ca.pem service
-cp service/node.pem service/node.key
-(set -a; example installation.md 'VECTRON_PD_NODE_ID=2'; example installation.md 'VECTRON_PD_TLS_CERT'; printenv) |
-  grep ^VECTRON_PD_ | grep -v INSECURE | sed 's|/etc/vectron|service|' >service.env
-as=service env $(cat service.env) vectron-placementdriver -auth-tokens tls/tokens >>service.log &
-await curl --silent --fail --cacert tls/ca.pem https://pd2:8001/healthz
-curl --silent --fail --cacert tls/ca.pem --user "tom:$(cat tls/tom.token)" https://pd2:8001/metrics >/dev/null
+# The service's settings for plain text. The node waits for the others.
+(
+  set -a
+  example installation.md 'VECTRON_PD_NODE_ID=2'
+  as=service vectron-placementdriver >>service.log &
+)
+await curl --silent --fail pd2:8001/healthz
 stop service KILL
 
-example secure-cluster.md 'tls/scrub'
-example secure-cluster.md 'compose-tls.yml'
+example getting-started.md 'tls/scrub'
+example getting-started.md 'compose-tls.yml'
 await prints '"stateHash"' curl --silent --cacert tls/ca.pem --user "tom:$(cat tls/tom.token)" \
   https://localhost:8001/debug/state
 await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/tom.token
