@@ -46,6 +46,17 @@ public sealed class RandomScenarioTests
         Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed).WithHeartbeatEverySecond());
     }
 
+    [Fact]
+    public void Play_RunThatCrashes_NamesEachSeed()
+    {
+        var stepForNobody = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Kill, Workers = "99" };
+        var scenario = new Scenario { Workers = 3, Collections = 0, Steps = [stepForNobody] };
+
+        var play = () => Play(7, 8, seed => scenario with { Seed = seed });
+
+        play.Should().Throw<Exception>().WithMessage("*seed 7: *FormatException*seed 8: *FormatException*");
+    }
+
     private static void Play(int firstSeed, int lastSeed, WorkerKind kind) =>
         Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed, kind));
 
@@ -54,16 +65,41 @@ public sealed class RandomScenarioTests
         var failureMessages = new List<string>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
-            var (report, failures, state) = Play(createScenario(seed));
-            if (failures.Length > 0)
+            var scenario = createScenario(seed);
+            if (FindFailure(scenario) is { } failure)
             {
-                var kind = report.Scenario.Kind;
-                var history = string.Join('\n', state.History.Entries.TakeLast(MaxHistoryEntries).Select(entry => $"{entry.UnixMs} {entry.Text}"));
-                failureMessages.Add($"seed {seed}: {kind}: {string.Join("; ", failures)}\n{ScenarioReportFormatter.FormatDiagnostics(report)}\nThe driver's history:\n{history}");
+                failureMessages.Add($"seed {seed}: {scenario.Kind}: {failure}");
             }
         }
 
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
+    }
+
+    private static string? FindFailure(Scenario scenario)
+    {
+        try
+        {
+            var verdict = Play(scenario);
+            return verdict.Failures.Length == 0 ? null : DescribeFailure(verdict);
+        }
+        catch (Exception crash)
+        {
+            // A crash must name its seed too, and must not keep the other seeds from being played.
+            return $"{crash}\nScenario file to reproduce this run:\n{ScenarioFile.Serialize(scenario)}";
+        }
+    }
+
+    private static string DescribeFailure(ScenarioVerdict verdict)
+    {
+        var history = verdict.State.History.Entries.TakeLast(MaxHistoryEntries);
+        return string.Join(
+            '\n',
+            [
+                string.Join("; ", verdict.Failures),
+                ScenarioReportFormatter.FormatDiagnostics(verdict.Report),
+                "The driver's history:",
+                .. history.Select(entry => $"{entry.UnixMs} {entry.Text}"),
+            ]);
     }
 
     // Balancing may use up a shard's last spare worker, which blocks a later repair. Such a run passes if the driver

@@ -218,7 +218,7 @@ public sealed class VirtualDriver : IDisposable
             RebalanceRequest rebalance => GetCompletedResult(service.Rebalance(rebalance, context)),
             CreateCollectionRequest create => GetCompletedResult(service.CreateCollection(create, context)),
             DeleteCollectionRequest delete => GetCompletedResult(service.DeleteCollection(delete, context)),
-            GetCollectionStatusRequest status => ParseAndVerify(GetCompletedResult(service.GetCollectionStatus(status, context))),
+            GetCollectionStatusRequest status => GetCompletedResult(service.GetCollectionStatus(status, context)),
             GetWorkerRequest worker => GetCompletedResult(service.GetWorker(worker, context)),
             ListCollectionsRequest names => GetCompletedResult(service.ListCollections(names, context)),
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
@@ -233,7 +233,12 @@ public sealed class VirtualDriver : IDisposable
                 GetCompletedResult(nodeServices.GetRequiredService<ImportService>().ImportCluster(import, context)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };
-        return context.Status.StatusCode == StatusCode.OK ? response : throw new RpcException(context.Status);
+        if (context.Status.StatusCode != StatusCode.OK)
+        {
+            throw new RpcException(context.Status);
+        }
+
+        return response is GetCollectionStatusResponse cached ? ParseAndVerify(cached) : response;
     }
 
     private Server.Rpc.Workers.WorkerService CreateWorkerService() =>
