@@ -20,6 +20,7 @@ internal sealed class ServeCommand
         ["today"] = WorkerKind.Today,
         ["full_snapshots"] = WorkerKind.FullSnapshots,
         ["specification"] = WorkerKind.Specification,
+        ["forgets_index"] = WorkerKind.ForgetsIndex,
     };
 
     private readonly Option<string> address = CreateAddressOption();

@@ -41,6 +41,12 @@ internal sealed class GroupReplica
     /// <summary>Whether the snapshots that the replica sends contain vectors.</summary>
     public bool SendsVectors { get; set; } = true;
 
+    /// <summary>Whether the replica forgets its applied index when it restarts.</summary>
+    public bool ForgetsIndex { get; set; }
+
+    /// <summary>The last stale index that the replica had, if any. A later write overrides it.</summary>
+    public StaleIndex? StaleIndex { get; set; }
+
     /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
     public bool FollowsLog { get; set; }
 

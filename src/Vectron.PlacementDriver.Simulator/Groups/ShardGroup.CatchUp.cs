@@ -51,10 +51,15 @@ internal sealed partial class ShardGroup
 
     private void InstallSnapshot(GroupReplica replica, GroupReplica leader)
     {
-        if (leader.SendsVectors)
+        if (IgnoresSnapshot(replica, leader))
+        {
+            SkipSnapshot(replica);
+        }
+        else if (leader.SendsVectors)
         {
             // The replica gets the leader's store, so it lacks exactly what the leader lacks.
             replica.Gaps = leader.Gaps;
+            replica.StaleIndex = GetStaleIndexOfSnapshot(leader);
         }
         else
         {
@@ -62,6 +67,8 @@ internal sealed partial class ShardGroup
             LoseUnappliedWrites(replica, upToWriteCount: writeCountInSnapshot);
         }
 
-        replica.RaftLogStart = SnapshotIndex;
+        // A real snapshot has every entry so far. That matters only to a replica that must replay a write to know its
+        // index after a restart.
+        replica.RaftLogStart = replica.ForgetsIndex ? lastRaftIndex : SnapshotIndex;
     }
 }

@@ -12,13 +12,18 @@ internal sealed partial class ShardGroup
     private bool NeedsSlowInstall(GroupReplica replica)
     {
         var leader = replicas[Leader];
-        return timings.InstallTime > TimeSpan.Zero && leader.SendsVectors && NeedsSnapshot(replica, leader);
+        return timings.InstallTime > TimeSpan.Zero
+            && leader.SendsVectors
+            && NeedsSnapshot(replica, leader)
+            && !IgnoresSnapshot(replica, leader);
     }
 
     // The real leader streams its current store, so the snapshot has every entry so far.
     private void BeginInstall(GroupReplica replica, DateTimeOffset now)
     {
-        replica.Install = new SnapshotInstall(lastRaftIndex, replicas[Leader].Gaps, now + timings.InstallTime);
+        var leader = replicas[Leader];
+        replica.Install = new SnapshotInstall(
+            lastRaftIndex, leader.Gaps, GetStaleIndexOfSnapshot(leader), now + timings.InstallTime);
         ScheduleAt(replica.Install.EndsAt);
     }
 
@@ -45,6 +50,7 @@ internal sealed partial class ShardGroup
     private void FinishInstall(GroupReplica replica, SnapshotInstall install)
     {
         replica.Gaps = install.Gaps;
+        replica.StaleIndex = install.StaleIndex;
         replica.RaftLogStart = install.Index;
         replica.RaftLogEndAtStop = Math.Min(lastRaftIndex, install.LastAcceptedIndex);
         replica.AppliedWritesAtStop = CountWritesUpTo(replica.RaftLogEndAtStop);

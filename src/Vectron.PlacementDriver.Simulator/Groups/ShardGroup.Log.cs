@@ -27,7 +27,8 @@ internal sealed partial class ShardGroup
     private ulong SnapshotIndex => SnapshotCount * SnapshotInterval;
 
     /// <summary>
-    /// The applied index of a running replica; 0 until it has its first copy. A hang or an install stops it.
+    /// The applied index of a running replica; 0 until it has its first copy. It stands still while the replica hangs,
+    /// installs a snapshot or waits for its first leader.
     /// </summary>
     public ulong GetAppliedIndex(ulong workerId)
     {
@@ -36,7 +37,7 @@ internal sealed partial class ShardGroup
             return 0;
         }
 
-        if (IsInstalling(workerId))
+        if (!replicas[workerId].FollowsLog)
         {
             return GetIndexOnDisk(workerId);
         }

@@ -34,7 +34,7 @@ internal sealed partial class ShardGroup
     private DateTimeOffset GetRequestTime(ulong epoch, DateTimeOffset now) =>
         epochFirstSeenAt.GetValueOrDefault(epoch, now);
 
-    // The driver must not add a member while another member is known to be down.
+    // The driver must not add a member while another member is known to be down, or while the leader cannot fill it.
     private string? FindAdditionProblem(ulong workerId, DateTimeOffset requestedAt)
     {
         foreach (var memberId in memberIds)
@@ -45,8 +45,17 @@ internal sealed partial class ShardGroup
             }
         }
 
+        if (WasKnownToFillNobody(requestedAt))
+        {
+            return $"shard {shardId} added member {workerId}, which cannot be filled by a leader that reports index 0";
+        }
+
         return null;
     }
+
+    // An index returns to 0 only at a restart. So a leader that reports 0 now has done so since its election.
+    private bool WasKnownToFillNobody(DateTimeOffset requestedAt) =>
+        GetStaleIndex(Leader) == 0 && WriteCount > 0 && requestedAt - electedAt > FailureDetectionTime;
 
     private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt)
     {
@@ -71,7 +80,7 @@ internal sealed partial class ShardGroup
         var reliableCount = memberIds.Count(memberId => WasReliable(memberId, requestedAt));
         return IsRunning(removedId)
             ? FindProblemRemovingRunningReplica(removedId, reliableCount, requestedAt)
-            : FindProblemRemovingStoppedReplica(removedId, reliableCount);
+            : FindProblemRemovingStoppedReplica(removedId, reliableCount, requestedAt);
     }
 
     private bool WasReliable(ulong memberId, DateTimeOffset requestedAt)
@@ -123,12 +132,12 @@ internal sealed partial class ShardGroup
     }
 
     // A stopped replica may come back. It must stay if the shard is short of copies and cannot make a new one.
-    private string? FindProblemRemovingStoppedReplica(ulong removedId, int reliableCount)
+    private string? FindProblemRemovingStoppedReplica(ulong removedId, int reliableCount, DateTimeOffset requestedAt)
     {
         // The replica's own stop may have lowered the floor, so the floor would ask for too few. The shard should have
         // as many copies as at first, unless an operator has set a lower replication factor.
         var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.OperatorReplicationFactor);
-        if (reliableCount < wantedCount && IsIrreplaceableCopy(removedId))
+        if (reliableCount < wantedCount && IsIrreplaceableCopy(removedId, requestedAt))
         {
             return $"shard {shardId} removed worker {removedId}, whose complete copy cannot be sent to a new member";
         }
@@ -136,7 +145,7 @@ internal sealed partial class ShardGroup
         return null;
     }
 
-    private bool IsIrreplaceableCopy(ulong removedId)
+    private bool IsIrreplaceableCopy(ulong removedId, DateTimeOffset requestedAt)
     {
         var hasSnapshotWithWrites = CountWritesUpTo(SnapshotIndex) > 0;
         if (!hasSnapshotWithWrites)
@@ -149,6 +158,6 @@ internal sealed partial class ShardGroup
         var wouldBeCompleteIfRunning = replica is { IsRunning: false, HasFirstCopy: true, Gaps.IsEmpty: true };
 
         // A new member would get the older writes only through the leader's snapshot.
-        return wouldBeCompleteIfRunning && !replicas[Leader].SendsVectors;
+        return wouldBeCompleteIfRunning && (!replicas[Leader].SendsVectors || WasKnownToFillNobody(requestedAt));
     }
 }

@@ -12,6 +12,9 @@ internal sealed partial class ShardGroup
     // The Raft term, which grows with each new leader.
     private ulong term;
 
+    // When the current leader took over.
+    private DateTimeOffset electedAt;
+
     /// <summary>Applies all events that are due.</summary>
     public void ApplyDueEvents(DateTimeOffset now)
     {
@@ -118,6 +121,7 @@ internal sealed partial class ShardGroup
         term++;
         AppendControlEntry();
         Leader = workerId;
+        electedAt = now;
         if (!replicas[workerId].FollowsLog)
         {
             // The winner has had no leader to follow since it started. No live member has a longer log, so nobody can

@@ -158,6 +158,7 @@ internal sealed partial class ShardGroup(
             replica.RaftLogStart = 0;
             replica.RaftLogEndAtStop = 0;
             replica.Gaps = [];
+            replica.StaleIndex = null;
             redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
             Reevaluate(now);
         }

@@ -62,6 +62,14 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void SetSendsVectors(ulong shardId, ulong workerId, bool sendsVectors) =>
         WithGroup(shardId, (group, _) => group.SetSendsVectors(workerId, sendsVectors));
 
+    /// <inheritdoc cref="ShardGroup.OpenWithoutIndex"/>
+    public void OpenWithoutIndex(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.OpenWithoutIndex(workerId));
+
+    /// <inheritdoc cref="ShardGroup.GetStaleIndex(ulong)"/>
+    public ulong? GetStaleIndex(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.GetStaleIndex(workerId));
+
     /// <summary>Stops a replica.</summary>
     public void Stop(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Stop(workerId, now));
 

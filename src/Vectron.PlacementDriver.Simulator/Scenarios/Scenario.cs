@@ -55,6 +55,12 @@ internal sealed record Scenario
     public bool FullSnapshots { get; init; } = true;
 
     /// <summary>
+    /// Whether workers with <see cref="FullSnapshots"/> forget their applied index when they restart. See
+    /// <see cref="WorkerKind.ForgetsIndex"/>.
+    /// </summary>
+    public bool ForgetsIndex { get; init; }
+
+    /// <summary>
     /// Whether workers implement only the original specification. If so, <see cref="FullSnapshots"/> is ignored.
     /// </summary>
     public bool SpecificationOnly { get; init; }
@@ -65,6 +71,7 @@ internal sealed record Scenario
     public WorkerKind Kind => this switch
     {
         { SpecificationOnly: true } => WorkerKind.Specification,
+        { FullSnapshots: true, ForgetsIndex: true } => WorkerKind.ForgetsIndex,
         { FullSnapshots: true } => WorkerKind.FullSnapshots,
         _ => WorkerKind.Today,
     };

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
@@ -76,6 +77,12 @@ internal static class ScenarioFile
         if (scenario.SpecificationOnly && needsNewerWorkers)
         {
             throw new FormatException("specification_only is true, so names_disks and can_split must be false");
+        }
+
+        if (scenario.ForgetsIndex && scenario.Kind != WorkerKind.ForgetsIndex)
+        {
+            throw new FormatException(
+                "forgets_index is true, so full_snapshots must be true and specification_only must be false");
         }
 
         foreach (var step in scenario.Steps)

@@ -9,8 +9,8 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     public Assignment Assignment { get; set; } = assignment;
 
     /// <summary>
-    /// The last log index on disk when this process started the replica. The worker reports no progress until it has
-    /// applied a later index.
+    /// The last log index on disk when this process started the replica. A worker of the kind
+    /// <see cref="WorkerKind.Today"/> reports no progress until it has applied a later index.
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 

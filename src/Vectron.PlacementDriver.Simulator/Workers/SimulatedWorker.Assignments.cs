@@ -115,6 +115,11 @@ internal sealed partial class SimulatedWorker
         }
 
         groups.SetSendsVectors(assignment.ShardId, Id, Profile.HasVectorsInSnapshots);
+        if (Profile.Kind == WorkerKind.ForgetsIndex)
+        {
+            groups.OpenWithoutIndex(assignment.ShardId, Id);
+        }
+
         disk.OwnerId = Id;
         var replica = new RunningReplica(assignment, indexOnDisk);
         var hasData = indexOnDisk > 0;

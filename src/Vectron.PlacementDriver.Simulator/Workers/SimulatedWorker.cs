@@ -207,11 +207,22 @@ internal sealed partial class SimulatedWorker(
         }
     }
 
-    // A worker reports index 0 until the replica has applied a write since the process started.
     private ulong GetIndexToReport(ulong shardId, RunningReplica replica)
     {
+        if (replica.IsOpening)
+        {
+            return 0;
+        }
+
         var index = TakesPart(replica) ? groups.GetAppliedIndex(shardId, Id) : groups.GetIndexOnDisk(shardId, Id);
-        return index > replica.IndexAtStart ? index : 0;
+        return Profile.Kind switch
+        {
+            WorkerKind.FullSnapshots => index,
+            WorkerKind.ForgetsIndex => groups.GetStaleIndex(shardId, Id) ?? index,
+
+            // The other kinds report 0 until the replica has applied a write since the process started.
+            _ => index > replica.IndexAtStart ? index : 0,
+        };
     }
 
     private void ReportSize(HeartbeatRequest heartbeat, ulong shardId)

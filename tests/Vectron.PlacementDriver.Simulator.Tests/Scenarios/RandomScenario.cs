@@ -12,6 +12,9 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// </summary>
 internal static class RandomScenario
 {
+    /// <summary>The last of this many writes is entry 101, at which a group takes its first snapshot.</summary>
+    public const int VectorsUpToFirstSnapshot = 97;
+
     private const int SpareWorkerCount = 2;
 
     // Long enough for the driver to declare a worker down and to finish the resulting repairs.
@@ -73,8 +76,19 @@ internal static class RandomScenario
             // unreported wipe would lose writes.
             WorkerKind.Specification when HasWipeWhileTwoOtherWorkersAreOffline(scenario.Steps) =>
                 scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
+
+            // Workers forget their index only in idle shards.
+            WorkerKind.ForgetsIndex => WithoutWritesDuringFaults(scenario),
             _ => scenario,
         };
+    }
+
+    // The writes resume after the faults, so that delayed moves can finish.
+    private static Scenario WithoutWritesDuringFaults(Scenario scenario)
+    {
+        var duration = scenario.LastStepEnd + RejoinTime;
+        var pause = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.PauseWrites, For = duration };
+        return scenario with { Vectors = VectorsUpToFirstSnapshot, Steps = scenario.Steps.Insert(0, pause) };
     }
 
     // If a worker is wiped while two others are offline, Raft itself can lose writes, unless the wiped worker gets a

@@ -8,8 +8,13 @@ internal static class ScenarioExtensions
 {
     /// <summary>The same scenario with another kind of worker.</summary>
     public static Scenario WithWorkerKind(this Scenario scenario, WorkerKind kind) => kind == WorkerKind.Specification
-        ? scenario with { SpecificationOnly = true, ReportsDiskIds = false, CanSplit = false }
-        : scenario with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
+        ? scenario with { SpecificationOnly = true, ForgetsIndex = false, ReportsDiskIds = false, CanSplit = false }
+        : scenario with
+        {
+            SpecificationOnly = false,
+            FullSnapshots = kind != WorkerKind.Today,
+            ForgetsIndex = kind == WorkerKind.ForgetsIndex,
+        };
 
     /// <summary>The same scenario with the manual's optional heartbeat, and the setting that goes with it.</summary>
     public static Scenario WithHeartbeatEverySecond(this Scenario scenario) =>

@@ -115,6 +115,7 @@ public sealed class ScenarioFileTests
     [InlineData("{}", "$.workers is missing")]
     [InlineData("null", "$ is null, must be an object")]
     [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]
+    [InlineData("""{ "workers": 3, "forgets_index": true, "full_snapshots": false }""", "full_snapshots must be true")]
     [InlineData("workers: 3", "invalid start of a value")]
     public void Parse_InvalidFile_ReportsThePathAndAllowedValues(string text, string expected)
     {

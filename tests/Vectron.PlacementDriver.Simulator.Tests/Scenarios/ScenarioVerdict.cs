@@ -44,9 +44,10 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     public static ScenarioVerdict Play(Scenario scenario)
     {
         var state = PlacementSnapshot.Empty;
-        var end = scenario.Kind == WorkerKind.FullSnapshots ? scenario.End : scenario.End with { Within = TimeLimit };
+        var mustReachEnd = scenario.Kind is WorkerKind.FullSnapshots or WorkerKind.ForgetsIndex;
+        var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
         var report = VirtualScenario.Play(scenario with { End = end }, (_, latestState) => state = latestState);
-        var failures = report.IsPermanentFailure || scenario.Kind == WorkerKind.FullSnapshots ? report.MissedGoals : CheckLimitedWorkerRun(report, state);
+        var failures = report.IsPermanentFailure || mustReachEnd ? report.MissedGoals : CheckLimitedWorkerRun(report, state);
         return new(report, [.. failures, .. CheckSearches(report)], state);
     }
 

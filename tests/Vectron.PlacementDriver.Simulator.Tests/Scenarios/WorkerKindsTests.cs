@@ -32,6 +32,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
 
         // These combinations have a different outcome, so separate tests below check them.
         ("worker-absent-for-long", WorkerKind.FullSnapshots),
+        ("worker-absent-for-long", WorkerKind.ForgetsIndex),
         ("zone-lost", WorkerKind.Specification),
     ];
 
@@ -67,11 +68,13 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     /// This test does not require the replicas to be spread evenly. A former member cannot rejoin a group, so the
     /// absent worker cannot get its share of replicas back when it returns.
     /// </summary>
-    [Fact]
+    [Theory]
+    [InlineData(WorkerKind.FullSnapshots)]
+    [InlineData(WorkerKind.ForgetsIndex)]
     [Trait("Category", "Long")]
-    public void Play_LongAbsenceWithFullSnapshots_ReplacesTheAbsentWorker()
+    public void Play_LongAbsenceWithFullSnapshots_ReplacesTheAbsentWorker(WorkerKind kind)
     {
-        var scenario = ReadScenario("worker-absent-for-long").WithWorkerKind(WorkerKind.FullSnapshots);
+        var scenario = ReadScenario("worker-absent-for-long").WithWorkerKind(kind);
 
         var (report, failures, _) = ScenarioVerdict.Play(scenario with { End = scenario.End with { Spread = int.MaxValue } });
 

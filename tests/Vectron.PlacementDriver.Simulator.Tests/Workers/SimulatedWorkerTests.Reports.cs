@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Simulator.Workers;
+
 namespace Vectron.PlacementDriver.Simulator.Tests.Workers;
 
 /// <content>Tests a worker's heartbeats, and the membership changes that it makes as a leader.</content>
@@ -22,9 +24,13 @@ public sealed partial class SimulatedWorkerTests
         workers[follower - 1].CreateHeartbeat(now).ShardMembership.Should().BeEmpty();
     }
 
-    [Fact]
-    public void CreateHeartbeat_NoWriteSinceProcessStart_ReportsAppliedIndexZero()
+    [Theory]
+    [InlineData(WorkerKind.Today, 0)]
+    [InlineData(WorkerKind.FullSnapshots, 5)]
+    [InlineData(WorkerKind.ForgetsIndex, 5)]
+    public void CreateHeartbeat_NoWriteSinceProcessStart_ReportsTheIndexOfItsKind(WorkerKind kind, ulong expected)
     {
+        workers[0].Profile = workers[0].Profile with { Kind = kind };
         Bootstrap(1, 2, 3);
         workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1).Should().BeTrue();
@@ -33,7 +39,7 @@ public sealed partial class SimulatedWorkerTests
         Restart(1);
         ApplyAssignments(1, ToJsonArray(CreateAssignment(1, bootstrap: false, 1, 2, 3)));
 
-        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
+        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(expected);
         groups.TryWrite(1);
         workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex
             .Should().BeGreaterThan(5).And.Be(groups.GetView(1)!.LastWriteIndex);
