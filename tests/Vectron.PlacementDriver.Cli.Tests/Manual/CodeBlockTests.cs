@@ -60,6 +60,7 @@ public sealed class CodeBlockTests
             ("installation.md", ".ci/archive"),
         ],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
+        ["is run by IdleShardLoopTests"] = [("placement.md", "no-such-vector")],
         ["is a diagram or a pattern"] =
             [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
     };

@@ -23,7 +23,7 @@ public sealed partial class TroubleshootingTests
 
     [Fact]
     public void EveryCheck_HasAnEntry() => ShouldHaveEntries(
-        "checks.md",
+        "health.md",
         CheckRowRegex(),
         [
             .. HealthReport.CheckNames,

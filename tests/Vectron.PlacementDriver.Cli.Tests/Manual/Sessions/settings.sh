@@ -2,8 +2,7 @@
 unset VECTRON_PD_ELECTION_TIMEOUT_{MIN,MAX}
 exits=2 example configuration.md '-heartbeat-interval 2s'
 
-example recovery.md 'VECTRON_PD_BACKUP_DIR='
-VECTRON_PD_BACKUP_DIR=.$VECTRON_PD_BACKUP_DIR VECTRON_PD_DATADIR=data start_node node -backup-interval 1s
+VECTRON_PD_BACKUP_DIR=backups VECTRON_PD_DATADIR=data start_node node -backup-interval 1s
 await_newest_level
 await grep 'Check the settings' node.log
 grep -o 'Check the settings.*' node.log | shows configuration.md 'Check the settings'
@@ -15,10 +14,10 @@ vectron-pd collections create docs --dimension 4 --replication-factor 1
 await grep 'now hosting: shard 1 of docs' worker.log
 
 await compgen -G 'backups/*.jsonl'
-basename "$(vectron-pd backup list backups --newest)" | shows roughly backup-directory.md '-cluster-1-'
+basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.md '-cluster-1-'
 
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
-as=node example upgrading.md '-max-feature-level 8' >>node.log &
-await prints 'feature level 8' vectron-pd status
+as=node example upgrading.md '-max-feature-level 9' >>node.log &
+await prints 'feature level 9' vectron-pd status

@@ -10,4 +10,4 @@ exits=7 example roughly scrub.md 'scrub docs'
 vectron-pd() {
   if [[ $* == *'15m --wait' ]]; then command vectron-pd "$@" --route-ttl 1s; else command vectron-pd "$@"; fi
 }
-example vectron-workers.md 'worker maintenance 2 15m'
+example operations.md 'worker maintenance 2 15m'
