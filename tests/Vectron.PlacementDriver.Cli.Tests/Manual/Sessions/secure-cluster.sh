@@ -1,6 +1,6 @@
 # The guide from empty machines to a secure cluster, with real proxies. Then faults, a renewal, a new authority, the way
 # back and forth, and Compose. Each host is a directory that stands for its root, and has its own loopback address.
-needs haproxy openssl pgrep
+needs haproxy openssl pgrep ss
 nodes=(pd1 pd2 pd3) workers=(w1 w2 w3) clients=(w1 w2 w3 edge)
 for n in 1 2 3; do echo "127.0.1.$n pd$n.example.com"; echo "127.0.2.$n w$n"; done >>"$SESSION/hosts"
 echo '127.0.2.4 edge' >>"$SESSION/hosts"
@@ -169,6 +169,8 @@ start_client() {
 
 count_announced_nodes() { vectron-pd members | grep -c 'example.com:6001'; }
 
+scrubber_has_called() { ss --tcp --processes dport = :6001 | grep "pid=$(cat scrubber.pid),"; }
+
 count_sound_workers() { vectron-pd workers | grep ' up ' | grep -vc suspect; }
 
 create_certificates() { example secure-cluster.md 'certs create-gateway' >/dev/null; }
@@ -213,7 +215,6 @@ example secure-cluster.md 'route trial'
 
 install_scrubber_files
 on pd1 example secure-cluster.md 'enable --now vectron-pd-scrub'
-await grep -i 'scrub' scrubber.log
 as_scrubber backup - >/dev/null
 
 for host in "${nodes[@]}"; do await prints "node-${host#pd}-index.*jsonl$" ls "$host/var/lib/vectron-backups"; done
@@ -223,8 +224,8 @@ for n in 1 2 3; do vectron-pd backup check "$(ls backups/*-node-$n-*.jsonl | hea
 prints 200 http_status /ui/ --user "any:$(cat tls/tom.token)"
 prints 401 http_status /ui/ --user any:wrong
 prints 200 http_status /metrics --cert tls/worker-prometheus_9090.pem
-stop scrubber
-cat scrubber.log
+
+await scrubber_has_called
 
 step 'a proxy gives its own identity, and no other'
 start_client impostor worker w1:6000 w2.example.com
@@ -237,6 +238,9 @@ cp -r tls old-tls
 example tls-and-access.md 'certs renew' >/dev/null
 for file in tls/*-*.pem; do [ "$(cat "$file")" != "$(cat "old-$file")" ]; done
 hand_out_files
+
+# The scrubber would have exited long ago if the nodes had refused it.
+stop scrubber
 
 step 'a new authority fails no call, and shuts out the old certificates'
 example tls-and-access.md 'create-ca --dir' >/dev/null
