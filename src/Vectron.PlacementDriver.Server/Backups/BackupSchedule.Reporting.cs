@@ -11,13 +11,17 @@ internal sealed partial class BackupSchedule
 
     private static readonly TimeSpan MinHangTime = TimeSpan.FromSeconds(30);
 
+    private string HangNotice =>
+        $"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume";
+
     // A backup that runs for this long is reported as hanging. It is not aborted.
     private static TimeSpan GetHangTime(int shardCount) =>
         MinHangTime + TimeSpan.FromSeconds(shardCount / ShardsWrittenPerSecond);
 
     // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
     // other backup starts meanwhile.
-    private async Task RunAndReportHangAsync(Action folderWork, TimeSpan hangTime, CancellationToken cancellationToken)
+    private async Task<bool> RunAndReportHangAsync(
+        Func<bool> folderWork, TimeSpan hangTime, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(hangTime, time);
         var work = Task.Factory.StartNew(
@@ -40,11 +44,10 @@ internal sealed partial class BackupSchedule
             }
 
             // A notice expires after an hour, so each tick renews it.
-            _ = notices.Add(
-                $"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
+            _ = notices.Add(HangNotice);
         }
 
-        await work;
+        return await work;
     }
 
     private void ReportFailure(Exception failure, BackupKind kind)
@@ -59,9 +62,21 @@ internal sealed partial class BackupSchedule
             Log.Failed(logger, options.BackupDirectory!, failure.Message + advice);
         }
 
+        _ = notices.Add(GetFailureNotice(kind));
+    }
+
+    private void ReportSuccess()
+    {
+        notices.Remove(HangNotice);
+        notices.Remove(GetFailureNotice(BackupKind.Scheduled));
+        notices.Remove(GetFailureNotice(BackupKind.Extra));
+    }
+
+    private string GetFailureNotice(BackupKind kind)
+    {
         var kindText = kind == BackupKind.Extra ? "an extra" : "a scheduled";
-        _ = notices.Add($"{kindText} backup to {options.BackupDirectory} failed "
-            + "within the last hour; see the node's log for the reason");
+        return $"{kindText} backup to {options.BackupDirectory} failed "
+            + "within the last hour; see the node's log for the reason";
     }
 
     private static bool IsVolumeFull(Exception failure) =>

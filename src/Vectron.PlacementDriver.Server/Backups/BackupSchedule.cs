@@ -123,9 +123,10 @@ internal sealed partial class BackupSchedule : BackgroundService
         return age >= options.BackupInterval || wasClockSetBack;
     }
 
-    // Reads an up-to-date state and passes it to the save action, which runs on a thread of its own.
+    // Reads an up-to-date state and passes it to the save function, which runs on a thread of its own. The
+    // function returns whether it has saved a backup.
     private async Task TrySaveAsync(
-        BackupKind kind, Action<PlacementSnapshot> save, CancellationToken cancellationToken)
+        BackupKind kind, Func<PlacementSnapshot, bool> save, CancellationToken cancellationToken)
     {
         if (HasFailedRecently(kind))
         {
@@ -136,7 +137,10 @@ internal sealed partial class BackupSchedule : BackgroundService
         {
             var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
             var hangTime = GetHangTime(state.Shards.Count);
-            await RunAndReportHangAsync(() => save(state), hangTime, cancellationToken);
+            if (await RunAndReportHangAsync(() => save(state), hangTime, cancellationToken))
+            {
+                ReportSuccess();
+            }
         }
         catch (ReplicationException)
         {
@@ -169,7 +173,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         return isSameKind && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
     }
 
-    private void SaveScheduledIfStillDue(BackupFolder backups, PlacementSnapshot state)
+    private bool SaveScheduledIfStillDue(BackupFolder backups, PlacementSnapshot state)
     {
         // A node that has just started knows of no backup, so one seems due. But the folder may hold a recent one.
         var now = time.GetUtcNow();
@@ -178,34 +182,40 @@ internal sealed partial class BackupSchedule : BackgroundService
             LoadNewestBackupTime(backups, state, now);
         }
 
-        if (MaySave(state) && IsScheduledBackupDue())
+        if (!MaySave(state) || !IsScheduledBackupDue())
         {
-            var file = SaveMakingRoom(backups, state, now, BackupKind.Scheduled);
-            extraTrigger.Reset(state, isSaved: true);
-            newestScheduledTime = now;
-            reportedAge.CountFrom(now);
-            Log.Saved(logger, file, state.Revision);
-            BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
+            return false;
         }
+
+        var file = SaveMakingRoom(backups, state, now, BackupKind.Scheduled);
+        extraTrigger.Reset(state, isSaved: true);
+        newestScheduledTime = now;
+        reportedAge.CountFrom(now);
+        Log.Saved(logger, file, state.Revision);
+        BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
+        return true;
     }
 
-    private void SaveExtraIfStillDue(BackupFolder backups, PlacementSnapshot state)
+    private bool SaveExtraIfStillDue(BackupFolder backups, PlacementSnapshot state)
     {
         var now = time.GetUtcNow();
         if (!MaySave(state))
         {
-            return;
+            return false;
         }
 
         // This state may be newer than the one that made the backup due.
         extraTrigger.NoteChanges(state);
-        if (extraTrigger.IsDue())
+        if (!extraTrigger.IsDue())
         {
-            var file = SaveMakingRoom(backups, state, now, BackupKind.Extra);
-            extraTrigger.Reset(state, isSaved: true);
-            Log.SavedExtra(logger, file, state.Revision);
-            BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
+            return false;
         }
+
+        var file = SaveMakingRoom(backups, state, now, BackupKind.Extra);
+        extraTrigger.Reset(state, isSaved: true);
+        Log.SavedExtra(logger, file, state.Revision);
+        BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
+        return true;
     }
 
     // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts

@@ -39,6 +39,15 @@ internal sealed class OperatorNotices(TimeProvider time)
         }
     }
 
+    /// <summary>Removes a notice whose problem has ended.</summary>
+    public void Remove(string text)
+    {
+        lock (sync)
+        {
+            notices = notices.RemoveAll(notice => notice.Text == text);
+        }
+    }
+
     private bool IsExpired(Notice notice) => time.GetElapsedTime(notice.Timestamp) > Lifetime;
 
     private readonly record struct Notice(string Text, long Timestamp);

@@ -176,6 +176,7 @@ public sealed partial class BackupScheduleTests
         notices.GetRecent().Should().ContainSingle().Which.Should().Contain("an extra backup");
         await RunForAsync(schedule, seconds: 1);
         schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
+        notices.GetRecent().Should().BeEmpty();
     }
 
     [Fact]

@@ -92,12 +92,29 @@ public sealed partial class BackupScheduleTests
         await Eventually.TrueAsync(() => hanging.IsSet);
         time.Advance(TimeSpan.FromSeconds(30));
         await Eventually.TrueAsync(() => notices.GetRecent().Length > 0);
+        var whileHanging = notices.GetRecent();
         released.Set();
         await run;
 
-        notices.GetRecent().Should().ContainSingle().Which.Should().ContainAll("scheduled backup", "hung");
+        whileHanging.Should().ContainSingle().Which.Should().ContainAll("scheduled backup", "hung");
+        notices.GetRecent().Should().BeEmpty();
         log.Lines.Should().ContainSingle(line => line.Level == LogLevel.Error).Which.Message.Should().Contain(BackupDirectory);
         BackupFiles.Should().ContainSingle();
+    }
+
+    [Fact]
+    public async Task Failure_StaysReported_WhileAFreezePreventsBackups()
+    {
+        LimitVolumeTo(0);
+        using var schedule = CreateSchedule(replication);
+        await schedule.RunOnceAsync(CancellationToken.None);
+        replication.Apply(new Domain.Freezing.DeclareRestore("backup 7")).IsAccepted.Should().BeTrue();
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        await schedule.RunOnceAsync(CancellationToken.None);
+
+        log.Lines.Should().ContainSingle(line => line.Level == LogLevel.Error);
+        notices.GetRecent().Should().ContainSingle().Which.Should().Contain("failed");
     }
 
     // .NET reports ENOSPC as an IOException whose HResult is the error number.

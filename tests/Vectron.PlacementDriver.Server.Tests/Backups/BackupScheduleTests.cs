@@ -145,10 +145,12 @@ public sealed partial class BackupScheduleTests : IDisposable
         notices.GetRecent().Should().ContainSingle();
 
         blockingDirectory.Delete();
+        notices.Add("another problem");
         time.Advance(TimeSpan.FromMinutes(1));
         await schedule.RunOnceAsync(CancellationToken.None);
         BackupFiles.Should().HaveCount(3).And.NotContain(filesBefore[0]);
         schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
+        notices.GetRecent().Should().Equal("another problem");
     }
 
     [Fact]
