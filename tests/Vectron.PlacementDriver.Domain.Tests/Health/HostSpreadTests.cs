@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -33,5 +34,23 @@ public sealed class HostSpreadTests
         }
 
         cluster.Current.GetFindingsText("host-spread").Should().Match(expected);
+    }
+
+    [Fact]
+    public void DrainedWorker_DoesNotCountAsAnotherHost()
+    {
+        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 1 });
+        foreach (var (i, host) in "aaab".Index())
+        {
+            var registration = TestCluster.Registration(i + 1) with { RaftAddress = $"{host}:{9191 + i}" };
+            cluster.SendHeartbeat(cluster.Apply(registration).Id);
+        }
+
+        cluster.Apply(new DrainWorker(4)).IsAccepted.Should().BeTrue();
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
+        cluster.Current.GetFinding("host-spread").Should().BeNull();
+
+        cluster.Apply(new UndrainWorker(4)).IsAccepted.Should().BeTrue();
+        cluster.Current.GetFinding("host-spread").Should().NotBeNull();
     }
 }

@@ -16,14 +16,14 @@ internal sealed class WorkerHosts
             .Where(worker => worker is { IsRetired: false, IsSearchOnly: false })
             .GroupBy(GetHost, StringComparer.Ordinal)
             .ToArray();
-        Count = hosts.Length;
+        Count = hosts.Count(host => host.Any(worker => !worker.IsDraining));
         var sharing = hosts
             .Where(host => Count > 1 && host.Count() > 1)
             .SelectMany(host => host.Select(worker => KeyValuePair.Create(worker.Id, host.Key)));
         sharedHostByWorker = new IdDictionary<string>().SetItems(sharing);
     }
 
-    /// <summary>The number of hosts whose workers can hold replicas.</summary>
+    /// <summary>The number of hosts whose workers can hold replicas, and are not all being drained.</summary>
     public int Count { get; }
 
     /// <summary>Finds a host with several replicas of a shard, without which the shard has no majority.</summary>
