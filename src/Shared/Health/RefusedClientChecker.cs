@@ -8,7 +8,10 @@ internal static class RefusedClientChecker
     private const int MaxNamed = 10;
 
     /// <summary>Reports all refused clients in one finding, with the reason for the first.</summary>
-    /// <remarks>Anyone who reaches a node can cause it, so it is a warning, which changes no exit code.</remarks>
+    /// <remarks>
+    /// Anyone who reaches a node can cause it, so it is a warning, which changes no exit code. The stray call of a
+    /// stranger is only a risk.
+    /// </remarks>
     public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status)
     {
         var refusals = FindRefusals(status).DistinctBy(refusal => refusal.Client).ToArray();
@@ -27,7 +30,7 @@ internal static class RefusedClientChecker
 
         var finding = Findings.Warning(
             problem, "give each refused client its own certificate of this cluster, and reload its proxy");
-        finding.Degrades = true;
+        finding.Degrades = FindRefusals(status).Any(refusal => !refusal.IsStray);
         finding.Count = refusals.Length;
         yield return finding;
     }

@@ -14,11 +14,14 @@ internal sealed class ClientRefusalTracker(TimeProvider time)
 
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
+    // A stranger whose calls span less than this has made one attempt, perhaps with a few retries.
+    private static readonly TimeSpan MaxStraySpan = TimeSpan.FromSeconds(10);
+
     private readonly Lock sync = new();
 
-    // Each refusal has the timestamp of its last repetition. Strangers cannot crowd out authenticated callers.
-    private readonly Dictionary<ClientRefusal, long> authenticated = [];
-    private readonly Dictionary<ClientRefusal, long> unauthenticated = [];
+    // Strangers cannot crowd out authenticated callers.
+    private readonly Dictionary<ClientRefusal, Timestamps> authenticated = [];
+    private readonly Dictionary<ClientRefusal, Timestamps> unauthenticated = [];
 
     /// <summary>Records that a caller with valid credentials was denied a call.</summary>
     public void RecordDenied(Identity caller, IPAddress? from, string reason, string workerRaftAddress = "") =>
@@ -42,7 +45,11 @@ internal sealed class ClientRefusalTracker(TimeProvider time)
         {
             RemoveOld(authenticated);
             RemoveOld(unauthenticated);
-            return [.. authenticated.Keys, .. unauthenticated.Keys];
+            var strangers = unauthenticated.Select(each => new ClientRefusal(each.Key)
+            {
+                IsStray = time.GetElapsedTime(each.Value.First, each.Value.Last) < MaxStraySpan,
+            });
+            return [.. authenticated.Keys, .. strangers];
         }
     }
 
@@ -57,25 +64,31 @@ internal sealed class ClientRefusalTracker(TimeProvider time)
     private static string Cut(string text) =>
         text.Length <= MaxTextLength ? text : string.Concat(text.EnumerateRunes().Take(MaxTextLength));
 
-    private void Record(Dictionary<ClientRefusal, long> list, ClientRefusal refusal)
+    private void Record(Dictionary<ClientRefusal, Timestamps> list, ClientRefusal refusal)
     {
         lock (sync)
         {
-            if (list.Count < MaxPerList || list.ContainsKey(refusal))
+            var now = time.GetTimestamp();
+            var isKnown = list.TryGetValue(refusal, out var earlier);
+            if (isKnown || list.Count < MaxPerList)
             {
-                list[refusal] = time.GetTimestamp();
+                list[refusal] = new Timestamps(First: isKnown && !IsOld(earlier) ? earlier.First : now, Last: now);
             }
         }
     }
 
-    private void RemoveOld(Dictionary<ClientRefusal, long> list)
+    private void RemoveOld(Dictionary<ClientRefusal, Timestamps> list)
     {
-        foreach (var (refusal, timestamp) in list)
+        foreach (var (refusal, timestamps) in list)
         {
-            if (time.GetElapsedTime(timestamp) > Retention)
+            if (IsOld(timestamps))
             {
                 list.Remove(refusal);
             }
         }
     }
+
+    private bool IsOld(Timestamps timestamps) => time.GetElapsedTime(timestamps.Last) > Retention;
+
+    private readonly record struct Timestamps(long First, long Last);
 }

@@ -56,7 +56,7 @@ public sealed class CertificateFindingsTests
             await ExpectRefusalAsync(second, handler, client => client.GetLeaderAsync(new()).ResponseAsync);
         }
 
-        var report = await WaitForDoctorAsync(first, tls.CliArguments, "warning calls of gateway/edge at 127.");
+        var report = await WaitForDoctorAsync(first, tls.CliArguments, "(risk) calls of gateway/edge at 127.");
         report.Should().Contain("is not signed by an authority").And.NotContain("operator/bob");
 
         using var neighbour = tls.CreateHandler("worker/w2.test:9191");

@@ -24,6 +24,35 @@ public sealed class ClientRefusalTrackerTests
         tracker.Describe().Should().BeEmpty();
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    [InlineData(60, false)]
+    [InlineData(61, true)]
+    public void Stranger_IsStray_UnlessItKeepsCalling(int secondsBetweenCalls, bool isStray)
+    {
+        var time = new FakeTimeProvider();
+        var tracker = new ClientRefusalTracker(time);
+
+        tracker.RecordUnauthenticated(Worker, IPAddress.Loopback, "unknown issuer");
+        time.Advance(TimeSpan.FromSeconds(secondsBetweenCalls));
+        tracker.RecordUnauthenticated(Worker, IPAddress.Loopback, "unknown issuer");
+        time.Advance(TimeSpan.FromSeconds(30));
+
+        tracker.Describe().Should().ContainSingle().Which.IsStray.Should().Be(isStray);
+    }
+
+    [Fact]
+    public void AuthenticatedCaller_IsNeverStray()
+    {
+        var tracker = new ClientRefusalTracker(new FakeTimeProvider());
+
+        tracker.RecordDenied(Worker, IPAddress.Loopback, "wrong worker");
+
+        tracker.Describe().Should().ContainSingle().Which.IsStray.Should().BeFalse();
+    }
+
     [Fact]
     public void ManyStrangers_TakeLimitedSpace_AndHideNoAuthenticatedCaller()
     {
