@@ -2,9 +2,15 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>Says how many copies a lower replication factor deletes, and whether vectors may be lost.</summary>
+/// <summary>Says which copies a lower replication factor deletes, and whether vectors may be lost.</summary>
 internal static class LowerFactorWarning
 {
+    // A drain is refused until the factor is lower, and by then the driver has chosen, unless repairs are paused.
+    private const string WhichCopiesStay =
+        "The driver chooses which copies stay, so some may stay on workers that you want to remove. "
+        + "To prevent that, run 'vectron-pd scheduling pause repair' first. Then lower the factor of each collection, "
+        + "run 'vectron-pd worker drain ID' for each of those workers, and 'vectron-pd scheduling resume repair'";
+
     /// <summary>Builds the warning; null if no shard has more replicas than the new factor.</summary>
     public static async Task<string?> BuildAsync(
         Session session, SetPlacementRequest change, CancellationToken cancellationToken)
@@ -34,7 +40,7 @@ internal static class LowerFactorWarning
             + $"deletes {deletedCopies} of its shards. "
             + "They cannot come back: a worker never rejoins a shard that it has left, "
             + "and workers without full_snapshots cannot fill a new replica";
-        return advice is null ? warning : $"{warning}. {advice}";
+        return advice is null ? $"{warning}. {WhichCopiesStay}" : $"{warning}. {advice}. {WhichCopiesStay}";
     }
 
     private static int CountSurplus(ShardCopies shard, int replicationFactor)
