@@ -178,6 +178,11 @@ internal static class Checks
         WarnsOfOutage = true,
     });
 
+    // What 'doctor --probe' finds. It comes first, because these calls have really failed.
+    public static readonly CheckDefinition ProbeUnreachable = Add(new("probe-unreachable") { Precedence = 3 });
+    public static readonly CheckDefinition ProbeEpoch = Add(new("probe-epoch") { Precedence = 3 });
+    public static readonly CheckDefinition ProbeRead = Add(new("probe-read") { Precedence = 3 });
+
     /// <summary>All checks.</summary>
     public static IReadOnlyCollection<CheckDefinition> All => ByName.Values;
 

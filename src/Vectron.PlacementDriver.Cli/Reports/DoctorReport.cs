@@ -16,6 +16,10 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     [JsonIgnore]
     public override ExitCode ExitCode => HasError ? ExitCode.No : ExitCode.Done;
 
+    /// <summary>How many workers <c>--probe</c> has asked; null without that option.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ProbedWorkers { get; init; }
+
     private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     // What the text shows in place of the findings; null to show them all.
@@ -42,7 +46,8 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        console.MarkupLine(GetConclusion(Findings.Length, risks: Findings.Count(finding => finding.IsRisk)));
+        var risks = Findings.Count(finding => finding.IsRisk);
+        console.MarkupLine(GetConclusion(Findings.Length, risks) + DescribeProbe());
     }
 
     private void RenderSummary(IAnsiConsole console, SummaryEntry[] entries)
@@ -60,8 +65,17 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
         var isComplete = entries.Length == Findings.Length
             && entries.All(entry => entry.Notes.Contains(entry.Cause.Advice));
         var hint = isComplete ? "" : "; --verbose has more advice";
-        console.MarkupLine(GetConclusion(entries.Length, risks: entries.Count(entry => !entry.Degrades)) + hint);
+        var risks = entries.Count(entry => !entry.Degrades);
+        console.MarkupLine(GetConclusion(entries.Length, risks) + hint + DescribeProbe());
     }
+
+    private string DescribeProbe() => ProbedWorkers switch
+    {
+        null when Summary is null || HasError => "",
+        null => "; --probe also asks the workers",
+        0 => "; no worker was asked, because there is no route to try",
+        int count => $"; asked {Plural.Of(count, "worker")}",
+    };
 
     private static string GetConclusion(int total, int risks)
     {

@@ -1,14 +1,9 @@
 using Grpc.Core;
-using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>
-/// A rate-limited connection to one worker. It is unencrypted, because workers do not support TLS. This class is
-/// thread-safe.
-/// </summary>
+/// <summary>A rate-limited connection to one worker, which retries failed calls. This class is thread-safe.</summary>
 internal sealed class WorkerConnection : IDisposable
 {
     private const int MaxAttempts = 3;
@@ -20,11 +15,7 @@ internal sealed class WorkerConnection : IDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock sync = new();
-
-    // Both are null if the worker's address is invalid. Every call then fails before it would use the client.
-    private readonly GrpcChannel? channel;
-    private readonly WorkerService.WorkerServiceClient? client;
-
+    private readonly WorkerChannel channel;
     private readonly SearchGate gate;
     private readonly ScrubOptions options;
     private readonly TimeProvider time;
@@ -47,25 +38,7 @@ internal sealed class WorkerConnection : IDisposable
         this.options = options;
         this.time = time;
         startTimestamp = time.GetTimestamp();
-        if (!Uri.TryCreate($"http://{address}", UriKind.Absolute, out var uri))
-        {
-            return;
-        }
-
-        channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
-        {
-            HttpHandler = new SocketsHttpHandler
-            {
-                ConnectCallback = Dialer.DialAsync,
-                ConnectTimeout = options.Timeout,
-                UseProxy = false,
-            },
-            DisposeHttpClient = true,
-
-            // Responses can contain vector metadata of any size.
-            MaxReceiveMessageSize = null,
-        });
-        client = new WorkerService.WorkerServiceClient(channel);
+        channel = new WorkerChannel(address, options.Timeout);
     }
 
     /// <summary>Reads a vector.</summary>
@@ -75,7 +48,7 @@ internal sealed class WorkerConnection : IDisposable
         return CallWithRetriesAsync(SendAsync, cancellationToken);
 
         Task<GetVectorResponse> SendAsync() =>
-            client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync;
+            channel.GetClient().GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync;
     }
 
     /// <summary>Sends a search through the <see cref="SearchGate"/>.</summary>
@@ -89,19 +62,14 @@ internal sealed class WorkerConnection : IDisposable
         return CallWithRetriesAsync(() => gate.RunAsync(search, SendAsync), cancellationToken);
 
         Task<SearchResponse> SendAsync() =>
-            client!.SearchAsync(search.ToRequest(), CreateOptions(cancellationToken)).ResponseAsync;
+            channel.GetClient().SearchAsync(search.ToRequest(), CreateOptions(cancellationToken)).ResponseAsync;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => channel?.Dispose();
+    public void Dispose() => channel.Dispose();
 
     private async Task<T> CallWithRetriesAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
-        if (client is null)
-        {
-            throw new RpcException(new Status(StatusCode.InvalidArgument, "the worker's gRPC address is invalid"));
-        }
-
         if (Volatile.Read(ref consecutiveTimeouts) >= MaxConsecutiveTimeouts)
         {
             var detail = $"the worker's last {MaxConsecutiveTimeouts} calls timed out";

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -14,12 +15,26 @@ internal static class DoctorCommand
     public static Command Build()
     {
         var verbose = new Option<bool>("--verbose") { Description = "Show every finding, with all of its advice" };
-        return new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them") { verbose }
-            .WithReport(async (session, cancellationToken) =>
+        var probe = new Option<bool>("--probe")
+        {
+            Description = "Also send a read to each worker in the routes, as a gateway would",
+        };
+        var command = new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them")
+        {
+            verbose, probe,
+        };
+        return command.WithReport(async (session, cancellationToken) =>
+        {
+            var status = await FetchStatusWithHealthAsync(session, cancellationToken);
+            if (!session.Get(probe))
             {
-                var status = await FetchStatusWithHealthAsync(session, cancellationToken);
-                return CreateReport(session, status, session.ParseResult.GetValue(verbose));
-            });
+                return CreateReport(session, status, session.Get(verbose));
+            }
+
+            var result = await ProbeAsync(session, status, cancellationToken);
+            status.Health.Findings.AddRange(ProbeFindings.Of(result));
+            return CreateReport(session, status, session.Get(verbose)) with { ProbedWorkers = result.WorkerCount };
+        });
     }
 
     /// <summary>Lists the findings of a status, and those about the operator's own certificate.</summary>
@@ -38,6 +53,22 @@ internal static class DoctorCommand
         var status = await FetchClusterHealthAsync(session, cancellationToken);
         await GivenAddressCheck.RunAsync(session, status, cancellationToken);
         return status;
+    }
+
+    private static async Task<ProbeResult> ProbeAsync(
+        Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
+    {
+        // Such a driver gives no routes, and the report already has an error that says why.
+        if (status.Health.Status == ClusterVerdict.Unavailable)
+        {
+            return ProbeResult.None;
+        }
+
+        var probe = new WorkerProbe(
+            (request, token) => session.Client.GetPictureAsync(request, call: null, token),
+            session.GetTimeoutOrDefault(WorkerProbe.DefaultTimeout),
+            TimeProvider.System);
+        return await probe.RunAsync(cancellationToken);
     }
 
     private static async Task<GetClusterStatusResponse> FetchClusterHealthAsync(

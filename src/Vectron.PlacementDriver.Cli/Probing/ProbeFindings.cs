@@ -1,0 +1,116 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Cli.Probing;
+
+/// <summary>Describes the failures of <c>doctor --probe</c>. Workers that fail alike share a finding.</summary>
+internal static class ProbeFindings
+{
+    private const int MaxNamedWorkers = 10;
+    private const int MaxListedIds = 100;
+
+    private const string CheckAddress = "check that the worker announces an address that gateways can reach";
+    private const string KeepRunning = "Do not restart a worker that is still opening its shards";
+
+    /// <summary>Returns the findings, likely causes first.</summary>
+    public static IEnumerable<HealthFinding> Of(ProbeResult result)
+    {
+        var failureOfEachWorker = result.Failures
+            .GroupBy(failure => failure.Read.Worker.WorkerId)
+            .Select(own => own.MinBy(failure => failure.Problem)!)
+            .ToArray();
+        var reachedNoWorker = failureOfEachWorker.Count(failure => failure.IsUnreachable) == result.WorkerCount;
+        var groups = failureOfEachWorker
+            .GroupBy(failure => (failure.Problem, IsSilent(failure.Read.Worker)))
+            .OrderBy(alike => alike.Key);
+        foreach (var (position, alike) in groups.Index())
+        {
+            var finding = Describe([.. alike]);
+            if (reachedNoWorker && position == 0)
+            {
+                finding.Advice = "no worker was reached, so this machine may be the cause: "
+                    + $"run the probe on a gateway's machine. If it fails there too, {finding.Advice}";
+            }
+
+            yield return finding;
+        }
+    }
+
+    private static HealthFinding Describe(ProbeFailure[] alike)
+    {
+        var first = alike[0];
+        var worker = first.Read.Worker;
+        var workerIds = Array.ConvertAll(alike, failure => failure.Read.Worker.WorkerId);
+        var problem = $"worker {worker.WorkerId} at {worker.GrpcAddress} {DescribeProblem(first)}";
+        var finding = Findings.Error(problem + NameOthers(workerIds[1..]), Advise(first));
+        finding.Check = GetCheck(first).Name;
+        finding.Count = workerIds.Length;
+        finding.WorkerIds.AddRange(workerIds.Take(MaxListedIds));
+        if (!first.IsUnreachable)
+        {
+            finding.ShardIds.AddRange(alike.Select(each => each.Read.Route.ShardId).Distinct().Take(MaxListedIds));
+        }
+
+        return finding;
+    }
+
+    private static CheckDefinition GetCheck(ProbeFailure failure) => failure switch
+    {
+        { IsUnreachable: true } => Checks.ProbeUnreachable,
+        { Problem: ProbeProblem.RefusedEpoch } => Checks.ProbeEpoch,
+        _ => Checks.ProbeRead,
+    };
+
+    private static string DescribeProblem(ProbeFailure failure)
+    {
+        var route = failure.Read.Route;
+        var shard = $"shard {route.ShardId} of '{route.Collection}'";
+        var problem = failure.Problem switch
+        {
+            ProbeProblem.UnknownHost => "has a host name that cannot be resolved",
+            ProbeProblem.ClosedPort => "refuses connections",
+            ProbeProblem.NoConnection => $"cannot be connected to ({failure.Detail})",
+            ProbeProblem.BrokenConnection => $"accepts a connection, which then fails ({failure.Detail})",
+            ProbeProblem.OtherProgram => $"is not the program that answers there ({failure.Detail})",
+            ProbeProblem.RefusedEpoch => $"refuses epoch {route.Epoch} of {shard} ({failure.Detail})",
+            ProbeProblem.NoAnswer => $"accepts a connection and leaves a read of {shard} unanswered",
+            _ => $"fails a read of {shard} ({failure.Detail})",
+        };
+        return IsSilent(failure.Read.Worker)
+            ? $"{problem}, and its heartbeats have stopped"
+            : $"{problem}, but is in the routes";
+    }
+
+    private static string NameOthers(ulong[] ids)
+    {
+        var unnamed = ids.Length > MaxNamedWorkers ? $" and {ids.Length - MaxNamedWorkers} more" : "";
+        return ids switch
+        {
+            [] => "",
+            [var id] => $". Worker {id} has the same problem",
+            _ => $". Workers {string.Join(", ", ids.Take(MaxNamedWorkers))}{unnamed} have the same problem",
+        };
+    }
+
+    private static string Advise(ProbeFailure failure)
+    {
+        if (IsSilent(failure.Read.Worker))
+        {
+            return "check the worker's process, machine and network";
+        }
+
+        return failure.Problem switch
+        {
+            ProbeProblem.UnknownHost => $"check DNS, and {CheckAddress}",
+            ProbeProblem.ClosedPort or ProbeProblem.NoConnection =>
+                $"open or publish its gRPC port, and {CheckAddress}",
+            ProbeProblem.BrokenConnection or ProbeProblem.OtherProgram =>
+                "check that this port leads to the worker's gRPC port, without TLS",
+            ProbeProblem.RefusedEpoch =>
+                "check that this address leads to this worker, and look in its log why it does not apply its list",
+            _ => $"look at the worker's log and load, and at its Raft connections to the others. {KeepRunning}",
+        };
+    }
+
+    private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
+}

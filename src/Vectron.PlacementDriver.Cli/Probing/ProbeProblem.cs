@@ -1,0 +1,29 @@
+namespace Vectron.PlacementDriver.Cli.Probing;
+
+/// <summary>Why a read of <c>doctor --probe</c> failed. A problem is listed before those that it can cause.</summary>
+internal enum ProbeProblem
+{
+    /// <summary>The worker's host name cannot be resolved.</summary>
+    UnknownHost,
+
+    /// <summary>The worker's host refuses the connection.</summary>
+    ClosedPort,
+
+    /// <summary>No connection came about for another reason, such as a timeout.</summary>
+    NoConnection,
+
+    /// <summary>The connection was accepted, but it was closed or spoke another protocol.</summary>
+    BrokenConnection,
+
+    /// <summary>A server answered that it does not have the worker's service.</summary>
+    OtherProgram,
+
+    /// <summary>The worker does not know the shard at the route's epoch.</summary>
+    RefusedEpoch,
+
+    /// <summary>The connection was accepted, but the read timed out.</summary>
+    NoAnswer,
+
+    /// <summary>The worker answered with an error, such as that the shard is not ready.</summary>
+    FailedRead,
+}
