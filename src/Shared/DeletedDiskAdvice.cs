@@ -9,8 +9,10 @@ namespace Vectron.PlacementDriver.Shared;
 internal static class DeletedDiskAdvice
 {
     /// <summary>Returns the advice as a sentence without a final period.</summary>
-    public static string For(ulong workerId) => string.Create(
-        CultureInfo.InvariantCulture,
+    public static string For(ulong workerId) => For(workerId.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Returns the advice for an id, or for a placeholder.</summary>
+    public static string For(string workerId) =>
         $"If its disk will be deleted, run 'vectron-pd worker disk-lost {workerId}' once it has stopped, "
-        + $"or a new worker at its address inherits its id and may stay idle");
+        + "or a new worker at its address inherits its id and may stay idle";
 }

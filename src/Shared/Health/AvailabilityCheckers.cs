@@ -65,9 +65,11 @@ internal static class AvailabilityCheckers
         }
         else if (servingCount == majority)
         {
-            yield return Findings.Error(
+            var finding = Findings.Error(
                 $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
                 "stop no other node, and bring the missing ones back; see 'vectron-pd members'");
+            finding.Summary.Essential = "stop no other node";
+            yield return finding;
         }
     }
 
@@ -78,10 +80,11 @@ internal static class AvailabilityCheckers
         if (count > 0 && count % 2 == 0)
         {
             var advice = count == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way";
-            yield return Findings.Warning(
-                $"the driver has {count} nodes, an even number, "
-                    + "so it tolerates no more failures than it would with one node fewer",
-                advice);
+            var fact = $"the driver has {count} nodes, an even number";
+            var finding = Findings.Warning(
+                $"{fact}, so it tolerates no more failures than it would with one node fewer", advice);
+            finding.Summary.Brief = fact;
+            yield return finding;
         }
     }
 

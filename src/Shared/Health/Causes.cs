@@ -2,39 +2,23 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Shared.Health;
 
-/// <summary>Knows which findings can be the cause of others.</summary>
+/// <summary>Finds the causes of findings. <see cref="Checks"/> says which check can explain which.</summary>
 internal static class Causes
 {
-    private static readonly string[] MissingReplicaSymptoms =
-    [
-        "shards-no-majority", "shards-leaderless", "last-copy", "shards-at-risk", "shards-under-replicated",
-        "replication-factor",
-    ];
-
-    private static readonly string[] MissingNodeSymptoms = ["no-answer", "leader", "node-waiting", "node-redundancy"];
-
-    private static readonly string[] SilenceSymptoms = ["common-cause", "worker-down", "worker-suspect"];
-
-    // A deliberate reset is reported for a day too, so a worker that fails meanwhile must keep its own advice.
-    private static readonly string[] LostStateSymptoms =
-        ["worker-later", "worker-disk", "worker-unknown", "replication-factor", "room"];
-
-    /// <summary>Ranks the findings that precede even errors, because they make other advice wrong; else 0.</summary>
-    public static int GetPrecedence(HealthFinding finding) => finding.Check switch
-    {
-        "second-cluster" => 2,
-        "lost-state" => 1,
-        _ => 0,
-    };
-
     /// <summary>Follows a finding's likeliest causes to their end. One without a cause is its own root.</summary>
     public static HealthFinding FindRoot(HealthFinding finding, IReadOnlyList<HealthFinding> findings)
     {
-        // A freeze only keeps shards from being repaired, so any other error explains their damage better.
+        // An older node does not say which part of its advice must be kept.
+        if (finding.Summary is null)
+        {
+            return finding;
+        }
+
+        // A cause that names its workers or nodes is more specific than one such as a freeze.
         var likeliest = findings.Where(cause => MayExplain(cause, finding) && CoversWorkers(cause, finding))
-            .OrderByDescending(GetPrecedence)
+            .OrderByDescending(cause => cause.GetDefinition().Precedence)
             .ThenByDescending(Findings.IsError)
-            .ThenBy(cause => cause.Check == "frozen")
+            .ThenBy(ConcernsWholeCluster)
             .FirstOrDefault();
         return likeliest is null ? finding : FindRoot(likeliest, findings);
     }
@@ -71,49 +55,71 @@ internal static class Causes
         }
     }
 
-    // One worker's certificate does not explain the silence of another.
-    private static bool CoversWorkers(HealthFinding cause, HealthFinding symptom) =>
-        cause.Check is not ("certificate" or "client-refused") || symptom.WorkerIds.All(cause.WorkerIds.Contains);
+    private static bool MayExplain(HealthFinding cause, HealthFinding symptom) =>
+        cause.GetDefinition().Explains.Contains(symptom.GetDefinition())
+        && !IsRuledOut(cause, symptom)
+        && HaveSameSubject(cause, symptom);
 
-    // These rules must form no cycle.
-    private static bool MayExplain(HealthFinding cause, HealthFinding symptom) => cause.Check switch
+    // The cases in which it depends on the findings, and not only on their checks.
+    private static bool IsRuledOut(HealthFinding cause, HealthFinding symptom)
     {
         // The finding of the check common-cause stands for this one.
-        _ when cause.HasCommonCause => false,
+        if (cause.HasCommonCause)
+        {
+            return true;
+        }
 
         // Nothing explains why a driver has only one node.
-        _ when symptom.Check == "node-redundancy" && !Findings.IsError(symptom) => false,
+        if (symptom.Is(Checks.NodeRedundancy) && !Findings.IsError(symptom))
+        {
+            return true;
+        }
 
-        "lost-state" when symptom.Check == "frozen" => Findings.IsError(cause),
-        "lost-state" => LostStateSymptoms.Contains(symptom.Check),
-        "second-cluster" when symptom.Check is "node-down" or "node-directory" => ShareNode(cause, symptom),
+        // The warning also follows a deliberate reset.
+        if (cause.Is(Checks.LostState) && symptom.Is(Checks.Frozen))
+        {
+            return !Findings.IsError(cause);
+        }
 
-        // These are only warnings if the workers hold no replicas.
-        "common-cause" or "worker-down" when !Findings.IsError(cause) => symptom.Check == "replication-factor",
+        // A client's certificate stops no node, and neither does one that is only about to expire.
+        if (cause.Is(Checks.Certificate) && symptom.WorkerIds.Count == 0)
+        {
+            return cause.NodeIds.Count == 0 || !Findings.IsError(cause);
+        }
 
-        "frozen" or "common-cause" or "worker-down" or "worker-retired" or "worker-joining" or "worker-later"
-            or "worker-disk" or "worker-hung" or "list-too-long" or "replicas-removed" =>
-            MissingReplicaSymptoms.Contains(symptom.Check),
-        "shards-no-majority" => symptom.Check is "shards-leaderless" or "shards-under-replicated"
-            && Findings.CoversShards(cause, symptom),
-        "copies-marked" => symptom.Check is "last-copy" or "shards-under-replicated",
-        "certificate" or "client-refused" when cause.WorkerIds.Count > 0 => SilenceSymptoms.Contains(symptom.Check),
-        "certificate" when cause.NodeIds.Count > 0 && Findings.IsError(cause) =>
-            MissingNodeSymptoms.Contains(symptom.Check),
-        "second-cluster" or "node-down" or "node-directory" => MissingNodeSymptoms.Contains(symptom.Check),
-        "leader" => symptom.Check == "node-waiting",
-        "node-waiting" => symptom.Check == "node-redundancy",
-        "node-overloaded" or "disk-slow" => IsSymptomOfSlowNode(cause, symptom),
-        _ => false,
-    };
+        return false;
+    }
 
-    private static bool IsSymptomOfSlowNode(HealthFinding slowNode, HealthFinding symptom) => symptom.Check switch
+    private static bool HaveSameSubject(HealthFinding cause, HealthFinding symptom)
     {
-        "no-answer" or "leader" => true,
-        "node-down" or "node-waiting" or "lag" => ShareNode(slowNode, symptom),
-        _ => false,
-    };
+        if (ConcernsWholeCluster(cause) || ConcernsWholeCluster(symptom))
+        {
+            return true;
+        }
 
-    private static bool ShareNode(HealthFinding first, HealthFinding second) =>
-        first.NodeIds.Intersect(second.NodeIds).Any();
+        if (cause.ShardIds.Count > 0 && symptom.ShardIds.Count > 0)
+        {
+            return Findings.CoversShards(cause, symptom);
+        }
+
+        // An older node does not say whose replicas the shards lack. This only affects the order of its findings.
+        if (symptom is { Summary: null, ShardIds.Count: > 0 })
+        {
+            return true;
+        }
+
+        return cause.NodeIds.Intersect(symptom.NodeIds).Any()
+            || GetWorkerIds(cause).Intersect(GetWorkerIds(symptom)).Any();
+    }
+
+    // One worker's certificate does not explain the silence of another.
+    private static bool CoversWorkers(HealthFinding cause, HealthFinding symptom) =>
+        ConcernsWholeCluster(cause) || !symptom.WorkerIds.Except(GetWorkerIds(cause)).Any();
+
+    private static bool ConcernsWholeCluster(HealthFinding finding) =>
+        finding.GetDefinition().IsClusterWide
+        && finding is { WorkerIds.Count: 0, ShardIds.Count: 0, NodeIds.Count: 0 };
+
+    private static IEnumerable<ulong> GetWorkerIds(HealthFinding finding) =>
+        finding.WorkerIds.Concat(finding.Summary?.RelatedWorkerIds ?? []);
 }

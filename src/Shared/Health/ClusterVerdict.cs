@@ -25,10 +25,6 @@ internal static class ClusterVerdict
 
     private const string NoLiveReplicaStatus = "none";
 
-    // The checks that find failing reads and writes, data that is about to be lost, or a likely cause of these.
-    private static readonly string[] OutageChecks =
-        ["common-cause", "shards-no-majority", "shards-leaderless", "last-copy", "worker-suspect"];
-
     /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
     /// <param name="status">The response. It already has the findings about workers and shards.</param>
     /// <param name="addressFindings">The findings of <see cref="AddressCheckers.CheckWorkers"/>.</param>
@@ -58,6 +54,7 @@ internal static class ClusterVerdict
         foreach (var finding in health.Findings.Where(finding => finding.Outlook.Length > 0))
         {
             finding.Outlook = "Nothing is repaired or moved while the driver is unavailable.";
+            finding.Summary?.Progress = finding.Outlook;
         }
     }
 
@@ -81,7 +78,7 @@ internal static class ClusterVerdict
     public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => Causes.MoveAheadOfSymptoms(
     [
         .. health.NodeFindings.Concat(health.Findings)
-            .OrderByDescending(Causes.GetPrecedence)
+            .OrderByDescending(finding => finding.GetDefinition().Precedence)
             .ThenByDescending(Findings.IsError)
             .ThenByDescending(finding => finding.Degrades)
             .ThenByDescending(finding => IsUrgentShardOutage(finding, health))
@@ -96,7 +93,7 @@ internal static class ClusterVerdict
             return false;
         }
 
-        return OutageChecks.Contains(finding.Check);
+        return finding.GetDefinition().IsUrgent;
     }
 
     private static bool IsAboutAdvertisedAddress(HealthFinding finding) => finding.Is(Checks.Advertised);

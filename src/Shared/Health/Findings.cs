@@ -11,9 +11,6 @@ internal static class Findings
     /// <summary>The severity of any other finding.</summary>
     public const string WarningSeverity = "warning";
 
-    /// <summary>The advice of a finding that sums up those which its check left out.</summary>
-    public const string RemainderAdvice = "fix the ones above, then check again";
-
     private const int MaxPerCheck = 20;
 
     /// <summary>Creates an error.</summary>
@@ -57,6 +54,9 @@ internal static class Findings
     /// <summary>Whether a finding comes from a check.</summary>
     public static bool Is(this HealthFinding finding, CheckDefinition check) => finding.Check == check.Name;
 
+    /// <summary>Looks up a finding's check in the catalogue.</summary>
+    public static CheckDefinition GetDefinition(this HealthFinding finding) => Checks.Named(finding.Check);
+
     /// <summary>Whether a finding is an error. An unknown severity counts as an error.</summary>
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;
 
@@ -69,8 +69,9 @@ internal static class Findings
         var summary = Create(
             isError: omitted.Any(IsError),
             problem: $"the check {check} has {omitted.Length} more findings",
-            advice: RemainderAdvice);
+            advice: "fix the ones above, then check again");
         summary.Count = omitted.Length;
+        summary.Summary.IsRemainder = true;
         return summary;
     }
 }

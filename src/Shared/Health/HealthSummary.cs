@@ -5,60 +5,39 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Groups findings for <c>doctor</c> and the page: each cause once, with a step and its effects.</summary>
 internal static class HealthSummary
 {
-    private const string NoOutage = "every shard still has a leader and a majority, so reads and writes should work";
-
-    // These risks describe how the cluster was set up. Their details would distract from an outage.
-    private static readonly string[] SetupRisks =
-        ["copies", "basic-workers", "room", "host-spread", "node-redundancy", "node-count"];
-
-    // A missing worker has these effects even while clients notice nothing.
-    private static readonly string[] ReducedRedundancy =
-        ["common-cause", "worker-down", "shards-at-risk", "shards-under-replicated", "replication-factor"];
-
     /// <summary>Returns the entries, in the order of <see cref="ClusterVerdict.GetFindings"/>.</summary>
     public static SummaryEntry[] Of(ClusterHealth health)
     {
-        var findings = RepeatedPauses.Join([.. ClusterVerdict.GetFindings(health).Where(each => !each.HasCommonCause)]);
+        var findings = ClusterVerdict.GetFindings(health).Where(finding => !finding.HasCommonCause).ToList();
         var roots = findings.ConvertAll(finding => Causes.FindRoot(finding, findings));
         var causes = findings.Where(roots.Contains).ToList();
-        var hasOutage = findings.Exists(IsOutage);
+        var hasOutage = findings.Exists(finding => Findings.IsError(finding) || finding.GetDefinition().WarnsOfOutage);
 
         List<SummaryEntry> entries = [];
         foreach (var alike in GroupAlike(causes))
         {
-            var cause = alike[0];
             var related = findings.Where((_, index) => alike.Contains(roots[index])).ToList();
-            var effects = DescribeEffects(related.FindAll(finding => !alike.Contains(finding)), cause);
-            if (entries.Count == 0 && effects.Count > 0 && findings.TrueForAll(SparesClients))
-            {
-                effects.Insert(0, NoOutage);
-            }
-
-            var notes = SummaryText.ListProblems(alike).Skip(1).Append(cause.Outlook).ToList();
-            var canWait = hasOutage && !cause.Degrades && SetupRisks.Contains(cause.Check);
-            if (canWait)
-            {
-                cause = new HealthFinding(cause) { Problem = SummaryText.Abbreviate(cause.Problem) };
-            }
-            else
-            {
-                notes.Add(SummaryText.DescribeStep(alike));
-            }
-
-            notes.RemoveAll(string.IsNullOrEmpty);
-            var degrades = related.Exists(finding => finding.Degrades);
-            entries.Add(new SummaryEntry(cause, related.Exists(Findings.IsError), degrades, notes, effects));
+            entries.Add(CreateEntry(alike, related, hasOutage));
         }
 
         return [.. entries];
     }
 
-    private static bool IsOutage(HealthFinding finding) => Findings.IsError(finding)
-        || finding.Check is "worker-suspect" or "replicas-outside-group" or "client-refused";
-
-    private static bool SparesClients(HealthFinding finding) => finding.Degrades
-        ? ReducedRedundancy.Contains(finding.Check)
-        : finding.Check is not ("worker-suspect" or "shards-starting" or "health-unknown");
+    private static SummaryEntry CreateEntry(List<HealthFinding> alike, List<HealthFinding> related, bool hasOutage)
+    {
+        // The details of how the cluster was set up would distract from an outage.
+        var cause = alike[0];
+        var canWait = hasOutage && cause is { Degrades: false, Summary: not null } && cause.GetDefinition().IsAboutSetup;
+        var problems = SummaryText.ListProblems(alike, isBrief: canWait);
+        var advice = canWait ? SummaryText.DescribeEssentials(alike) : SummaryText.DescribeStep(alike);
+        string[] notes = [.. problems[1..], cause.Outlook, advice];
+        return new SummaryEntry(
+            Cause: new HealthFinding(cause) { Problem = problems[0] },
+            IsError: related.Exists(Findings.IsError),
+            Degrades: related.Exists(finding => finding.Degrades),
+            Notes: [.. notes.Where(note => note.Length > 0)],
+            Effects: DescribeEffects(related.FindAll(finding => !alike.Contains(finding)), cause));
+    }
 
     private static List<List<HealthFinding>> GroupAlike(List<HealthFinding> causes)
     {
@@ -86,8 +65,13 @@ internal static class HealthSummary
             return false;
         }
 
-        return other.Advice == Findings.RemainderAdvice
-            || SummaryText.GetStepForAnyWorker(first) == SummaryText.GetStepForAnyWorker(other);
+        if (other.Summary is { IsRemainder: true })
+        {
+            return true;
+        }
+
+        return SummaryText.GetGroupStep(first) == SummaryText.GetGroupStep(other)
+            && first.Summary?.GroupProblem == other.Summary?.GroupProblem;
     }
 
     private static List<string> DescribeEffects(List<HealthFinding> symptoms, HealthFinding cause) =>
@@ -98,11 +82,8 @@ internal static class HealthSummary
     ];
 
     // Whether the symptom's line would add nothing to that of the other finding.
-    private static bool Implies(HealthFinding other, HealthFinding symptom) => (other.Check, symptom.Check) switch
-    {
-        ("shards-no-majority", "shards-leaderless" or "shards-under-replicated") =>
-            Findings.CoversShards(other, symptom),
-        ("shards-under-replicated", "replication-factor") => true,
-        _ => false,
-    };
+    private static bool Implies(HealthFinding other, HealthFinding symptom) =>
+        other.GetDefinition().Implies.Contains(symptom.GetDefinition())
+        && symptom.Summary.Essential.Length == 0
+        && Findings.CoversShards(other, symptom);
 }

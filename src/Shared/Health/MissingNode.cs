@@ -5,9 +5,6 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Describes a member that did not report its status. The advice follows from how the call failed.</summary>
 internal static class MissingNode
 {
-    // In a node's refusal, the advice to readmit it begins here.
-    private const string ReadmissionHint = ". Restore that directory";
-
     private const string StartAdvice = "start it. If it ended by itself, first fix what its log names, "
         + "such as a full disk";
 
@@ -22,7 +19,13 @@ internal static class MissingNode
             _ when MayHaveEndedOnFullDisk(node) => DescribeFullDisk(node),
             _ => (node.Problem, AdviseOnSilence(status, node)),
         };
-        return Findings.Error($"{node.Describe()}: {problem}", advice, node.NodeId);
+        var finding = Findings.Error($"{node.Describe()}: {problem}", advice, node.NodeId);
+        if (MayHaveEndedOnFullDisk(node))
+        {
+            finding.Summary.Essential = "free up space, but delete nothing in its data directory";
+        }
+
+        return finding;
     }
 
     private static string AdviseOnSilence(GetClusterStatusResponse status, NodeStatus node) => node.CallFailure switch
@@ -62,16 +65,17 @@ internal static class MissingNode
         }
 
         // Only a leader can readmit a node, and nodes on other directories cannot help to elect one.
-        var problem = node.Problem.Split(ReadmissionHint)[0];
+        // The node's own refusal advises a readmission, so it is not quoted.
+        const string Problem = "its data directory is not the one that was admitted";
         var members = status.GetMembers();
         var keptCount = members.Count(
             member => member.GetProblemKind() is not (NodeProblem.OtherDirectory or NodeProblem.SecondCluster));
         if (keptCount > members.Length / 2)
         {
-            return (problem, $"{Remount}, or bring the other nodes back: it can rejoin once they have a leader");
+            return (Problem, $"{Remount}, or bring the other nodes back: it can rejoin once they have a leader");
         }
 
-        return (problem, $"{Remount}. If the old directories are gone, no leader can be elected: keep the data of "
+        return (Problem, $"{Remount}. If the old directories are gone, no leader can be elected: keep the data of "
             + "the other nodes, and salvage it; see 'A majority is lost for good' in docs/recovery.md");
     }
 }

@@ -33,23 +33,9 @@ internal static class NodeStatusExtensions
     public static bool IsServing(this NodeStatus node) => node.HasAnswered() && node.WaitingFor.Length == 0;
 
     /// <summary>The kind of problem of a node that did not answer.</summary>
-    public static NodeProblem GetProblemKind(this NodeStatus node)
-    {
-        if (node.ProblemKind != NodeProblem.Unspecified)
-        {
-            return node.ProblemKind;
-        }
-
-        // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
-        if (node.Problem.Contains("data directory", StringComparison.Ordinal))
-        {
-            return NodeProblem.OtherDirectory;
-        }
-
-        return node.Problem.Contains("certificate", StringComparison.Ordinal)
-            ? NodeProblem.Certificate
-            : NodeProblem.Silent;
-    }
+    /// <remarks>The first release sends no kind. Its text, which the finding quotes, says what is wrong.</remarks>
+    public static NodeProblem GetProblemKind(this NodeStatus node) =>
+        node.ProblemKind == NodeProblem.Unspecified ? NodeProblem.Silent : node.ProblemKind;
 
     /// <summary>Names the node in a message.</summary>
     public static string Describe(this NodeStatus node) => $"node {node.NodeId} at {node.RaftAddress}";

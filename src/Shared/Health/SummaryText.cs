@@ -1,20 +1,28 @@
-using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Shared.Health;
 
-/// <summary>Writes the lines of a <see cref="SummaryEntry"/>. It keeps any text that it does not recognize.</summary>
-internal static partial class SummaryText
+/// <summary>
+/// Writes the lines of a <see cref="SummaryEntry"/> from the <see cref="SummaryParts"/> of findings of one kind. Where
+/// a part is missing, it uses the whole text.
+/// </summary>
+internal static class SummaryText
 {
     private const int MaxProblems = 3;
 
-    /// <summary>Lists findings of one kind. Of many, it describes the first and names the others' workers.</summary>
-    public static string[] ListProblems(List<HealthFinding> alike)
+    /// <summary>Lists the problems. Of many, it describes the first and names the others' workers.</summary>
+    public static string[] ListProblems(List<HealthFinding> alike, bool isBrief)
     {
+        if (HaveGroupProblem(alike))
+        {
+            return [alike[0].Summary.GroupProblem];
+        }
+
         // There are few nodes, and each may have noticed something else.
+        var problems = alike.Select(finding => isBrief ? GetBrief(finding) : finding.Problem).ToArray();
         if (alike.Count <= MaxProblems || alike[0].NodeIds.Count > 0)
         {
-            return [.. alike.Select(finding => finding.Problem)];
+            return problems;
         }
 
         var others = alike[1..];
@@ -22,47 +30,48 @@ internal static partial class SummaryText
         var workerIds = others.SelectMany(finding => finding.WorkerIds).Order().ToArray();
         if (workerIds.Length == 0)
         {
-            return [alike[0].Problem, $"there are {count} more findings of this kind"];
+            return [problems[0], $"there are {count} more findings of this kind"];
         }
 
         var unlisted = count > workerIds.Length ? $" and {count - workerIds.Length} more" : "";
-        return [alike[0].Problem, $"workers {string.Join(", ", workerIds)}{unlisted} have the same problem"];
+        return [problems[0], $"workers {string.Join(", ", workerIds)}{unlisted} have the same problem"];
     }
 
-    /// <summary>Returns the step that findings of one kind share.</summary>
-    public static string DescribeStep(List<HealthFinding> alike) =>
-        alike is [var only] ? GetStep(only) : $"for each: {GetStepForAnyWorker(alike[0])}";
+    /// <summary>Returns the step that the findings share.</summary>
+    public static string DescribeStep(List<HealthFinding> alike)
+    {
+        if (alike is [var only])
+        {
+            return GetStep(only);
+        }
 
-    /// <summary>Returns a finding's step, with "ID" where a quoted command ends with its worker's id.</summary>
-    public static string GetStepForAnyWorker(HealthFinding finding) => finding.WorkerIds is [var id]
-        ? GetStep(finding).Replace($" {id}'", " ID'", StringComparison.Ordinal)
-        : GetStep(finding);
+        return HaveGroupProblem(alike) ? GetGroupStep(alike[0]) : $"for each: {GetGroupStep(alike[0])}";
+    }
 
-    /// <summary>Describes symptoms of one kind without advice, except for a warning of further harm.</summary>
+    /// <summary>Returns a finding's step in the form that several findings can share.</summary>
+    public static string GetGroupStep(HealthFinding finding) =>
+        finding.Summary is { GroupStep.Length: > 0 } parts ? parts.GroupStep : GetStep(finding);
+
+    /// <summary>Returns the advice that must be kept without the step; empty if there is none.</summary>
+    public static string DescribeEssentials(List<HealthFinding> alike) => string.Join(
+        "; ", alike.Select(finding => finding.Summary.Essential).Where(text => text.Length > 0).Distinct());
+
+    /// <summary>Describes symptoms briefly, with the progress of their repair and their essential advice.</summary>
     public static IEnumerable<string> DescribeEffect(List<HealthFinding> alike)
     {
-        // The reason why a shard waits repeats the cause, and has advice of its own.
-        var progress = WaitingShard().Replace(alike[0].Outlook, "").TrimEnd(' ', '.');
-        var ending = progress.Length > 0 ? $". {progress}" : "";
-        ending += alike[0].Check switch
-        {
-            "last-copy" => ", so do not stop or wipe a worker that holds one",
-            "shards-at-risk" => ", so stop no other worker",
-            _ => "",
-        };
-        return ListProblems(alike).Select(problem => ShardIdList().Replace(problem, "") + ending);
+        var progress = alike[0].Summary.Progress.TrimEnd('.');
+        var essentials = DescribeEssentials(alike);
+        var ending = (progress.Length > 0 ? $". {progress}" : "") + (essentials.Length > 0 ? $"; {essentials}" : "");
+        return ListProblems(alike, isBrief: true).Select(problem => problem + ending);
     }
 
-    /// <summary>Shortens a problem to the fact, without its consequence, its reason or the ids of shards.</summary>
-    public static string Abbreviate(string problem) =>
-        ShardIdList().Replace(problem.Split(", so ")[0].Split(", because ")[0], "");
+    private static bool HaveGroupProblem(List<HealthFinding> alike) =>
+        alike.Count > 1 && alike[0].Summary is { GroupProblem.Length: > 0 };
 
+    private static string GetBrief(HealthFinding finding) =>
+        finding.Summary is { Brief.Length: > 0 } parts ? parts.Brief : finding.Problem;
+
+    // The next step of an older node may lack the only command that helps.
     private static string GetStep(HealthFinding finding) =>
-        finding.NextStep.Length > 0 ? finding.NextStep : finding.Advice;
-
-    [GeneratedRegex(@"Shard \d+ is waiting\..*")]
-    private static partial Regex WaitingShard();
-
-    [GeneratedRegex(@"(?<= shards) \([\d, ]+(?:and \d+ more)?\)")]
-    private static partial Regex ShardIdList();
+        finding is { Summary: not null, NextStep.Length: > 0 } ? finding.NextStep : finding.Advice;
 }

@@ -95,10 +95,16 @@ internal static class BasicChecks
                 finding.Degrades = true;
                 finding.Count = shards.Length;
                 finding.ShardIds.AddRange(shards.Take(MaxShardIds).Select(shard => shard.ShardId));
+                finding.Summary.RelatedWorkerIds.AddRange(FindMissingWorkerIds(picture, shards));
                 yield return (check.Definition, finding);
             }
         }
     }
+
+    private static IEnumerable<ulong> FindMissingWorkerIds(ClusterPicture picture, ShardView[] shards) => shards
+        .SelectMany(shard => shard.Replicas)
+        .Distinct()
+        .Where(id => picture.Workers.GetValueOrDefault(id) is not { Health: "up" });
 
     private static bool LacksMajority(ShardView shard) =>
         shard.Health.CountedReplicas < DerivedHealth.GetMajority(shard);

@@ -1,20 +1,20 @@
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
+using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.FindingNotation;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 
 public sealed class CauseOrderTests
 {
-    // A finding is the name of its check. "?" makes it a warning, and "@" gives its node.
     [Theory]
-    [InlineData("no-answer leader node-down@2 node-down@3", "node-down@2 node-down@3 no-answer leader")]
-    [InlineData("leader node-directory@2 certificate@3", "node-directory@2 certificate@3 leader")]
-    [InlineData("node-down@2 node-overloaded?@2", "node-overloaded?@2 node-down@2")]
-    [InlineData("node-down@2 node-overloaded?@3", "node-down@2 node-overloaded?@3")]
-    [InlineData("lag?@2 disk-slow?@2", "disk-slow?@2 lag?@2")]
-    [InlineData("shards-leaderless worker-down shards-at-risk", "worker-down shards-leaderless shards-at-risk")]
-    [InlineData("shards-at-risk worker-retired?", "worker-retired? shards-at-risk")]
-    [InlineData("shards-leaderless worker-down?", "shards-leaderless worker-down?")]
+    [InlineData("no-answer leader node-down#2 node-down#3", "node-down#2 node-down#3 no-answer leader")]
+    [InlineData("leader node-directory#2 certificate#3", "node-directory#2 certificate#3 leader")]
+    [InlineData("node-down#2 node-overloaded?#2", "node-overloaded?#2 node-down#2")]
+    [InlineData("node-down#2 node-overloaded?#3", "node-down#2 node-overloaded?#3")]
+    [InlineData("lag?#2 disk-slow?#2", "disk-slow?#2 lag?#2")]
+    [InlineData("last-copy~1 worker-down@1 shards-at-risk~1", "worker-down@1 last-copy~1 shards-at-risk~1")]
+    [InlineData("shards-at-risk~1 worker-retired?@1", "worker-retired?@1 shards-at-risk~1")]
+    [InlineData("shards-leaderless~1 worker-down?@2", "shards-leaderless~1 worker-down?@2")]
     [InlineData("certificate shards-no-majority", "shards-no-majority certificate")]
     public void Findings_FollowTheirCauses_AndOtherwiseKeepTheWorstFirst(string found, string expected)
     {
@@ -27,17 +27,8 @@ public sealed class CauseOrderTests
     public void Causes_AndTheirSymptoms_AreNeitherLostNorRepeated()
     {
         string[] checks = [.. NodeCheckerList.CheckNames, .. Domain.Health.HealthReport.CheckNames];
-        var health = new ClusterHealth { Findings = { checks.Select(check => Parse($"{check}@1")) } };
+        var health = new ClusterHealth { Findings = { checks.Select(check => Parse($"{check}#1")) } };
 
         ClusterVerdict.GetFindings(health).Select(finding => finding.Check).Should().BeEquivalentTo(checks);
-    }
-
-    private static HealthFinding Parse(string text)
-    {
-        var parts = text.Split('@');
-        var nodeIds = parts[1..].Select(ulong.Parse);
-        var finding = Findings.Create(isError: !parts[0].EndsWith('?'), text, advice: "", nodeIds);
-        finding.Check = parts[0].TrimEnd('?');
-        return finding;
     }
 }

@@ -27,9 +27,11 @@ public sealed class DoctorCheckTests
     [InlineData("down", "node-down", nameof(DoctorSeverity.Error), "node 3 at n3:7001: no answer", "start it")]
     [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes are serving", "stop no")]
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
-    [InlineData("directory-text-only", "node-directory", nameof(DoctorSeverity.Error), "its data directory is not the one that was admitted", "readmit the node")]
+    [InlineData("directory-text-only", "node-down", nameof(DoctorSeverity.Error),
+        "its data directory is not the one that was admitted", "see its log")]
     [InlineData("refused", "certificate", nameof(DoctorSeverity.Error), "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from", "replace the node's certificate and key now, and the CA certificate")]
-    [InlineData("refused-text-only", "certificate", nameof(DoctorSeverity.Error), "node 3 was refused: its certificate", "replace the node's certificate and key now, and the CA certificate")]
+    [InlineData("refused-text-only", "node-down", nameof(DoctorSeverity.Error),
+        "node 3 was refused: its certificate", "see its log")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
     [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "there is no leader", "check that a majority of the nodes are running")]
     [InlineData("cut-off", "leader", nameof(DoctorSeverity.Error), "node 3 does not hear from the leader, node 1", "the leader can connect")]

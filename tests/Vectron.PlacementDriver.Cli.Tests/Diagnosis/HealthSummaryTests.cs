@@ -1,25 +1,25 @@
-using Vectron.PlacementDriver.Cli.Commands.Scheduling;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
+using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.FindingNotation;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 
 public sealed class HealthSummaryTests
 {
-    // A finding is the name of its check. "?" makes it a risk, and "@" gives a worker. Effects are in parentheses.
+    // Effects are in parentheses.
     [Theory]
-    [InlineData("shards-leaderless worker-down@1 clock", "worker-down@1(shards-leaderless) clock()")]
-    [InlineData("shards-leaderless worker-down@1 certificate@1", "certificate@1(worker-down@1 shards-leaderless)")]
+    [InlineData("shards-leaderless~1 worker-down@1 clock", "worker-down@1(shards-leaderless~1) clock()")]
+    [InlineData("last-copy~1 worker-down@1 certificate@1", "certificate@1(worker-down@1 last-copy~1)")]
     [InlineData("worker-down@1 worker-down@2 certificate@1", "certificate@1(worker-down@1) worker-down@2()")]
     [InlineData("common-cause@1@2 client-refused?@1", "client-refused?@1() common-cause@1@2()")]
     [InlineData("clock frozen replication-factor lost-state", "lost-state(frozen replication-factor) clock()")]
-    [InlineData("shards-leaderless worker-down@1 lost-state?", "lost-state?() worker-down@1(shards-leaderless)")]
+    [InlineData("last-copy~1 worker-down@1 lost-state?", "lost-state?() worker-down@1(last-copy~1)")]
     [InlineData("frozen lost-state?", "lost-state?() frozen()")]
     [InlineData("clock lost-state second-cluster?", "second-cluster?() lost-state() clock()")]
-    [InlineData(
-        "frozen worker-down@1 shards-at-risk", "frozen() worker-down@1(shards-at-risk, so stop no other worker)")]
-    [InlineData("leader node-waiting node-down", "node-down(leader node-waiting)")]
-    [InlineData("shards-no-majority shards-leaderless worker-down@1", "worker-down@1(shards-no-majority)")]
+    [InlineData("frozen worker-down@1 shards-at-risk~1", "frozen() worker-down@1(shards-at-risk~1)")]
+    [InlineData("frozen shards-at-risk$1~1", "frozen(shards-at-risk$1~1)")]
+    [InlineData("leader node-waiting#1 node-down#2", "node-down#2(leader node-waiting#1)")]
+    [InlineData("shards-no-majority$1~1 shards-leaderless$1~1 worker-down@1", "worker-down@1(shards-no-majority$1~1)")]
     [InlineData("a-later-check worker-down@1", "a-later-check() worker-down@1()")]
     public void Symptoms_AreListedBeneathTheirRootCause(string found, string expected)
     {
@@ -28,19 +28,33 @@ public sealed class HealthSummaryTests
         string.Join(' ', entries).Should().Be(expected);
     }
 
-    [Fact]
-    public void AllChecksAtOnce_FormNoCycleOfCauses()
-    {
-        string[] checks = [.. NodeCheckerList.CheckNames, .. Domain.Health.HealthReport.CheckNames];
-        var findings = checks.SelectMany(check => new[] { Parse(check), Parse($"{check}@1") }).ToArray();
-        Array.ForEach(findings, finding => finding.NodeIds.Add(1));
+    [Theory]
+    [InlineData("shards-leaderless$1~1~2 worker-joining?@4")]
+    [InlineData("shards-at-risk$1~1 worker-down@2")]
+    [InlineData("last-copy$1 copies-marked$2")]
+    [InlineData("node-waiting#1 node-down#2")]
+    [InlineData("leader#1 node-down#2")]
+    [InlineData("leader certificate@1")]
+    [InlineData("leader certificate?#1")]
+    [InlineData("worker-down@1 certificate#1")]
+    [InlineData("node-redundancy? disk-slow?#1 node-waiting#2")]
+    public void Findings_AboutDifferentSubjects_KeepTheirOwnAdvice(string found) =>
+        Summarize(found).Should().HaveSameCount(found.Split(' ')).And.OnlyContain(entry => entry.Effects.Count == 0);
 
-        Summarize(findings).Should().OnlyContain(entry => Causes.FindRoot(entry.Cause, findings).Equals(entry.Cause));
+    [Fact]
+    public void EveryCheck_ExplainsOnlyChecksThatAreDeclaredAboveIt()
+    {
+        HashSet<CheckDefinition> declared = [];
+        foreach (var check in Checks.All)
+        {
+            check.Explains.Concat(check.Implies).Except(declared).Should().BeEmpty(check.Name);
+            declared.Add(check);
+        }
     }
 
     [Fact]
     public void Warning_ThatCausesAnError_IsShownAsAnError() =>
-        Summarize("worker-retired?@1 shards-at-risk").Should().ContainSingle().Which.IsError.Should().BeTrue();
+        Summarize("worker-retired?@1 shards-at-risk~1").Should().ContainSingle().Which.IsError.Should().BeTrue();
 
     [Theory]
     [InlineData("", "advice")]
@@ -51,9 +65,12 @@ public sealed class HealthSummaryTests
     [Fact]
     public void ManyFindingsOfOneKind_AreOneEntryWithAllIds()
     {
-        var findings = Enumerable.Range(1, 4)
-            .Select(id => new HealthFinding(Parse($"worker-down@{id}")) { Advice = $"run 'disk-lost {id}'" });
-        var remainder = new HealthFinding(Parse("worker-down@5@6")) { Advice = Findings.RemainderAdvice, Count = 9 };
+        var findings = Enumerable.Range(1, 4).Select(id => new HealthFinding(Parse($"worker-down@{id}"))
+        {
+            Advice = $"run 'disk-lost {id}'",
+            Summary = { GroupStep = "run 'disk-lost ID'" },
+        });
+        var remainder = new HealthFinding(Parse("worker-down@5@6")) { Count = 9, Summary = { IsRemainder = true } };
 
         Summarize([.. findings, remainder]).Should().ContainSingle().Which.Notes.Should().Equal(
             "workers 2, 3, 4, 5, 6 and 7 more have the same problem", "for each: run 'disk-lost ID'");
@@ -64,28 +81,40 @@ public sealed class HealthSummaryTests
         Summarize(Parse("worker-down@1"), new(Parse("worker-down@2")) { NextStep = "wait" }).Should().HaveCount(2);
 
     [Fact]
-    public void Effects_KeepProgressAndTheWarningOfDataLoss_ButNoAdvice()
+    public void Effects_AreBrief_AndKeepProgressAndEssentialAdvice()
     {
-        var repair = new HealthFinding(Parse("shards-under-replicated?"))
+        var lastCopy = new HealthFinding(Parse("last-copy~1")) { Summary = { Essential = "wipe nothing" } };
+        var repair = new HealthFinding(Parse("shards-under-replicated?~1"))
         {
-            Problem = "9 shards (1, 2 and 7 more) lack replicas",
             Outlook = "2 moves are in progress. Shard 3 is waiting. Bring worker 1 back.",
+            Summary = { Brief = "9 shards lack replicas", Progress = "2 moves are in progress." },
         };
 
-        Summarize(Parse("worker-down@1"), Parse("last-copy"), repair)[0].Effects.Should().Equal(
-            "last-copy, so do not stop or wipe a worker that holds one",
-            "9 shards lack replicas. 2 moves are in progress");
+        Summarize(Parse("worker-down@1"), lastCopy, repair)[0].Effects.Should().Equal(
+            "last-copy~1; wipe nothing", "9 shards lack replicas. 2 moves are in progress");
     }
 
-    [Theory]
-    [InlineData("room?", true)]
-    [InlineData("shards-leaderless", false)]
-    [InlineData("worker-suspect?@2", false)]
-    [InlineData("health-unknown?", false)]
-    [InlineData("leader", false)]
-    public void Calls_AreSaidToWork_OnlyIfNoFindingDoubtsIt(string other, bool isSaid) =>
-        Summarize($"worker-down@1 shards-at-risk {other}").SelectMany(entry => entry.Effects)
-            .Any(effect => effect.EndsWith("should work", StringComparison.Ordinal)).Should().Be(isSaid);
+    [Fact]
+    public void ImpliedSymptom_WithEssentialAdvice_IsKept()
+    {
+        var opening = new HealthFinding(Parse("shards-leaderless$1")) { Summary = { Essential = "do not restart" } };
+
+        Summarize(Parse("shards-no-majority$1"), opening).Should().ContainSingle()
+            .Which.Effects.Should().Equal("shards-leaderless$1; do not restart");
+    }
+
+    [Fact]
+    public void MissingFindings_AreNoProofThatCallsWork() =>
+        Summarize("worker-down@1 shards-at-risk~1")[0].Effects.Should().Equal("shards-at-risk~1");
+
+    [Fact]
+    public void FindingsOfAnOlderNode_KeepTheirWholeText()
+    {
+        HealthFinding[] findings = [Parse("frozen"), Parse("worker-down@1"), Parse("last-copy$1"), Parse("room?")];
+        Array.ForEach(findings, finding => (finding.Summary, finding.NextStep) = (null, "step"));
+
+        Summarize(findings).Should().HaveCount(4).And.OnlyContain(entry => entry.Notes.Single() == "advice");
+    }
 
     [Theory]
     [InlineData("room?", true)]
@@ -97,28 +126,29 @@ public sealed class HealthSummaryTests
         Summarize(found)[^1].Notes.Contains("advice").Should().Be(hasAdvice);
 
     [Fact]
-    public void RiskOfTheSetup_BesideAnError_KeepsOnlyTheFact()
+    public void RiskOfTheSetup_BesideAnError_KeepsOnlyTheFactAndEssentialAdvice()
     {
-        var risk = new HealthFinding(Parse("copies?")) { Problem = "2 shards (1, 2) might be empty, so none moves" };
+        var risk = new HealthFinding(Parse("copies?")) { Summary = { Brief = "fact", Essential = "wipe nothing" } };
 
-        Summarize(Parse("clock"), risk)[1].Cause.Problem.Should().Be("2 shards might be empty");
+        var entry = Summarize(Parse("clock"), risk)[1];
+
+        entry.Notes.Prepend(entry.Cause.Problem).Should().Equal("fact", "wipe nothing");
     }
 
     [Fact]
-    public void JoinedPauses_KnowEveryKindOfScheduling() =>
-        SchedulingCommand.Kinds.Should().HaveCount(RepeatedPauses.KindCount);
+    public void Findings_WithTheSameGroupProblem_AreJoined()
+    {
+        var pauses = "a a b".Split(' ').Select(reason => new HealthFinding(Parse("paused?"))
+        {
+            Summary = { GroupProblem = $"paused for {reason}", GroupStep = "resume all" },
+        });
+
+        Summarize([.. pauses]).Select(entry => $"{entry.Cause.Problem}: {entry.Notes.Single()}").Should()
+            .Equal("paused for a: resume all", "paused?: advice");
+    }
 
     private static SummaryEntry[] Summarize(string found) => Summarize(Array.ConvertAll(found.Split(' '), Parse));
 
     private static SummaryEntry[] Summarize(params HealthFinding[] findings) =>
         HealthSummary.Of(new ClusterHealth { Findings = { findings } });
-
-    private static HealthFinding Parse(string text)
-    {
-        var parts = text.Split('@');
-        var finding = Findings.Create(isError: !parts[0].EndsWith('?'), text, "advice");
-        finding.Check = parts[0].TrimEnd('?');
-        finding.WorkerIds.AddRange(parts[1..].Select(ulong.Parse));
-        return finding;
-    }
 }

@@ -54,6 +54,18 @@ public sealed record Finding(
     /// </summary>
     public string GroupStep { get; init; } = "";
 
+    /// <summary><see cref="Outlook"/> without the reason why a shard waits, which would repeat the cause.</summary>
+    public string Progress { get; init; } = "";
+
+    /// <summary>
+    /// The workers that the finding concerns beyond <see cref="WorkerIds"/>. For shards, these are the workers whose
+    /// replicas of them are missing. The list is never truncated.
+    /// </summary>
+    public ImmutableArray<ulong> RelatedWorkerIds { get; init; } = [];
+
+    /// <summary>Whether the finding sums up those that its check left out.</summary>
+    public bool IsRemainder { get; init; }
+
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";
 }

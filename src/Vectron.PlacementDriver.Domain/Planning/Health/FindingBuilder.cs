@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
@@ -40,8 +41,12 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         {
             var omitted = worstFirst[MaxFindingsPerChecker..];
             var summary = SummarizeOmitted(checker, [.. omitted.Select(item => item.Violation)], noun: "worker");
-            var workerIds = omitted.Select(item => item.Worker.Id).Order().Take(MaxListedIds);
-            yield return summary with { WorkerIds = [.. workerIds] };
+            var workerIds = omitted.Select(item => item.Worker.Id).Order().ToArray();
+            yield return summary with
+            {
+                WorkerIds = [.. workerIds.Take(MaxListedIds)],
+                RelatedWorkerIds = [.. workerIds.Skip(MaxListedIds)],
+            };
         }
     }
 
@@ -61,7 +66,29 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             ShardIds = [.. sortedShardIds.Take(MaxListedIds)],
             Outlook = outlook.Text,
             Obstacles = outlook.Obstacles,
+            Progress = outlook.Progress,
+            RelatedWorkerIds = FindWorkersWithMissingReplica(sortedShardIds),
         };
+    }
+
+    // A replica that runs outside its group is missing from that group too.
+    private ImmutableArray<ulong> FindWorkersWithMissingReplica(List<ulong> shardIds)
+    {
+        var snapshot = planning.Snapshot;
+        HashSet<ulong> workerIds = [];
+        foreach (var shardId in shardIds)
+        {
+            var shard = snapshot.Shards[shardId];
+            foreach (var workerId in shard.Replicas)
+            {
+                if (snapshot.GetReplica(shard, workerId) is not { IsLive: true, OutsideSinceUnixMs: null })
+                {
+                    workerIds.Add(workerId);
+                }
+            }
+        }
+
+        return [.. workerIds.Order()];
     }
 
     // The outlook for shards comes only from moves, so it is empty if no move can fix them.
@@ -69,7 +96,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
     {
         if (checker.FixedBy is not { } kind)
         {
-            return new MoveOutlook(Text: "", Obstacles: "");
+            return new MoveOutlook(Text: "", Obstacles: "", Progress: "");
         }
 
         var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
@@ -97,6 +124,8 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         {
             // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
+            Progress = violation.Outlook,
+            RelatedWorkerIds = [.. violation.WorkerIds.Skip(MaxListedIds), .. violation.RelatedWorkerIds],
             HasCommonCause = violation.HasCommonCause,
             NextStep = violation.NextStep,
             Brief = violation.Brief,
@@ -117,6 +146,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         return ToFinding(checker, summary) with
         {
             Count = omitted.Length,
+            IsRemainder = true,
             HasCommonCause = omitted.All(violation => violation.HasCommonCause),
         };
     }
@@ -147,6 +177,6 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         var outlook = MoveOutlook.Plan(
             planning, kind, leavingCount, shards,
             shard => checker.PlanFix(planning, worker, shard), GetEstimate(checker));
-        return finding with { Outlook = outlook.Text, Obstacles = outlook.Obstacles };
+        return finding with { Outlook = outlook.Text, Obstacles = outlook.Obstacles, Progress = outlook.Progress };
     }
 }

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>Says what the driver will do about a problem that moves can fix.</summary>
 /// <param name="Text">The progress ("2 moves are in progress."), followed by the obstacles.</param>
 /// <param name="Obstacles">Why other moves cannot start ("Shard 7 is waiting. No eligible worker: ...").</param>
-internal readonly record struct MoveOutlook(string Text, string Obstacles)
+/// <param name="Progress">The text without the waiting shard.</param>
+internal readonly record struct MoveOutlook(string Text, string Obstacles, string Progress)
 {
     // Planning a move for one shard may run the deciders on every worker, so an outlook covers only this many shards.
     // Later outlooks cover the remaining shards, once the first ones have moved.
@@ -51,13 +52,15 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles)
             progress.Add(estimate);
         }
 
+        var textWithoutWait = string.Join(' ', progress.Concat(obstacles));
         if (fixes.Waits.Count > 0)
         {
             obstacles.Add(DescribeWorstWait(planning, fixes.Waits));
         }
 
         var sentences = progress.Concat(obstacles);
-        return new MoveOutlook(Text: string.Join(' ', sentences), Obstacles: string.Join(' ', obstacles));
+        return new MoveOutlook(
+            Text: string.Join(' ', sentences), Obstacles: string.Join(' ', obstacles), Progress: textWithoutWait);
     }
 
     private static PlannedFixes PlanFixes(IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)

@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -51,6 +53,20 @@ internal abstract class ShardChecker : Checker
     /// </summary>
     protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
         KeepViolating(planning, planning.Health.Shards);
+
+    /// <summary>Names shards in a brief problem, without the ids of several: "shard 3" or "8 shards".</summary>
+    protected static string CountShards(IReadOnlyList<ulong> shardIds) =>
+        shardIds.Count == 1 ? Wording.FormatShards(shardIds) : Plural.Of(shardIds.Count, "shard");
+
+    /// <summary>Creates a violation whose problem says what the shards have, such as "no live replica".</summary>
+    protected static Violation ShardsHave(Severity severity, IReadOnlyList<ulong> shardIds, string what, string advice)
+    {
+        var predicate = shardIds.Count == 1 ? $"has {what}" : $"have {what}";
+        return new Violation(severity, $"{Wording.FormatShards(shardIds)} {predicate}", advice)
+        {
+            Brief = $"{CountShards(shardIds)} {predicate}",
+        };
+    }
 
     private IEnumerable<Shard> FindViolatingInScope(MovePlanning planning, IEnumerable<ulong> scope)
     {

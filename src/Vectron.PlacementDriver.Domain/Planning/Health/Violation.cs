@@ -15,6 +15,9 @@ internal sealed record Violation(Severity Severity, string Problem, string Advic
     /// <summary>The workers that a violation of the whole cluster concerns, in ascending order.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
 
+    /// <inheritdoc cref="Finding.RelatedWorkerIds"/>
+    public ImmutableArray<ulong> RelatedWorkerIds { get; init; } = [];
+
     /// <inheritdoc cref="Finding.NextStep"/>
     public string NextStep { get; init; } = "";
 

@@ -11,6 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal abstract class WorkerChecker : Checker
 {
+    /// <summary>Stands for the worker's id in advice for several workers.</summary>
+    protected const string AnyId = "ID";
+
     /// <summary>Checks a worker. Returns null if there is no violation.</summary>
     public abstract Violation? Check(HealthContext context, Worker worker);
 
@@ -50,6 +53,15 @@ internal abstract class WorkerChecker : Checker
     /// <summary>Formats a worker's id and gRPC address for a finding. Tables show the same address.</summary>
     protected static string DescribeWorker(Worker worker) =>
         InvariantText.Of($"worker {worker.Id} at {worker.GrpcAddress}");
+
+    /// <summary>Creates a violation whose advice names the worker, so that a summary can give it for many.</summary>
+    /// <param name="severity">How serious the violation is.</param>
+    /// <param name="problem">What is wrong.</param>
+    /// <param name="worker">The worker.</param>
+    /// <param name="advise">Writes the advice for a worker's id, or for <see cref="AnyId"/>.</param>
+    protected static Violation CreateViolation(
+        Severity severity, string problem, Worker worker, Func<string, string> advise) =>
+        new(severity, problem, advise(InvariantText.Of($"{worker.Id}"))) { GroupStep = advise(AnyId) };
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
     protected static string? AdviseToKeepDisk(HealthContext context, Worker worker)

@@ -77,6 +77,9 @@ internal static class HealthDescription
             Essential = finding.Essential,
             GroupProblem = finding.GroupProblem,
             GroupStep = finding.GroupStep,
+            Progress = finding.Progress,
+            RelatedWorkerIds = { finding.RelatedWorkerIds },
+            IsRemainder = finding.IsRemainder,
         },
     };
 }

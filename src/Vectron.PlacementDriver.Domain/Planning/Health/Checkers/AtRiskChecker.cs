@@ -17,10 +17,15 @@ internal sealed class AtRiskChecker : ShardChecker
     // Shard listings do not mention this violation.
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Error,
-        $"{Wording.FormatShards(shardIds, "loses its", "lose their")} majority if one more worker fails",
-        GetAdvice(context, shardIds));
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var risk = $"{(shardIds.Count == 1 ? "loses its" : "lose their")} majority if one more worker fails";
+        return new Violation(Severity.Error, $"{Wording.FormatShards(shardIds)} {risk}", GetAdvice(context, shardIds))
+        {
+            Brief = $"{CountShards(shardIds)} {risk}",
+            Essential = "stop no other worker",
+        };
+    }
 
     private static string GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
     {

@@ -32,11 +32,12 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
         var change = hasRecentlyRelocated
             ? $"location from {WorkerChange.Describe(formerLocation!)} to {WorkerChange.Describe(worker.Location)}"
             : "location or size";
-        var violation = new Violation(
+        var violation = CreateViolation(
             Severity.Warning,
             $"{DescribeWorker(worker)} changed its {change}",
-            "if that is a mistake, restart the worker with its former settings; "
-                + InvariantText.Of($"'vectron-pd history --worker {worker.Id}' shows them"));
+            worker,
+            id => "if that is a mistake, restart the worker with its former settings; "
+                + $"'vectron-pd history --worker {id}' shows them");
         if (!areMovesOnHold)
         {
             return violation;

@@ -44,11 +44,15 @@ internal sealed class CommonCauseChecker : ClusterChecker
             + "'vectron-pd workers' lists them, and 'vectron-pd doctor --verbose' has advice for those that are lost";
         ulong[] workerIds = [.. group.Workers.Select(worker => worker.Id).Order()];
         var wait = startingCount > 0 ? "wait two minutes, then " : "";
+        var ifDiskIsGone = runningIds.Length == workerIds.Length
+            ? ""
+            : ". Only if a disk is gone, run 'vectron-pd worker disk-lost ID'";
         return new Violation(severity, problem, advice)
         {
             WorkerIds = [.. workerIds],
             NextStep = $"if {Wording.FormatWorkers(workerIds)} have stopped, start them with their data directories. "
-                + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them",
+                + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them{ifDiskIsGone}",
+            Essential = "restart none that runs",
         };
     }
 }

@@ -27,11 +27,12 @@ internal sealed class DrainChecker : WorkerChecker
             return null;
         }
 
-        return new Violation(
+        var wait = context.Advice.PrependRemedyIfUnmovable(worker.Shards, "wait until it is empty");
+        return CreateViolation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
-            "keep it running; " + context.Advice.PrependRemedyIfUnmovable(worker.Shards, "wait until it is empty")
-                + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"));
+            worker,
+            id => $"keep it running; {wait}. To stop the drain, run 'vectron-pd worker undrain {id}'");
     }
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)

@@ -18,13 +18,14 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
             return null;
         }
 
-        var advice = AdviseToKeepDisk(context, worker) ?? AdviseToRemoveOrReuse(worker);
-        return new Violation(Severity.Warning, $"{DescribeWorker(worker)} is drained and holds no replicas", advice);
+        var problem = $"{DescribeWorker(worker)} is drained and holds no replicas";
+        var keepDisk = AdviseToKeepDisk(context, worker);
+        return CreateViolation(Severity.Warning, problem, worker, id => keepDisk ?? AdviseToRemoveOrReuse(id));
     }
 
-    private static string AdviseToRemoveOrReuse(Worker worker) =>
-        InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. ")
-        + $"{DeletedDiskAdvice.For(worker.Id)}. "
+    private static string AdviseToRemoveOrReuse(string id) =>
+        $"stop it and run 'vectron-pd worker remove {id}'. "
+        + $"{DeletedDiskAdvice.For(id)}. "
         + "If you want to reuse the worker instead, stop it, empty its data directory, "
-        + InvariantText.Of($"run 'vectron-pd worker disk-lost {worker.Id}', and start it");
+        + $"run 'vectron-pd worker disk-lost {id}', and start it";
 }

@@ -38,7 +38,10 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
             + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
-        "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
+        "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'")
+    {
+        Brief = $"new replicas of {CountShards(shardIds)} might be empty",
+    };
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.
     private static bool KeepsDeadReplica(PlacementSnapshot state, in ShardTally tally) =>

@@ -31,7 +31,10 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: "
                 + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            GetAdvice(context.Snapshot, worker));
+            GetAdvice(context.Snapshot, worker))
+        {
+            Essential = "if its data directory belongs to another worker or cluster, mount the right one",
+        };
     }
 
     private static string GetAdvice(PlacementSnapshot snapshot, Worker worker)

@@ -30,10 +30,10 @@ internal sealed class HostSpreadChecker : ShardChecker
         var host = context.Hosts.FindCriticalHost(context.Snapshot.Shards[shardIds[0]])!;
         var addHost = context.Hosts.Count < HostsToSurviveFailure ? "add workers on a third host, and " : "";
         var advice = $"{addHost}set VECTRON_RACK on each worker to the name of its host (see docs/hosts.md)";
-        return new Violation(
+        return ShardsHave(
             Severity.Warning,
-            $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas on one host, "
-                + $"such as {QuotedText.Of(host)}, and would stop if that host failed",
+            shardIds,
+            $"too many replicas on one host, such as {QuotedText.Of(host)}, and would stop if that host failed",
             context.Advice.PrependRemedyIfUnmovable(shardIds, advice));
     }
 }

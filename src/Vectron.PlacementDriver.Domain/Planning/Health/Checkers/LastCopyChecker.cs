@@ -19,10 +19,13 @@ internal sealed class LastCopyChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.CompleteCount == 0 ? "no complete copy is live" : "only one complete copy is left";
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Error,
-        $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeCopies(context.Snapshot, shardIds)}",
-        "do not stop or wipe the workers that hold these copies; run 'vectron-pd explain SHARD' to see what each replica needs");
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        const string Advice = "do not stop or wipe the workers that hold these copies; "
+            + "run 'vectron-pd explain SHARD' to see what each replica needs";
+        var violation = ShardsHave(Severity.Error, shardIds, DescribeCopies(context.Snapshot, shardIds), Advice);
+        return violation with { Essential = "do not stop or wipe a worker that holds one" };
+    }
 
     private static string DescribeCopies(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {

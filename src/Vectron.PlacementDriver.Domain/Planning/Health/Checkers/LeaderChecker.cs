@@ -37,18 +37,18 @@ internal sealed class LeaderChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var subject = Wording.FormatShards(shardIds, "has", "have");
         var failingCount = SignsOfLife.CountUnled(context.Snapshot, shardIds);
         if (failingCount == 0)
         {
-            return new Violation(
+            return ShardsHave(
                 Severity.Error,
-                $"{subject} a silent leader, but the live replicas still follow it, so writes should work",
+                shardIds,
+                "a silent leader, but the live replicas still follow it, so writes should work",
                 SilenceAdvice.Reconnect);
         }
 
         var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");
-        var problem = $"{subject} no serving leader, so writes fail{scope}";
+        var problem = $"no serving leader, so writes fail{scope}";
         var snapshot = context.Snapshot;
         var openingIds = shardIds.Where(id => OpeningReplicas.DelayElection(snapshot, snapshot.Shards[id])).ToArray();
         if (openingIds.Length > 0)
@@ -56,15 +56,28 @@ internal sealed class LeaderChecker : ShardChecker
             problem += $"; {OpeningReplicas.Describe(snapshot, openingIds)}";
         }
 
-        if (openingIds.Length == shardIds.Count)
+        var advice = openingIds.Length == shardIds.Count
+            ? OpeningReplicas.Advise(snapshot, openingIds)
+            : "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, "
+                + "and they must reach each other at their raft addresses";
+        return ShardsHave(Severity.Error, shardIds, problem, advice) with
         {
-            return new Violation(Severity.Error, problem, OpeningReplicas.Advise(snapshot, openingIds));
+            Essential = GetEssentialAdvice(snapshot, shardIds, openingIds),
+        };
+    }
+
+    private static string GetEssentialAdvice(
+        PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, ulong[] openingIds)
+    {
+        if (openingIds.Length > 0)
+        {
+            return OpeningReplicas.Advise(snapshot, openingIds);
         }
 
-        return new Violation(
-            Severity.Error,
-            problem,
-            "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, "
-                + "and they must reach each other at their raft addresses");
+        // A missing worker does not explain why a live majority elects no leader.
+        var tallies = shardIds.Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]));
+        return tallies.Any(tally => tally.LiveCount >= tally.Majority)
+            ? "if this lasts, check that the live workers reach each other at their raft addresses"
+            : "";
     }
 }

@@ -20,7 +20,10 @@ internal sealed class ListSizeChecker : ClusterChecker
                 Severity.Error,
                 $"no assignment list can be delivered to {Wording.FormatWorkers(workerIds)}, "
                     + "because such a list would be longer than the 4 MiB that clients accept",
-                "delete collections and lower shards_per_collection for new ones");
+                "delete collections and lower shards_per_collection for new ones")
+            {
+                RelatedWorkerIds = [.. workerIds],
+            };
         }
     }
 }

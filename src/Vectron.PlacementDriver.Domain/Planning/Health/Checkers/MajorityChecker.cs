@@ -22,18 +22,18 @@ internal sealed class MajorityChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var snapshot = context.Snapshot;
-        var subject = Wording.FormatShards(shardIds, "has", "have");
         var failingCount = SignsOfLife.CountUnled(snapshot, shardIds);
         if (failingCount == 0)
         {
-            return new Violation(
+            return ShardsHave(
                 Severity.Error,
-                $"{subject} no live majority, but the live replicas still name a leader, so writes should work",
+                shardIds,
+                "no live majority, but the live replicas still name a leader, so writes should work",
                 SilenceAdvice.Reconnect);
         }
 
         var failure = DescribeFailure(snapshot, shardIds, failingCount);
-        return new Violation(Severity.Error, $"{subject} {failure}", GetAdvice(snapshot, shardIds));
+        return ShardsHave(Severity.Error, shardIds, failure, GetAdvice(snapshot, shardIds));
     }
 
     private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>

@@ -6,6 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports workers that have seen a newer state than the driver's.</summary>
 internal sealed class NewerStateChecker : WorkerChecker
 {
+    private const string MountAdvice = "if its data directory belongs to another cluster, mount the correct directory";
+
     public override CheckDefinition Definition => Checks.WorkerLater;
 
     public override bool DegradesCluster => true;
@@ -23,6 +25,9 @@ internal sealed class NewerStateChecker : WorkerChecker
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it reports a worker id, shard id or epoch that is newer than the driver's state, so it gets empty assignment lists",
-            "if its data directory belongs to another cluster, mount the correct directory; " + restoreAdvice);
+            $"{MountAdvice}; {restoreAdvice}")
+        {
+            Essential = MountAdvice,
+        };
     }
 }

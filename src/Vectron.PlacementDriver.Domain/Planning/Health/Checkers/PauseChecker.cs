@@ -11,14 +11,37 @@ internal sealed class PauseChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        foreach (var pause in context.Snapshot.Pauses)
+        var pauses = context.Snapshot.Pauses;
+        foreach (var pause in pauses)
         {
             var kind = SchedulingKindName.Of(pause.Kind);
             var reasonSuffix = pause.Reason.IsEmpty ? "" : ": " + pause.Reason;
-            yield return new Violation(
+            var violation = new Violation(
                 Severity.Warning,
                 $"{kind} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{reasonSuffix}",
                 $"when the reason no longer applies, run 'vectron-pd scheduling resume {kind}'");
+
+            // Scripts and metrics rely on a finding for each kind, but an import pauses all kinds for one reason.
+            var alike = pauses.Where(other => other.Reason.ToString() == pause.Reason.ToString()).ToArray();
+            if (alike.Length == 1)
+            {
+                yield return violation;
+                continue;
+            }
+
+            var kinds = Array.ConvertAll(alike, other => SchedulingKindName.Of(other.Kind));
+            var since = Wording.FormatTime(alike.Max(other => other.SinceUnixMs));
+            yield return violation with
+            {
+                GroupProblem = $"{string.Join(", ", kinds[..^1])} and {kinds[^1]} have been paused since {since}"
+                    + reasonSuffix,
+                GroupStep = AdviseResuming(kinds.Length),
+            };
         }
     }
+
+    // 'resume all' would also end the pauses that have another reason.
+    private static string AdviseResuming(int kindCount) => kindCount == SchedulingKindName.All.Length
+        ? "when the reason no longer applies, run 'vectron-pd scheduling resume all'"
+        : "when the reason no longer applies, run 'vectron-pd scheduling resume KIND' for each";
 }

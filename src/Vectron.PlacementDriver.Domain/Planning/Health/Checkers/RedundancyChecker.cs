@@ -38,9 +38,10 @@ internal sealed class RedundancyChecker : ShardChecker
         return tally.Describe() + details;
     }
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => ShardsHave(
         Severity.Warning,
-        $"{Wording.FormatShards(shardIds, "has", "have")} too few replicas that are live and complete",
+        shardIds,
+        "too few replicas that are live and complete",
         "for details, run 'vectron-pd shards --problems', then 'vectron-pd explain SHARD'");
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)

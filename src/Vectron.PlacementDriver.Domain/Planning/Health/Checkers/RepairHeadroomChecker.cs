@@ -21,7 +21,10 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
                 "no worker is left for a repair, "
                     + InvariantText.Of($"because each shard needs {maxReplicationFactor} replicas ")
                     + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers"),
-                context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"));
+                context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"))
+            {
+                Brief = "no worker is left for a repair",
+            };
         }
     }
 }

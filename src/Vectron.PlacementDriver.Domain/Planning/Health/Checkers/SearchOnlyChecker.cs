@@ -34,11 +34,12 @@ internal sealed class SearchOnlyChecker : WorkerChecker
             .ToArray();
         if (unroutedIds.Length > 0)
         {
-            return new Violation(
+            return CreateViolation(
                 Severity.Warning,
                 $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, "
                     + "so those routes leave it out",
-                InvariantText.Of($"run 'vectron-pd worker confirm {worker.Id}', which scrubs it. ")
+                worker,
+                id => $"run 'vectron-pd worker confirm {id}', which scrubs it. "
                     + "If it lacks vectors, stop it or load them into a new collection");
         }
 

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 internal sealed class SilentWorkerChecker : WorkerChecker
 {
     private const string Connection = "its proxy, its certificate and its network to the driver";
+    private const string NoRestart = "do not restart it while it runs";
 
     public override CheckDefinition Definition => Checks.WorkerDown;
 
@@ -23,7 +24,12 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             return null;
         }
 
-        return Describe(context, worker, health) with { HasCommonCause = context.SilentGroups.Contains(worker) };
+        return Describe(context, worker, health) with
+        {
+            Brief = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}",
+            Essential = AdviseToKeepDisk(context, worker) is null ? NoRestart : $"keep its disk, and {NoRestart}",
+            HasCommonCause = context.SilentGroups.Contains(worker),
+        };
     }
 
     private static Violation Describe(HealthContext context, Worker worker, WorkerHealth health)
@@ -33,9 +39,13 @@ internal sealed class SilentWorkerChecker : WorkerChecker
         var silence = $"it has sent no heartbeat for {silenceDuration} and holds {DescribeReplicas(worker)}";
         if (worker.Shards.IsEmpty)
         {
-            var diskAdvice = AdviseToKeepDisk(context, worker) is null ? $". {DeletedDiskAdvice.For(worker.Id)}" : "";
+            var mayDeleteDisk = AdviseToKeepDisk(context, worker) is null;
             var advice = $"if it runs, check {Connection}. Otherwise start it, or remove it if it is no longer needed";
-            return new Violation(Severity.Warning, $"{subject}: {silence}", advice + diskAdvice);
+            return CreateViolation(
+                Severity.Warning,
+                $"{subject}: {silence}",
+                worker,
+                id => mayDeleteDisk ? $"{advice}. {DeletedDiskAdvice.For(id)}" : advice);
         }
 
         var followerId = SignsOfLife.FindFollower(context.Snapshot, worker);
@@ -58,9 +68,14 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             $"if it runs, check {Connection} before any restart: {SilenceAdvice.RestartRisk}. "
                 + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}")
         {
-            NextStep = $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}",
+            NextStep = GetNextStep(worker, InvariantText.Of($"{worker.Id}")),
+            GroupStep = GetNextStep(worker, AnyId),
         };
     }
+
+    private static string GetNextStep(Worker worker, string id) =>
+        $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}. "
+        + $"Only if its disk is gone, run 'vectron-pd worker disk-lost {id}'";
 
     private static string AdviseIfRunning(Worker worker) => SilenceAdvice.HadManyShardsToStart(worker)
         ? "give it two minutes to start its shards, then check its proxy, but do not restart it"

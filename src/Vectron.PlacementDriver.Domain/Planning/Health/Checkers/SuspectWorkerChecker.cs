@@ -27,6 +27,7 @@ internal sealed class SuspectWorkerChecker : ClusterChecker
             "start any worker or proxy that has stopped, and stop no other meanwhile")
         {
             WorkerIds = [.. workerIds],
+            Essential = "stop no other worker",
             Outlook = "Routes prefer other replicas, but calls fail if a shard has too few left.",
         };
     }
