@@ -48,7 +48,7 @@ public sealed class CodeBlockTests
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),
-            ("secure-cluster.md", "sudo tar"),
+            ("secure-cluster.md", "sudo tar -xzf"),
             ("upgrading.md", "sudo systemctl stop"),
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =
