@@ -4,7 +4,16 @@ on:
   schedule:
     - cron: "47 3 * * *"
   workflow_dispatch:
+    inputs:
+      seed:
+        description: The first seed of the random tests. Leave it empty for a new one.
+        type: string
+  # A release is tested with the fixed seeds, so that its result can be repeated.
   workflow_call:
+    inputs:
+      seed:
+        type: string
+        default: "1"
 
 permissions:
   contents: read
@@ -29,6 +38,10 @@ jobs:
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends gcc libc6-dev faketime haproxy prometheus
       - run: .ci/native
+      - name: Choose the seeds
+        env:
+          SEED: ${{ inputs.seed }}
+        run: .ci/seed "$SEED"
       # The filter replaces the default one, so the long tests run too.
       - name: Run the cluster tests against the native programs
         env:
@@ -36,6 +49,13 @@ jobs:
         run: |
           dotnet test tests/Vectron.PlacementDriver.Cluster.Tests --filter Cluster.Tests \
             --blame-hang-timeout 30m --blame-hang-dump-type none
+      - if: failure()
+        run: .ci/failures artifacts/test-results
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v6.0.0
+        with:
+          name: results-of-native-tests-${{ matrix.runner }}
+          path: artifacts/test-results
       # .ci/image would replace the base images, but a hosted runner can pull the real ones.
       - name: Build the image, and start its programs
         if: ${{ !cancelled() }}

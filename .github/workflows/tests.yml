@@ -31,6 +31,11 @@ jobs:
           dotnet format whitespace src --folder --verify-no-changes
           dotnet format whitespace tests --folder --verify-no-changes
       - run: tests/run --no-build
+      - if: failure()
+        uses: actions/upload-artifact@v6.0.0
+        with:
+          name: results-of-short-tests
+          path: artifacts/test-results
 
   # This job fails until the files are committed, because a merge without them would break the main branch.
   generated-files:
