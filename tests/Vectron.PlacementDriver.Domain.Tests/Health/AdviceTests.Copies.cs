@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -38,6 +40,10 @@ public sealed partial class AdviceTests
             fleet => Scrub(fleet)),
         new("replicas-removed", "freeze declare", WithReplicaThatItsGroupRemoved,
             fleet => Apply(Run(Apply(fleet, new DeclareRestore("")), 1), new LeaveFreeze(Force: false)), Extended),
+        new("shards-need-write", "write once", WithIdleShardsToDrain,
+            fleet => fleet.Workers.HasWriteTraffic = true, [FleetKind.FullSnapshots]),
+        new("moves-need-scrub", "vectron-pd scrub docs", WithLeadersRestartedDuringMoves,
+            fleet => Scrub(fleet), [FleetKind.FullSnapshots]),
         new("trust-replicas", "trust_replicas=0", () => Set(Running(), "trust_replicas", 1), fleet => Distrust(fleet)),
         new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }, Moving),
     ];
@@ -49,6 +55,23 @@ public sealed partial class AdviceTests
         var fleet = Run(Distrust(AnnounceFullSnapshots(Start("a a a"))).CreateCollection(), 1);
         fleet.Cluster.SetReasons(1, reason, 3);
         return fleet;
+    }
+
+    private Fleet WithIdleShardsToDrain()
+    {
+        var fleet = Written();
+        fleet.Workers.HasWriteTraffic = false;
+        Run(fleet, 1).StartWorkers(1, 2, 3);
+        return Run(Apply(Run(fleet, 1).AddWorkers("a"), new DrainWorker(1)), 1);
+    }
+
+    private Fleet WithLeadersRestartedDuringMoves()
+    {
+        var fleet = Apply(Written().AddWorkers("a"), new DrainWorker(1));
+        fleet.Workers.RunUntil(() => fleet.Shards.Any(shard => shard.Move is { Phase: MovePhase.Adding }));
+        fleet.Cluster.UnixMs += 1_000;
+        fleet.StartWorkers(1, 2, 3);
+        return Run(fleet, 2);
     }
 
     private Fleet WithReplicaThatItsGroupRemoved()

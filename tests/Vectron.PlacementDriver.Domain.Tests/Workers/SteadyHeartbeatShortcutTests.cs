@@ -81,6 +81,13 @@ public sealed class SteadyHeartbeatShortcutTests
             situation = ChangeWorker(2, worker => worker with { Capabilities = [] })(situation);
         }
 
+        if (index == 0)
+        {
+            // The first heartbeat without the indexes is logged, because moves depend on that.
+            situation.TryShortcut().Should().BeNull();
+            situation = ChangeWorker(SenderId, worker => worker with { UnreportedIndexes = worker.ShardIds })(situation);
+        }
+
         var after = situation.TryShortcut();
 
         after!.Indexes!.Value.Select(known => known.Applied).Should().AllBeEquivalentTo(Math.Max(index, StoredIndex));

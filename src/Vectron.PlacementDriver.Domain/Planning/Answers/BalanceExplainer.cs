@@ -135,6 +135,7 @@ public static class BalanceExplainer
         var request = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
         var obstacle = MoveStartRule.FindObstacle(planning.Snapshot, shard)
             ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
+            ?? LeaderIndexRule.FindObstacle(planning.Snapshot, shard)
             ?? DeciderChain.FindObjectingDecider(request)?.Explain(request);
         if (obstacle is not null)
         {

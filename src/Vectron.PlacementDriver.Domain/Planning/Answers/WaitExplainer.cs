@@ -31,6 +31,7 @@ internal static class WaitExplainer
             WaitReason.NeedsOperator =>
                 "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
+            WaitReason.LeaderIndex => Wording.ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
             WaitReason.NoWorkerForThirdReplica => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
@@ -111,6 +112,11 @@ internal static class WaitExplainer
         if (RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, waitForTarget) is { } noTarget)
         {
             return $"{cause}If it does not return, its replica cannot be replaced. {noTarget}";
+        }
+
+        if (LeaderIndexRule.FindNeedForWrite(snapshot, shard, hasTarget: false) is { } needForWrite)
+        {
+            return $"{cause}Before its replica can be replaced, {needForWrite}.";
         }
 
         if (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) is { } freezeOrPause)

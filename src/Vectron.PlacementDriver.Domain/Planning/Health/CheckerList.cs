@@ -39,6 +39,8 @@ internal static class CheckerList
         new AtRiskChecker(),
         new RedundancyChecker(),
         new SurplusChecker(),
+        new IdleShardChecker(),
+        new UnprovenTargetChecker(),
         new DrainChecker(),
         new PlacementRuleChecker(),
         new DiskChecker(),

@@ -33,6 +33,9 @@ internal enum WaitReason
     /// <summary>The existing copy is kept because its replacement might be empty, see <see cref="CopyRule"/>.</summary>
     CopyKept,
 
+    /// <summary>The shard's leader reports no applied index, see <see cref="LeaderIndexRule"/>.</summary>
+    LeaderIndex,
+
     /// <summary>The deciders reject every worker that would help.</summary>
     NoTarget,
 

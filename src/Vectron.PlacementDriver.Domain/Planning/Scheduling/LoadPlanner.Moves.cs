@@ -44,7 +44,7 @@ internal sealed partial class LoadPlanner
         planning.CanPlanMove(shard)
         && HoldsIntactShard(source, shard)
         && !planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, source.Id)
-        && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard);
+        && planning.CanCopySafely(shard.Id);
 
     private bool HoldsIntactShard(Worker worker, Shard shard) =>
         shard.Replicas.Length == shard.ReplicationFactor

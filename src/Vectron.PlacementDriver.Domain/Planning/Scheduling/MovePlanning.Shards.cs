@@ -31,7 +31,9 @@ internal sealed partial class MovePlanning
     public bool CanCopySafely(ulong shardId) => canCopySafely.IsTrueFor(shardId);
 
     private bool ComputeCanCopySafely(ulong shardId) =>
-        Snapshot.FindShard(shardId) is { } shard && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard);
+        Snapshot.FindShard(shardId) is { } shard
+        && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard)
+        && LeaderIndexRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>
     /// Whether a silent worker has only lost contact with the driver: another worker still names it as a leader.

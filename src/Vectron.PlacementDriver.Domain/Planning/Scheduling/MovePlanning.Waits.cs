@@ -64,12 +64,17 @@ internal sealed partial class MovePlanning
         return new Wait(reason, shard, replica.WorkerId);
     }
 
-    private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId)
+    private Wait? FindWaitToStart(Shard shard, MoveKind kind, ulong sourceId, bool hasTarget)
     {
         // The source replica must stay if its replacement might be empty.
         if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
         {
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
+        }
+
+        if (LeaderIndexRule.FindObstacle(Snapshot, shard, hasTarget) is not null)
+        {
+            return new Wait(WaitReason.LeaderIndex, shard, sourceId, kind);
         }
 
         // A recent change of a worker's location or size may be a mistake, so the moves that it causes wait.

@@ -89,7 +89,7 @@ internal sealed partial class MovePlanning
         CodedMessage reason,
         (int InZone, int InRack)? neighbourLimit = null)
     {
-        if (FindWaitForSource(shard, kind, sourceId) is { } wait)
+        if (FindWaitToStart(shard, kind, sourceId, hasTarget: true) is { } wait)
         {
             return wait;
         }
@@ -126,7 +126,7 @@ internal sealed partial class MovePlanning
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? RemoveReplicaOrWait(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason)
     {
-        if (FindWaitForSource(shard, kind, sourceId) is { } wait)
+        if (FindWaitToStart(shard, kind, sourceId, hasTarget: false) is { } wait)
         {
             return wait;
         }

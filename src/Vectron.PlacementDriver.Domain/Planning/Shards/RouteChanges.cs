@@ -125,6 +125,7 @@ public static class RouteChanges
             LastShard = current.LastShard,
             LeftFolders = current.LeftFolders,
             OutdatedEpoch = current.OutdatedEpoch,
+            UnreportedIndexes = current.UnreportedIndexes,
             AssignmentsRevision = current.AssignmentsRevision,
         };
         var areAllChangesIrrelevant = current.DiffersOnlyInHeartbeatData(previousWithIrrelevantChanges);

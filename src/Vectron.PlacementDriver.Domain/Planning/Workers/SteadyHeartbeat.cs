@@ -181,8 +181,15 @@ public static class SteadyHeartbeat
                     continue;
                 }
 
-                var wasAlreadyBehind = MayBeTooFarBehindForLog(member);
-                if (!wasAlreadyBehind && MayBeTooFarBehindForLog(after.GetReplica(member.Shard, member.WorkerId)))
+                var memberAfter = after.GetReplica(member.Shard, member.WorkerId);
+                if (!MayBeTooFarBehindForLog(member) && MayBeTooFarBehindForLog(memberAfter))
+                {
+                    return true;
+                }
+
+                // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
+                var mayIgnoreSnapshot = sender.HasFullSnapshots && before.FeatureLevel >= FeatureLevels.IndexedSnapshots;
+                if (mayIgnoreSnapshot && !LacksWrite(member) && LacksWrite(memberAfter))
                 {
                     return true;
                 }
@@ -191,6 +198,9 @@ public static class SteadyHeartbeat
 
         return false;
     }
+
+    private static bool LacksWrite(in Replica replica) =>
+        replica.ReachedIndex < CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard);
 
     private static bool MayBeTooFarBehindForLog(in Replica replica) =>
         CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && MayLogBeCompacted(replica.State, replica.Shard);

@@ -68,6 +68,7 @@ internal static class SteadyHeartbeatShortcut
 
     private static bool IsStable(Shard shard) =>
         shard is { Retiring: false, ReshapeId: 0, Move: null, Leaderless: null, MarkedCopies: null }
+        && shard.MembersLackingWrites is null
         && DoAllMembersNameLeader(shard)
         && (shard.CopyRecords is not { } records || records.All(AwaitsScrub));
 
@@ -173,7 +174,14 @@ internal static class SteadyHeartbeatShortcut
 
             // A shard without writes proves its distrusted copies, and those on search-only workers.
             var mayProveCopies = index == 0 && (shard.CopyRecords is not null || !state.SearchOnlyWorkerIds.IsEmpty);
-            if (mayProveCopies || CopyEvidence.IsFarBehind(state.GetReplica(shard, after), index))
+            var replica = state.GetReplica(shard, after);
+            if (mayProveCopies || CopyEvidence.IsFarBehind(replica, index))
+            {
+                return true;
+            }
+
+            var isLeader = shard.LeaderId == after.Id;
+            if (isLeader && IgnoredSnapshots.ListMembersLackingWrites(replica).MembersLackingWrites is not null)
             {
                 return true;
             }

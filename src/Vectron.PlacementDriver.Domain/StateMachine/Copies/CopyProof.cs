@@ -53,7 +53,15 @@ internal static partial class CopyProof
     // A copy that sent the snapshots may have been distrusted since. So the shard must still have a copy without a
     // reason, even if that copy's disk is now lost.
     private static bool IsProvenByMove(in Replica target) =>
-        target.WasSentFullSnapshots && HasCopyWithoutReason(target.State, target.Shard);
+        target.WasSentFullSnapshots && !AwaitsIndex(target) && HasCopyWithoutReason(target.State, target.Shard);
+
+    /// <summary>
+    /// Whether a move's target has yet to show that it has loaded its snapshot. It would report the sender's index.
+    /// </summary>
+    public static bool AwaitsIndex(in Replica target) =>
+        target is { WasSentFullSnapshots: true, ReportsIndex: false }
+        && IsRequired(target.State)
+        && IgnoredSnapshots.IsIndexRequired(target.State, target.Shard);
 
     private static bool HasCopyWithoutReason(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.None);

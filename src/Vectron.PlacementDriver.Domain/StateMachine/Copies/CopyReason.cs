@@ -18,7 +18,10 @@ public enum CopyReason
     /// <summary>The replica was added after the first write, or first ran after the log was compacted.</summary>
     Late,
 
-    /// <summary>The replica was too far behind to catch up from the log when its worker restarted.</summary>
+    /// <summary>
+    /// The replica was too far behind to catch up from the log when its worker restarted, or it lacked writes under a
+    /// leader that reported no applied index.
+    /// </summary>
     Gap,
 
     /// <summary>A scrub found old values or deleted vectors in the copy.</summary>

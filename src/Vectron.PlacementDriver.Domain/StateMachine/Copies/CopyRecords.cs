@@ -92,6 +92,20 @@ public static class CopyRecords
         return shard with { Newcomers = NullIfEmpty(otherIds) };
     }
 
+    /// <summary>Returns the shard with these members listed as lacking writes; the same one if they are.</summary>
+    internal static Shard WithMembersLackingWrites(this Shard shard, ImmutableArray<ulong> ids, ulong? lastWriteIndex)
+    {
+        var storedIndex = ids.IsEmpty ? null : lastWriteIndex;
+        var isUnchanged = storedIndex == shard.LastWriteIndex && ids.SequenceEqual(shard.MembersLackingWrites ?? []);
+        return isUnchanged
+            ? shard
+            : shard with { MembersLackingWrites = NullIfEmpty(ids), LastWriteIndex = storedIndex };
+    }
+
+    /// <summary>Returns the shard with a member no longer listed as lacking writes.</summary>
+    internal static Shard WithoutMemberLackingWrites(this Shard shard, ulong workerId) =>
+        shard.WithMembersLackingWrites((shard.MembersLackingWrites ?? []).Remove(workerId), shard.LastWriteIndex);
+
     /// <summary>The workers whose replicas have a poor index, ascending.</summary>
     internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
 

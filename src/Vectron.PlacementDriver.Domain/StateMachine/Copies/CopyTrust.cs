@@ -91,7 +91,8 @@ internal static class CopyTrust
         return isNewcomer && recordsNewcomers ? updated.WithNewcomer(workerId) : updated;
     }
 
-    private static Shard WithoutProofByMove(this Shard shard) =>
+    /// <summary>Returns the shard with a move that no longer proves its target.</summary>
+    public static Shard WithoutProofByMove(this Shard shard) =>
         shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 
     /// <summary>
@@ -123,7 +124,8 @@ internal static class CopyTrust
         var cleared = shard.WithoutReason(workerId)
             .WithoutLegacyEntries(workerId)
             .WithPoorIndex(workerId, isPoor: false)
-            .WithoutNewcomer(workerId);
+            .WithoutNewcomer(workerId)
+            .WithoutMemberLackingWrites(workerId);
 
         // Replicas still includes the leaving replica.
         var remainingCount = shard.Replicas.Length - 1;

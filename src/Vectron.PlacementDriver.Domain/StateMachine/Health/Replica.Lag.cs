@@ -15,6 +15,9 @@ public readonly partial struct Replica
     /// <summary>Whether the replica takes part in its group, and is not behind.</summary>
     internal bool KeepsUp => TakesPart && !IsBehind;
 
+    /// <summary>Like <see cref="AppliedIndex"/>, but never one that was raised while the replica was behind.</summary>
+    internal ulong ReachedIndex => Worker?.FindLag(Shard.Id)?.Applied ?? AppliedIndex;
+
     /// <summary>How far the replica is behind; null if it is not.</summary>
     internal LagRecord? Lag
     {

@@ -67,6 +67,15 @@ public readonly partial struct Replica
     /// <summary>The log index of the last write that the replica applied; 0 if it is unknown.</summary>
     public ulong AppliedIndex => ReplicaIndexes.Find(Worker?.Indexes, Shard.Id);
 
+    /// <summary>
+    /// Whether the replica's last heartbeat had an applied index. False if that is unknown: before the first heartbeat
+    /// of the worker's process, and below <see cref="FeatureLevels.IndexedSnapshots"/>.
+    /// </summary>
+    internal bool ReportsIndex =>
+        Worker?.UnreportedIndexes is { } unreported
+        && unreported.AsSpan().BinarySearch(Shard.Id) < 0
+        && AppliedIndex > 0;
+
     /// <summary>The highest index that the replica is known to have applied, even before a recent restart.</summary>
     public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
 

@@ -215,5 +215,5 @@ internal enum MessageCode
     OldWorkerReported, OldDiskSeen, OldBackupFound, StateSeemsLost, LostIdsSkipped, NoIdForUsedDisk,
 
     // The remaining codes were added at feature level 10. Add new codes at the end.
-    LeaderReportsNoIndex,
+    LeaderReportsNoIndex, LeaderIndexUnknown, NewCopyAwaitsScrub,
 }

@@ -31,7 +31,8 @@ public static class MoveObstacle
             MovePhase.CatchingUp => DescribeCatchUp(move),
             MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
-                ?? FindLeaderObstacle(state, shard),
+                ?? FindLeaderObstacle(state, shard)
+                ?? (move.RemovesFirst ? LeaderIndexRule.FindObstacle(state, shard, move.HasTarget) : null),
 
             // The only phase left is Removing.
             _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
@@ -52,7 +53,9 @@ public static class MoveObstacle
             return MessageCode.TargetNotRunning.With(move.TargetId);
         }
 
-        return GroupReadiness.FindObstacleToAdding(state, shard, move) ?? FindLeaderObstacle(state, shard);
+        return GroupReadiness.FindObstacleToAdding(state, shard, move)
+            ?? FindLeaderObstacle(state, shard)
+            ?? LeaderIndexRule.FindObstacle(state, shard);
     }
 
     private static CodedMessage DescribeCatchUp(ShardMove move)

@@ -60,7 +60,11 @@ internal static class MoveSteps
             // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
             var getsAllVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
                 && draft.FindWorker(move.TargetId) is { HasFullSnapshots: true };
-            updated = updated with { Move = move with { SentVectors = getsAllVectors } };
+            long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;
+            updated = updated with
+            {
+                Move = move with { SentVectors = getsAllVectors, TargetAddedUnixMs = addedUnixMs },
+            };
         }
 
         ChangeMembership(draft, updated, shard.Replicas.Add(move.TargetId), MovePhase.Adding);

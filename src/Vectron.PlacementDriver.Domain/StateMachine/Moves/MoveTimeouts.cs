@@ -69,6 +69,12 @@ public static class MoveTimeouts
             return new MoveVerdict(EndWithoutBarring, whyObsolete);
         }
 
+        // The write may take days to come, and the move must not hold a slot until then.
+        if (LeaderIndexRule.FindNeedForWrite(state, shard) is { } needForWrite)
+        {
+            return new MoveVerdict(EndWithoutBarring, needForWrite);
+        }
+
         // Check again for basic workers, which cannot report membership changes. The driver can recognize a basic
         // worker only after it starts running a replica, and this move may have given the worker its first replica.
         var refusal = FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard);
@@ -147,6 +153,11 @@ public static class MoveTimeouts
         if (move.HasTarget && FindTargetRefusal(state, move.TargetId) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
+        }
+
+        if (LeaderIndexRule.FindNeedForWrite(state, shard, move.HasTarget) is { } needForWrite)
+        {
+            return new MoveVerdict(MoveAction.Cancel, needForWrite);
         }
 
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);

@@ -76,6 +76,10 @@ public sealed record ShardMove
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }
 
+    /// <summary>When the target was added, by the cluster clock; null before that, or if it was not recorded.</summary>
+    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    public long? TargetAddedUnixMs { get; init; }
+
     /// <summary>
     /// When the source was taken out of the routes, by the cluster clock; otherwise null. <see cref="RouteGrace"/>
     /// takes the source out as soon as its removal is safe, so that cached routes expire before the source leaves.

@@ -144,7 +144,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id);
         }
 
-        return null;
+        return LeaderIndexRule.FindObstacle(draft, shard, hasTarget);
     }
 
     // The deciders need a target. So for a removal, the limits on moves and the safety of copies are checked here.

@@ -1,3 +1,7 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Ends a move's phase CatchingUp once the target has caught up with the other members.</summary>
@@ -26,7 +30,7 @@ internal static class TargetCatchUp
 
         var moveWithNextGoal = move with { CatchUpGoal = nextGoal, QuietSinceUnixMs = quietSinceUnixMs };
         var updated = shard with { Move = moveWithNextGoal };
-        if (hasCaughtUp)
+        if (hasCaughtUp && !MustAwaitIndex(draft, shard, move))
         {
             MoveSteps.CompleteCatchUp(draft, updated);
         }
@@ -35,6 +39,12 @@ internal static class TargetCatchUp
             draft.Put(updated);
         }
     }
+
+    // The target may still be loading a large snapshot, which would prove it. A scrub would mark it instead. So the
+    // timers end the phase only after its last attempt.
+    private static bool MustAwaitIndex(PlacementDraft draft, Shard shard, ShardMove move) =>
+        move.Attempts < MoveLimits.MaxMembershipChangeAttempts
+        && CopyProof.AwaitsIndex(draft.GetReplica(shard, move.TargetId));
 
     private static bool HasTargetCaughtUp(
         PlacementDraft draft, ShardMove move, ulong goal, bool doMembersReportIndex, long quietSinceUnixMs)

@@ -29,7 +29,7 @@ internal static partial class CopyRule
             return false;
         }
 
-        if (target.Reason == CopyReason.None)
+        if (target.Reason == CopyReason.None || AwaitsScrub(target))
         {
             return true;
         }
@@ -47,6 +47,17 @@ internal static partial class CopyRule
         // Attempts counts how often the current phase has timed out.
         return isProvable && target.Shard.Move!.Attempts < MaxProofTimeouts;
     }
+
+    /// <summary>
+    /// Whether a move's new replica has caught up among workers with full snapshots, but is not proven. A clean scrub
+    /// would prove it, so the move waits for one without a limit.
+    /// </summary>
+    public static bool AwaitsScrub(in Replica target) =>
+        target is { IsCatchingUp: false, IsDiskLost: false, IsProven: false }
+        && target.Shard.Replicas.Contains(target.WorkerId)
+        && CopyProof.CanScrubProve(target)
+        && CopyProof.HaveAllFullSnapshots(target.State, target.Shard)
+        && IgnoredSnapshots.IsIndexRequired(target.State, target.Shard);
 
     /// <summary>
     /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.

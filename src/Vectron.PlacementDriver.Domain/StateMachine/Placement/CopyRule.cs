@@ -91,7 +91,9 @@ internal static partial class CopyRule
 
         if (verdict == RemovalVerdict.KeptForLackOfProof && hasTargetJoined)
         {
-            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+            return AwaitsScrub(target)
+                ? MessageCode.NewCopyAwaitsScrub.With(move.TargetId, shard.Id, shard.Collection)
+                : MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
         }
 
         return ExplainWhyKept(state, shard, move.SourceId);

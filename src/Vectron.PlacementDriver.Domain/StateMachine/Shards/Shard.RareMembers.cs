@@ -59,6 +59,10 @@ public sealed partial record Shard
 
         public ImmutableArray<ulong>? PoorIndexes { get; init; }
 
+        public ImmutableArray<ulong>? MembersLackingWrites { get; init; }
+
+        public ulong? LastWriteIndex { get; init; }
+
         public ImmutableArray<ulong>? SearchCopies { get; init; }
 
         public long? CopyFailedUnixMs { get; init; }

@@ -249,6 +249,21 @@ public sealed partial record Shard
         init => Rare = Rare with { CopyFailedUnixMs = value };
     }
 
+    /// <summary>
+    /// The members that lacked writes while the leader reported no applied index, until their own heartbeats show
+    /// whether they have taken part; null for none. See <see cref="Copies.IgnoredSnapshots"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    public ImmutableArray<ulong>? MembersLackingWrites
+    {
+        get => Rare.MembersLackingWrites;
+        init => Rare = Rare with { MembersLackingWrites = value };
+    }
+
+    /// <summary>The index that the <see cref="MembersLackingWrites"/> had not reached; null if there are none.</summary>
+    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    public ulong? LastWriteIndex { get => Rare.LastWriteIndex; init => Rare = Rare with { LastWriteIndex = value }; }
+
     // What workers report during a freeze.
 
     /// <summary>During a freeze: the members that the shard's leader has reported; null before its report.</summary>

@@ -242,6 +242,13 @@ public sealed partial record Worker
     public bool? ReturnedWithoutData { get; init; }
 
     /// <summary>
+    /// The shards in <see cref="Indexes"/> for which the last heartbeat had no index, ascending. Null while that is
+    /// unknown: before the first heartbeat of the worker's process.
+    /// </summary>
+    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    public ImmutableArray<ulong>? UnreportedIndexes { get; init; }
+
+    /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
     [JsonIgnore]

@@ -133,13 +133,15 @@ public sealed record RecordHeartbeat(
         RecordReturnFromSilence(draft, before);
         draft.Put(after);
 
-        // LagTracking and CopyEvidence compare the old worker with the new one, which they read from the draft. They
-        // also need the old leaders, so they must run ahead of RecordLeaderViews. LagTracking comes first, because
-        // CopyEvidence raises outdated indexes, which hides a lag.
+        // The first three rules compare the old worker with the new one, which they read from the draft. They also need
+        // the old leaders, so they must run ahead of RecordLeaderViews. Their order matters, because each may raise
+        // outdated indexes, which hides a lag from the rules after it.
+        var views = LeaderViews.Of(this);
+        IgnoredSnapshots.ApplyHeartbeat(draft, before, views);
         LagTracking.ApplyHeartbeat(draft, before, this);
         CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, after);
-        RecordLeaderViews(draft, after);
+        RecordLeaderViews(draft, after, views);
         RemovedReplicas.ApplyHeartbeat(draft, this);
         ShardBootstrap.ApplyHeartbeat(draft, after, this);
         if (draft.Freeze is null)
@@ -159,6 +161,7 @@ public sealed record RecordHeartbeat(
     {
         var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
         var tracksIndexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies;
+        var indexes = ReplicaIndexes.Merge(before, Progress, out var unreportedIndexes);
         var staysInMaintenance = draft.ClockUnixMs < before.MaintenanceUntilUnixMs;
 
         // The worker's optional flags store false as null.
@@ -175,7 +178,8 @@ public sealed record RecordHeartbeat(
             Load = Load.Clamp(),
             DiskWasFull = wasDiskFull ? true : null,
             ShardLoads = ReplicaLoads.Update(before, ShardLoads),
-            Indexes = tracksIndexes ? ReplicaIndexes.Merge(before, Progress) : null,
+            Indexes = tracksIndexes ? indexes : null,
+            UnreportedIndexes = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? unreportedIndexes : null,
             StrangeShardId = StrangeShards.FindLowestId(draft, before, RunningShards),
             ShowsLaterState = showsLaterState ? true : null,
             LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
@@ -218,9 +222,8 @@ public sealed record RecordHeartbeat(
         draft.AddHistoryEntry(HistorySubject.Worker, code.With(before.Id, silentSeconds), before.Id);
     }
 
-    private void RecordLeaderViews(PlacementDraft draft, Worker worker)
+    private static void RecordLeaderViews(PlacementDraft draft, Worker worker, List<ShardLeaderReport> views)
     {
-        var views = LeaderViews.Of(this);
         foreach (var (shardId, leaderId) in views)
         {
             if (draft.FindShard(shardId) is { } shard)

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
@@ -6,4 +7,4 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <param name="ShardId">The shard.</param>
 /// <param name="LeaderId">The leader's worker id; 0 if the replica does not know of a leader.</param>
 [method: JsonConstructor]
-public readonly record struct ShardLeaderReport(ulong ShardId, ulong LeaderId);
+public readonly record struct ShardLeaderReport(ulong ShardId, ulong LeaderId) : IShardKeyed;

@@ -144,6 +144,7 @@ public sealed record RegisterWorker(
             // They stay in Indexes, except at the older feature levels, which set them aside in EarlierIndexes.
             EarlierIndexes = setsIndexesAside ? Level4RestartCheck.GetIndexesBeforeRestart(draft, before) : null,
             Indexes = setsIndexesAside ? null : before.Indexes,
+            UnreportedIndexes = null,
 
             // A retired worker that returns with its old disk gets its id back.
             RetiredSinceUnixMs = 0,

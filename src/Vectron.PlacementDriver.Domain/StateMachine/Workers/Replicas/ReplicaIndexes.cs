@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 /// <summary>
 /// Tracks the log indexes that a worker's replicas have applied. An index of 0 means unknown: after a worker starts, it
-/// reports 0 for each shard until it first writes to that shard.
+/// may report 0 for a shard until it first writes to that shard.
 /// </summary>
 internal static class ReplicaIndexes
 {
@@ -16,9 +17,12 @@ internal static class ReplicaIndexes
     /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">The reports, in any order. Shards that the worker does not host are ignored.</param>
+    /// <param name="unreported">The shards whose known index was not reported; the existing array if unchanged.</param>
     /// <returns>The known indexes, sorted by shard id; the existing array if nothing changed.</returns>
-    public static ImmutableArray<ReplicaIndex> Merge(Worker worker, ImmutableArray<ShardProgressReport> reported)
+    public static ImmutableArray<ReplicaIndex> Merge(
+        Worker worker, ImmutableArray<ShardProgressReport> reported, out ImmutableArray<ulong> unreported)
     {
+        ImmutableArray<ulong>.Builder? unreportedIds = null;
         var known = worker.Indexes ?? [];
         var reports = SortByShard(reported);
         var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
@@ -35,7 +39,15 @@ internal static class ReplicaIndexes
             {
                 merged.Add(new ReplicaIndex(id, applied));
             }
+
+            if (reportedIndex == 0 && knownIndex > 0)
+            {
+                unreportedIds ??= ImmutableArray.CreateBuilder<ulong>();
+                unreportedIds.Add(id);
+            }
         }
+
+        unreported = KeepIfEqual(worker.UnreportedIndexes, unreportedIds?.DrainToImmutable() ?? []);
 
         // Even an empty result replaces null, because null means that the indexes are not tracked yet.
         var indexes = merged.DrainToImmutable();
@@ -65,7 +77,7 @@ internal static class ReplicaIndexes
         var knownIndexes = worker.Shards
             .Select(id => new ReplicaIndex(id, GetHighestIndex(state, id)))
             .Where(index => index.Applied > 0);
-        return worker with { EarlierIndexes = null, Indexes = [.. knownIndexes] };
+        return WithRaisedIndexes(worker with { EarlierIndexes = null }, [.. knownIndexes]);
     }
 
     /// <summary>
@@ -88,11 +100,54 @@ internal static class ReplicaIndexes
         var idsToRaise = new SortedSet<ulong>(shardIdsWithJudgedLag);
         idsToRaise.IntersectWith(idsWithLeader);
         idsToRaise.ExceptWith(idsWithIndex);
+        foreach (var view in heartbeat.Leaders)
+        {
+            if (idsToRaise.Contains(view.ShardId) && AwaitsLeaderIndex(state, worker, view))
+            {
+                idsToRaise.Remove(view.ShardId);
+            }
+        }
 
-        // The highest indexes are merged as if the worker had reported them.
-        var reports = idsToRaise.Select(id => new ShardProgressReport(id, GetHighestIndex(state, id), ShardEpoch: 0));
-        return worker with { Indexes = Merge(worker, [.. reports]) };
+        return RaiseToHighest(state, worker, idsToRaise);
     }
+
+    /// <summary>Returns the worker with the stored indexes of some shards raised to those shards' highest.</summary>
+    public static Worker RaiseToHighest(IPlacementState state, Worker worker, IEnumerable<ulong> shardIds)
+    {
+        // The highest indexes are merged as if the worker had reported them.
+        var reports = shardIds.Select(id => new ShardProgressReport(id, GetHighestIndex(state, id), ShardEpoch: 0));
+        return WithRaisedIndexes(worker, Merge(worker, [.. reports], out _));
+    }
+
+    // The old index is the only sign that the replica needs a snapshot. So it stays until the leader is known to send
+    // one that counts, or until there is evidence against the copy.
+    private static bool AwaitsLeaderIndex(IPlacementState state, Worker worker, ShardLeaderReport view)
+    {
+        var shard = state.FindShard(view.ShardId)!;
+        return view.LeaderId != worker.Id
+            && IgnoredSnapshots.MayBeSentBy(state.GetReplica(shard, view.LeaderId))
+            && state.GetReplica(shard, worker).Reason < CopyReason.Gap;
+    }
+
+    // An index that was unknown until now is not one that the worker has reported.
+    private static Worker WithRaisedIndexes(Worker worker, ImmutableArray<ReplicaIndex> indexes)
+    {
+        if (worker.UnreportedIndexes is not { } unreported)
+        {
+            return worker with { Indexes = indexes };
+        }
+
+        var guessedIds = indexes.Select(index => index.ShardId).Where(id => Find(worker.Indexes, id) == 0);
+        return worker with
+        {
+            Indexes = indexes,
+            UnreportedIndexes = KeepIfEqual(unreported, [.. unreported.Union(guessedIds).Order()]),
+        };
+    }
+
+    // An unchanged array is kept, because Worker records compare their arrays by reference.
+    private static ImmutableArray<ulong> KeepIfEqual(ImmutableArray<ulong>? stored, ImmutableArray<ulong> ids) =>
+        stored is { } storedIds && storedIds.AsSpan().SequenceEqual(ids.AsSpan()) ? storedIds : ids;
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
     public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId)

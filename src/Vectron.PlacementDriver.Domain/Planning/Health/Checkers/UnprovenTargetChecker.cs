@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports moves that keep their source until a clean scrub proves their new replica.</summary>
+internal sealed class UnprovenTargetChecker : ShardChecker
+{
+    public override CheckDefinition Definition => Checks.Named("moves-need-scrub");
+
+    public override bool CanBlockMoves => true;
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Shard.Move is { Phase: MovePhase.RemovalDue, HasTarget: true } move
+        && CopyRule.AwaitsScrub(context.Snapshot.GetReplica(tally.Shard, move.TargetId));
+
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        InvariantText.Of($"new replica on worker {tally.Shard.Move!.TargetId} needs a scrub");
+
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var collections = shardIds.Select(id => context.Snapshot.Shards[id].Collection).Distinct().ToArray();
+        var scope = collections.Length == 1 ? collections[0] : "--all";
+        var advice = $"run 'vectron-pd scrub {scope}'; after a clean scrub, the old replica is removed";
+        return new Violation(
+            Severity.Warning,
+            $"{Wording.FormatShards(shardIds, "keeps its old replica", "keep their old replicas")}, "
+                + "because a new one is not proven to hold all vectors",
+            advice)
+        {
+            Essential = advice,
+        };
+    }
+}
