@@ -41,6 +41,7 @@ internal sealed class PoorIndexChecker : ShardChecker
             ? ", but note that without full_snapshots, a restart can lose vectors and ruin searches"
             : "";
         return "set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0 on the workers that lack it, "
-            + $"and restart them in turn{caution}. First read 'Repair a poor index' in docs/vectron-workers.md";
+            + $"and restart them in turn{caution}. Mass deletes cause this too, and a restart repairs that. "
+            + "First read 'Repair a poor index' in docs/vectron-workers.md";
     }
 }
