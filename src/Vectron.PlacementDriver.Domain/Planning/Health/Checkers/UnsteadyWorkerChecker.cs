@@ -27,6 +27,7 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
             InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), ")
                 + $"so it gets no new replicas until it has run for another {Wording.FormatDuration(remainingMs)}",
             "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
-                + "or on a query of the wrong length (docs/vectron-workers.md); run 'vectron-pd worker maintenance' before a planned restart");
+                + "or on a query of the wrong length (docs/vectron-workers.md); "
+                + "run 'vectron-pd worker maintenance' before a planned restart");
     }
 }
