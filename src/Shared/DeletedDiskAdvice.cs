@@ -8,6 +8,9 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class DeletedDiskAdvice
 {
+    /// <summary>For a drained worker, whose disk may still hold what a new replica lacks. Has no final period.</summary>
+    public const string ScrubFirst = "Keep its disk until 'vectron-pd scrub --all' has found the new replicas complete";
+
     /// <summary>Returns the advice as a sentence without a final period.</summary>
     public static string For(ulong workerId) => For(workerId.ToString(CultureInfo.InvariantCulture));
 

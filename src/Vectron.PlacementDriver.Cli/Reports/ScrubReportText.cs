@@ -50,22 +50,31 @@ internal sealed class ScrubReportText(ScrubReport report)
     private TextTable CreateWorkerTable()
     {
         // A trailing # marks a right-aligned column of numbers.
-        var table = new TextTable(
-            "worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
+        string[] headers =
+            ["worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#"];
+
+        // A copy of an empty shard was compared with nothing, so it does not count as ok.
+        var emptyIds = report.EmptyShardIds.ToHashSet();
+        var table = new TextTable(emptyIds.Count == 0 ? headers : [.. headers, "empty#"]);
         foreach (var workerCopies in report.Copies.GroupBy(copy => copy.WorkerId).OrderBy(group => group.Key))
         {
             var first = workerCopies.First();
             var address = first.SearchOnly ? $"{first.Address} (search-only)" : first.Address;
-            table.AddTextRow(
+            var copiesByEmptiness = workerCopies.ToLookup(copy => emptyIds.Contains(copy.ShardId));
+            string[] cells =
+            [
                 Display.Format(first.WorkerId),
                 address,
                 Display.Format(workerCopies.Count()),
-                FormatCount(workerCopies, CopyStatus.Ok),
+                FormatCount(copiesByEmptiness[false], CopyStatus.Ok),
                 FormatCount(workerCopies, CopyStatus.Lacking),
                 FormatCount(workerCopies, CopyStatus.Stale),
                 FormatCount(workerCopies, CopyStatus.Unchecked),
                 FormatCount(workerCopies, CopyStatus.PoorIndex),
-                FormatCount(workerCopies, CopyStatus.Differs));
+                FormatCount(workerCopies, CopyStatus.Differs),
+            ];
+            table.AddTextRow(
+                emptyIds.Count == 0 ? cells : [.. cells, FormatCount(copiesByEmptiness[true], CopyStatus.Ok)]);
         }
 
         return table;
@@ -174,7 +183,8 @@ internal sealed class ScrubReportText(ScrubReport report)
                 : "Gateways may still search the replicas with a poor index.";
             var shardIds = report.Copies.Where(copy => copy.PoorIndex).Select(copy => copy.ShardId);
             yield return $"{effect} Its vectors are not lost. "
-                + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. Repair the index of "
+                + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
+                + "The other cause is that most vectors of a shard were deleted. Repair the index of "
                 + $"{report.DescribeCollections(shardIds)} as docs/vectron-workers.md describes, then scrub again.";
         }
     }

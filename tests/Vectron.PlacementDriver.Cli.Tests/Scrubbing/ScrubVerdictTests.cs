@@ -82,7 +82,9 @@ public sealed class ScrubVerdictTests
 
         Array.ForEach(ids, fixture.Workers[0].LoseVector);
         (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Every copy is empty in 2 shards")
-            .And.NotContain("No sampled vector is missing");
+            .And.NotContain("No sampled vector is missing")
+            .And.MatchRegex(@"(?i)differs +empty")
+            .And.MatchRegex(@"(?m)^ *1 +\S+ +2( +0){6} +2 *$", "neither copy counts as ok");
         (await fixture.ScrubAsync()).Should().Be((0, ""));
         fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.WasEmpty == true);
         fixture.Replication.Apply(new Domain.Copies.MarkCopies(1, [1]));

@@ -55,7 +55,7 @@ internal static class DrainCommand
             ProgressLabel: $"replicas on worker {idText}",
             CountRemaining: picture => CountHeldReplicas(picture, workerId),
             FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed. "
-                + DeletedDiskAdvice.For(workerId))
+                + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}")
         {
             FindAbortReason = CreateUndrainDetector(workerId),
             ExplainStall = new DrainStallExplainer(session, workerId).PollAsync,

@@ -25,7 +25,7 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
     private static string AdviseToRemoveOrReuse(string id) =>
         $"stop it and run 'vectron-pd worker remove {id}'. "
-        + $"{DeletedDiskAdvice.For(id)}. "
+        + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(id)}. "
         + "If you want to reuse the worker instead, stop it, empty its data directory, "
         + $"run 'vectron-pd worker disk-lost {id}', and start it";
 }
