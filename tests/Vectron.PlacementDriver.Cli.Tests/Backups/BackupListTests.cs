@@ -143,6 +143,29 @@ public sealed class BackupListTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Restore_WarnsOfABackupWithSignsOfALostState(bool hasSigns)
+    {
+        var file = WriteBackup("saved", 'a', index: 7, moreTotals: hasSigns ? "\"lostStateSigns\":{}," : "");
+
+        var run = await InProcessCli.RunAsync(
+            "restore", file, "--yes", "--timeout", "1ms", "--address", $"127.0.0.1:{FreePorts.Take()}");
+
+        run.Errors.Contains("the place of a lost state", StringComparison.Ordinal).Should().Be(hasSigns);
+    }
+
+    [Fact]
+    public async Task Restore_OfADirectory_SaysHowToChooseABackup()
+    {
+        var run = await InProcessCli.RunAsync(
+            "restore", directory, "--yes", "--address", $"127.0.0.1:{FreePorts.Take()}");
+
+        run.ExitCode.Should().Be(2);
+        run.Errors.Should().ContainAll("is a directory", $"vectron-pd backup list {directory}", "--newest");
+    }
+
+    [Theory]
     [InlineData("--ca missing/ca.pem --cert missing/node.pem --key missing/node.pem")]
     [InlineData("--ca missing/ca.pem --token-file missing/token")]
     [InlineData("--cert missing/node.pem")]
@@ -176,14 +199,15 @@ public sealed class BackupListTests : IDisposable
         long index,
         bool hasCollection = true,
         long clockUnixMs = PastUnixMs,
-        (int Worker, int Shard)? nextIds = null)
+        (int Worker, int Shard)? nextIds = null,
+        string moreTotals = "")
     {
         var counters = nextIds is { } ids ? $"\"nextWorkerId\":{ids.Worker},\"nextShardId\":{ids.Shard}," : "";
         var uid = new string(uidCharacter, 32);
         string[] lines =
         [
             """{"format":"vectron placement driver snapshot","version":4}""",
-            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},{{{{counters}}}}"revision":3,"clockUnixMs":"""
+            $$$$"""{"totals":{"appliedIndex":{{{{index}}}},{{{{counters + moreTotals}}}}"revision":3,"clockUnixMs":"""
                 + $$$$"""{{{{clockUnixMs}}}},"identity":{"number":1,"uid":"{{{{uid}}}}"}}}""",
             """{"worker":{"id":1}}""",
             .. hasCollection ? ["""{"shard":{"id":1}}""", """{"collection":{"name":"docs","shardIds":[1]}}"""] : Array.Empty<string>(),

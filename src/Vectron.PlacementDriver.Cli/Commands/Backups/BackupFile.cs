@@ -30,13 +30,20 @@ internal static class BackupFile
     /// <summary>Checks the backup that a command line names: a file, or standard input.</summary>
     /// <param name="path">A path, or <see cref="StandardStreamName"/>.</param>
     /// <param name="copy">An optional stream that receives the lines.</param>
-    /// <exception cref="UsageException">Standard input is a terminal.</exception>
+    /// <exception cref="UsageException">Standard input is a terminal, or the path names a directory.</exception>
     public static BackupSummary CheckInput(string path, Stream? copy = null)
     {
         var isStandardInput = path == StandardStreamName;
         if (isStandardInput && !Console.IsInputRedirected)
         {
             throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
+        }
+
+        if (!isStandardInput && Directory.Exists(path))
+        {
+            throw new UsageException(
+                $"{path} is a directory: name one backup in it. 'vectron-pd backup list {path}' shows them, "
+                + "and with --newest it prints the path of the newest");
         }
 
         using var input = isStandardInput ? StandardStream.OpenInput() : File.OpenRead(path);

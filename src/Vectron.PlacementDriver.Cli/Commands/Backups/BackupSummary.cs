@@ -36,7 +36,10 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
-    // The counters are private, so they are not part of the JSON output.
+    /// <summary>Whether the cluster had seen signs that it took the place of a lost state.</summary>
+    internal bool HasLostStateSigns { get; private init; }
+
+    // Only public properties are part of the JSON output.
     private ulong NextWorkerId { get; init; }
 
     private ulong NextShardId { get; init; }
@@ -93,6 +96,7 @@ internal sealed record BackupSummary(string File, long Bytes)
             ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
             NextWorkerId = ReadCounter(totals, "nextWorkerId"),
             NextShardId = ReadCounter(totals, "nextShardId"),
+            HasLostStateSigns = totals.TryGetProperty("lostStateSigns", out _),
         };
         if (!IsValidTime(summary.ClockUnixMs))
         {

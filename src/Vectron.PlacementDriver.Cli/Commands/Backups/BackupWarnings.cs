@@ -35,6 +35,19 @@ internal static class BackupWarnings
         }
     }
 
+    /// <summary>Writes the warnings about a backup that is about to be restored.</summary>
+    public static void ShowBeforeRestore(BackupSummary backup, TimeProvider time)
+    {
+        Show(backup, time);
+        if (backup.HasLostStateSigns)
+        {
+            CommandOutput.WriteNote(
+                $"warning: {backup.File} is from a cluster that seemed to have taken the place of a lost state, so it "
+                + "lacks that state's collections. If you need those, choose a backup of the earlier cluster with "
+                + "'vectron-pd backup list DIR'");
+        }
+    }
+
     /// <summary>
     /// Explains why a cluster's last backup may be outdated; null if nothing suggests that. Id counters only grow, so a
     /// backup with higher ids than the last one belongs to another history.

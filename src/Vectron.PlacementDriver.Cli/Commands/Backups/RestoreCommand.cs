@@ -31,7 +31,7 @@ internal static class RestoreCommand
         // Check the backup and the cluster before sending anything. Each check throws if it fails.
         var (backup, file) = ReadAndCheck(session.GetRequired(FileArgument));
         await using var fileScope = file;
-        BackupWarnings.Show(backup, TimeProvider.System);
+        BackupWarnings.ShowBeforeRestore(backup, TimeProvider.System);
         var target = (await session.Admin.CanRestoreAsync(backup.Version, call: null, cancellationToken)).Value;
         if (session.Get(ChangeCommand.DryRun))
         {
