@@ -16,6 +16,9 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     private const int BufferBytes = 1 << 20;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
+    /// <summary>The backups that <see cref="Review"/> has found to be ahead of the state.</summary>
+    public NewerBackups NewerBackups { get; } = new();
+
     /// <summary>
     /// The size that the file had reached when <see cref="Save"/> last failed. If the volume was full, that is the room
     /// that was left. Unlike the volume's free space, it also reflects a quota.
@@ -67,23 +70,28 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     public bool HasBackupWithPlacementOf(PlacementSnapshot state, DateTimeOffset now)
     {
         var backups = SortNewestFirst(ListByNameUpTo(state), now);
-        return backups.Any(backup => BackupContent.HasPlacementOf(backup.Path, state));
+        return backups.Select(backup => BackupOutline.ReadTotals(backup.Path)).Any(totals =>
+            totals.NextWorkerId == state.NextWorkerId && totals.AssignmentsEpoch == state.AssignmentsEpoch);
+    }
+
+    /// <summary>Protects the <see cref="NewerBackups"/>, and returns this node's backups of the cluster.</summary>
+    /// <param name="state">A state that was read after this node's last backup began.</param>
+    public HashSet<string> Review(PlacementSnapshot state)
+    {
+        var backups = ListByName(state)
+            .Select(backup => BackupOutline.ReadTotals(backup.Path))
+            .Where(totals => totals.ClusterUid == state.Identity!.Uid)
+            .ToList();
+        NewerBackups.Review(backups, state);
+        return [.. backups.Select(backup => backup.Path)];
     }
 
     /// <summary>Lists the files that <see cref="BackupRetention"/> may delete, newest first.</summary>
-    /// <remarks>
-    /// Backups of states later than the given one are left out. After the cluster was reset to older data, such a
-    /// backup may be the only record of the lost changes.
-    /// </remarks>
     public List<string> ListForRetention(PlacementSnapshot state, DateTimeOffset now)
     {
+        var filesOfCluster = Review(state);
         var backups = SortNewestFirst(ListByNameUpTo(state), now);
-        var filesOfCluster = backups
-            .Select(backup => backup.Path)
-            .Where(file => BackupContent.BelongsTo(file, state.Identity!));
-
-        // A reset cluster may reach a later backup's log index again. That backup's worker or shard ids still show it.
-        return [.. filesOfCluster.Where(file => !BackupContent.HasNewerIds(file, state))];
+        return [.. backups.Select(backup => backup.Path).Where(filesOfCluster.Contains)];
     }
 
     private void CreateFolder()
@@ -123,8 +131,12 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         return options;
     }
 
-    // Lists this node's backups whose names show the state's log index or an earlier one. It opens no file.
-    private List<ListedBackup> ListByNameUpTo(PlacementSnapshot state)
+    // Lists the backups that lead up to the state.
+    private List<ListedBackup> ListByNameUpTo(PlacementSnapshot state) =>
+        ListByName(state).FindAll(backup => backup.Index <= state.AppliedIndex && !NewerBackups.Contains(backup.Path));
+
+    // Lists this node's backups of the cluster. It opens no file.
+    private List<ListedBackup> ListByName(PlacementSnapshot state)
     {
         if (!Directory.Exists(path))
         {
@@ -135,7 +147,7 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         var backups = new List<ListedBackup>();
         foreach (var file in Directory.EnumerateFiles(path))
         {
-            if (names.Parse(file) is { } parsed && parsed.Index <= state.AppliedIndex)
+            if (names.Parse(file) is { } parsed)
             {
                 backups.Add(new ListedBackup(file, parsed.Time, parsed.Index));
             }

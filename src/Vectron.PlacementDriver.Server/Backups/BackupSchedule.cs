@@ -89,6 +89,8 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
+        await ReviewFolderIfDueAsync(folder, cancellationToken);
+
         // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
         // newest file in the folder. No backup is missing either, so the reported age stays at zero.
         if (RestoreRule.IsUnused(replication.Current))

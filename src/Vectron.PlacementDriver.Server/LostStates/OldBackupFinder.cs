@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
 
 /// <summary>Looks for workers in the newest backup of each cluster in this node's <c>-backup-dir</c>.</summary>
-/// <remarks>Only a cluster that never had a shard asks, so its own backups hold no replicas, and never match.</remarks>
+/// <remarks>Only a cluster that never had a shard asks, so its own backups never match.</remarks>
 internal sealed partial class OldBackupFinder(
     PlacementDriverOptions options, TimeProvider time, ILogger<OldBackupFinder> logger)
 {
@@ -15,7 +16,7 @@ internal sealed partial class OldBackupFinder(
         new() { MatchCasing = MatchCasing.CaseInsensitive, IgnoreInaccessible = false };
 
     private readonly Lock sync = new();
-    private readonly ConcurrentDictionary<string, OldBackup> backupsByPath = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, BackupOutline> backupsByPath = new(StringComparer.Ordinal);
     private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
     private Task scan = Task.CompletedTask;
     private long? scanTimestamp;
@@ -47,9 +48,9 @@ internal sealed partial class OldBackupFinder(
     /// <summary>Returns the command that records a backup of one of these workers; null if there is no news.</summary>
     public Command? PlanRecord(PlacementSnapshot state, IEnumerable<string> raftAddresses)
     {
-        foreach (var backup in backupsByPath.Values.OrderByDescending(backup => backup.HighestShardId))
+        foreach (var backup in backupsByPath.Values.OrderByDescending(backup => backup.NextShardId))
         {
-            if (raftAddresses.FirstOrDefault(backup.HasReplicasAt) is not { } raftAddress)
+            if (raftAddresses.FirstOrDefault(backup.MayHaveVectorsAt) is not { } raftAddress)
             {
                 continue;
             }
@@ -57,7 +58,7 @@ internal sealed partial class OldBackupFinder(
             if (LostState.IsGuarded(state))
             {
                 return LostState.PlanBackupRecord(
-                    state, options.NodeId, raftAddress, backup.HighestWorkerId, backup.HighestShardId);
+                    state, options.NodeId, raftAddress, backup.NextWorkerId - 1, backup.NextShardId - 1);
             }
 
             if (IsNewProblem(nameof(Log.LevelTooLow)))
@@ -91,15 +92,15 @@ internal sealed partial class OldBackupFinder(
                 backupsByPath.TryRemove(deletedFile, out _);
             }
 
-            var newestFirst = files.Select(OldBackup.ReadTotals).OrderByDescending(backup => backup.AppliedIndex);
-            foreach (var filesOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid, backup => backup.Path))
+            var newestFirst = files.Select(BackupOutline.ReadTotals).OrderByDescending(backup => backup.AppliedIndex);
+            foreach (var backupsOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid))
             {
-                ReadUntilOneIsIntact(filesOfCluster);
+                ReadUntilOneIsUsable(backupsOfCluster);
             }
         }
         catch (DirectoryNotFoundException)
         {
-            Warn(directory, "the directory does not exist");
+            // The directory holds no backups, and this node's first backup will create it.
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -107,15 +108,15 @@ internal sealed partial class OldBackupFinder(
         }
     }
 
-    private void ReadUntilOneIsIntact(IEnumerable<string> files)
+    private void ReadUntilOneIsUsable(IEnumerable<BackupOutline> newestFirst)
     {
-        foreach (var file in files)
+        foreach (var totals in newestFirst)
         {
             // A damaged file is read again, because it may have been in the middle of a copy.
-            if (backupsByPath.GetValueOrDefault(file) is not { Problem: null } backup)
+            if (backupsByPath.GetValueOrDefault(totals.Path) is not { Problem: null } backup)
             {
-                backup = OldBackup.ReadAll(file);
-                backupsByPath[file] = backup;
+                backup = totals.Problem is null ? BackupOutline.ReadWorkers(totals.Path) : totals;
+                backupsByPath[backup.Path] = backup;
             }
 
             if (backup.Problem is null)
@@ -123,7 +124,7 @@ internal sealed partial class OldBackupFinder(
                 return;
             }
 
-            Warn(file, backup.Problem);
+            Warn(backup.Path, backup.Problem);
         }
     }
 
@@ -153,7 +154,7 @@ internal sealed partial class OldBackupFinder(
 
         [LoggerMessage(
             3263, LogLevel.Warning,
-            "These nodes seem to have lost their state: the worker at {RaftAddress} holds replicas in {Path}. "
+            "These nodes seem to have lost their state: the worker at {RaftAddress} is listed in {Path}. "
             + "Feature level {Level} does not skip the old ids, so new collections may get old vectors. "
             + "Find the old state, or skip the ids with 'vectron-pd freeze declare' and 'vectron-pd freeze leave'")]
         public static partial void LevelTooLow(ILogger logger, string raftAddress, string path, int level);

@@ -42,7 +42,9 @@ public sealed partial class BackupScheduleTests : IDisposable
 
     private string BackupDirectory => Path.Combine(root, "backups");
 
-    private string[] BackupFiles => Directory.Exists(BackupDirectory) ? [.. Directory.GetFiles(BackupDirectory).Order(StringComparer.Ordinal)] : [];
+    private string[] BackupFiles => Directory.Exists(BackupDirectory)
+        ? [.. Directory.GetFiles(BackupDirectory).Where(IsNoMarker).Order(StringComparer.Ordinal)]
+        : [];
 
     public void Dispose()
     {
@@ -193,6 +195,8 @@ public sealed partial class BackupScheduleTests : IDisposable
 
         BackupFiles.Should().BeEmpty();
     }
+
+    private static bool IsNoMarker(string file) => Path.GetExtension(file) != ".keep";
 
     private static void AddWorker(InMemoryReplicationHost cluster)
     {
