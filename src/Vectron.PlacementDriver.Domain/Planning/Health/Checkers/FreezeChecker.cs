@@ -34,6 +34,11 @@ internal sealed class FreezeChecker : ClusterChecker
         }
 
         var obstacles = string.Join("; ", review.Obstacles);
+        if (DroppedCollections.Describe(snapshot, review.UnreportedShards) is { } dropped)
+        {
+            return $"{obstacles}. Some reports may never come, because {dropped.Text}";
+        }
+
         if (review.UnreportedShards.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id])))
         {
             return $"{obstacles}. Those reports may never come, because {RestartedWorkers.Advice}";

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 /// <remarks>
 /// Silence counts only while the leader is able to receive heartbeats. Before the leader was elected, the driver itself
 /// may have been down, and workers may take minutes to reconnect. So no worker is reported as silent until the leader
-/// has been listening for the whole timeout.
+/// has been listening for the whole timeout. A restore restarts that time, because the backup's heartbeats are old.
 /// </remarks>
 public static class LivenessCheck
 {
@@ -78,7 +78,8 @@ public static class LivenessCheck
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long timeoutMs, Func<Worker, bool> isCandidate)
     {
         var cutoffUnixMs = nowUnixMs - timeoutMs;
-        var hasListenedLongEnough = listeningSinceUnixMs <= cutoffUnixMs;
+        var restoredUnixMs = snapshot.Freeze is { EpochsRaisedBy: not null } freeze ? freeze.SinceUnixMs : 0;
+        var hasListenedLongEnough = Math.Max(listeningSinceUnixMs, restoredUnixMs) <= cutoffUnixMs;
         if (!hasListenedLongEnough)
         {
             return [];
