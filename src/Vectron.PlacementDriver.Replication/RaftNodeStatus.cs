@@ -23,4 +23,7 @@ public sealed record RaftNodeStatus(
 {
     /// <summary>Whether it refuses clients because it has founded an empty cluster beside its former one.</summary>
     public bool IsSecondCluster { get; init; }
+
+    /// <summary>Whether it serves and has replayed its log. Until then, it passes through old states.</summary>
+    public bool IsUpToDate() => WaitingFor.Length == 0 && AppliedIndex >= CommitIndex;
 }

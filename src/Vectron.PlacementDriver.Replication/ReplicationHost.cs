@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
@@ -257,9 +258,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return false;
         }
 
-        var state = placement.Current;
-        var hasOnlySkippedIds = state.SkippedShardIds.Contains(new IdRange(First: 1, End: state.NextShardId));
-        return state.NextShardId == 1 || hasOnlySkippedIds;
+        return !LostState.HasHadShard(placement.Current);
     }
 
     private void RegisterPeerHandlers(ForwardedProposalHandler proposalHandler, ReadIndexHandler readIndexHandler)

@@ -17,7 +17,7 @@ internal sealed partial class BackupService
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new BeginRestore(request.Reason));
-        var snapshot = await levelRaiser.RaiseIfNeededAsync(request.Version, request.DryRun, context);
+        var snapshot = await levelRaiser.RaiseForRestoreAsync(request.Version, request.DryRun, context);
         if (request.DryRun)
         {
             if (RestoreRule.FindObstacle(snapshot) is { } obstacle)

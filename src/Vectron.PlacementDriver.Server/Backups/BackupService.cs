@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    StateReader reader, CommandProposer proposer, RestoreLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
+    StateReader reader, CommandProposer proposer, FeatureLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
     ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {

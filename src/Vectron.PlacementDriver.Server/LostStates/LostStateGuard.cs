@@ -1,16 +1,13 @@
-using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
-using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
@@ -19,29 +16,16 @@ namespace Vectron.PlacementDriver.Server.LostStates;
 
 /// <summary>Runs before a worker's call, and gives the state machine what it needs to recognize a lost state.</summary>
 internal sealed partial class LostStateGuard(
-    IReplicationHost replication, OldBackupFinder backups, DeadlineTokens deadlines, PlacementDriverOptions options,
-    ClientRefusalTracker refusals, TimeProvider time, ILogger<LostStateGuard> logger)
+    IReplicationHost replication, FeatureLevelRaiser levelRaiser, OldBackupFinder backups, DeadlineTokens deadlines,
+    PlacementDriverOptions options, ClientRefusalTracker refusals, ILogger<LostStateGuard> logger)
 {
-    // Vectron's worker gives its registration 2 s, and exits after five failures.
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
-
     private static readonly TimeSpan MaxScanAge = TimeSpan.FromSeconds(1);
-
-    private readonly Lock sync = new();
-    private Task<ImmutableArray<MemberReport>>? survey;
-
-    /// <summary>
-    /// Raises the level of a cluster that has just been founded. Its leader would do that within a moment, but workers
-    /// that have waited for the nodes call even sooner, and the first level knows nothing of lost states.
-    /// </summary>
-    public Task LeaveFirstLevelAsync(ServerCallContext call) =>
-        IsJustFounded(replication.Current) ? RaiseLevelAsync(call) : Task.CompletedTask;
 
     /// <summary>Records an earlier cluster's backup of the worker, and reports the refusal of a used disk.</summary>
     /// <exception cref="RpcException">The worker's disk has held shards, and it would need a new id.</exception>
     public async Task CheckAsync(RegisterWorker registration, ServerCallContext call)
     {
-        await LeaveFirstLevelAsync(call);
+        await levelRaiser.LeaveFirstLevelAsync(call);
         if (options.BackupDirectory is not null && LostState.IsPossible(replication.Current))
         {
             await RecordOldBackupAsync(registration.RaftAddress, call);
@@ -81,45 +65,6 @@ internal sealed partial class LostStateGuard(
         }
     }
 
-    private bool IsJustFounded(PlacementSnapshot state) =>
-        state is { FeatureLevel: FeatureLevels.First, Freeze: null }
-        && options.MaxFeatureLevel > FeatureLevels.First
-        && RestoreRule.IsUnused(state);
-
-    private async Task RaiseLevelAsync(ServerCallContext call)
-    {
-        // A node that has not replayed its log yet looks just founded too.
-        if (!IsJustFounded(await ReadAsync(call)))
-        {
-            return;
-        }
-
-        var members = ShareSurveyAsync();
-        if (!await EndsSoonAsync(members, call))
-        {
-            return;
-        }
-
-        var level = FeatureLevelTask.GetHighestCommonLevel(await members);
-        if (level > replication.Current.FeatureLevel)
-        {
-            await ProposeAsync(new RaiseFeatureLevel(level), call);
-        }
-    }
-
-    private Task<ImmutableArray<MemberReport>> ShareSurveyAsync()
-    {
-        lock (sync)
-        {
-            if (survey is not { IsCompleted: false })
-            {
-                survey = replication.DescribeMembersAsync(CancellationToken.None);
-            }
-
-            return survey;
-        }
-    }
-
     // If the scan is too slow, LostStateMonitor records the backup later.
     private async Task RecordOldBackupAsync(string raftAddress, ServerCallContext call)
     {
@@ -129,7 +74,7 @@ internal sealed partial class LostStateGuard(
             return;
         }
 
-        if (!await EndsSoonAsync(backups.ScanAsync(MaxScanAge), call))
+        if (!await deadlines.WaitBrieflyAsync(backups.ScanAsync(MaxScanAge), call))
         {
             backups.ReportSlowScan();
         }
@@ -137,22 +82,6 @@ internal sealed partial class LostStateGuard(
         if (backups.PlanRecord(state, [raftAddress]) is { } record)
         {
             await ProposeAsync(record, call);
-        }
-    }
-
-    // Leaves at least half of the caller's time for the call itself.
-    private async Task<bool> EndsSoonAsync(Task task, ServerCallContext call)
-    {
-        var timeLeft = CallDeadline.Of(call) - time.GetUtcNow().UtcDateTime;
-        var wait = TimeSpan.FromTicks(Math.Clamp(timeLeft.Ticks / 2, 0, MaxWait.Ticks));
-        try
-        {
-            await task.WaitAsync(wait, time, deadlines.GetToken(call));
-            return true;
-        }
-        catch (TimeoutException)
-        {
-            return false;
         }
     }
 

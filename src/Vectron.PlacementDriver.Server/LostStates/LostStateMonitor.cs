@@ -26,8 +26,7 @@ internal sealed partial class LostStateMonitor(
         // While a node replays its log, it passes through the states of its cluster's first day.
         var status = replication.Status;
         var state = replication.Current;
-        var isUpToDate = status.WaitingFor.Length == 0 && status.AppliedIndex >= status.CommitIndex;
-        if (!isUpToDate || state.Identity is null)
+        if (!status.IsUpToDate() || state.Identity is null)
         {
             return null;
         }

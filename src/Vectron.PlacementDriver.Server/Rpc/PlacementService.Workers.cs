@@ -1,7 +1,9 @@
 using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -32,11 +34,12 @@ internal sealed partial class PlacementService
     public override async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
     {
         var command = WorkerRequests.ToCommand(request);
-        await lostStateGuard.LeaveFirstLevelAsync(context);
+        await levelRaiser.LeaveFirstLevelAsync(context);
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
+        var lostShardRefusal = RefuseLostShard(command, snapshot);
         if (outcome.Reason == RejectionReason.NotFound)
         {
-            return RefuseHeartbeat(outcome.Message, snapshot);
+            return lostShardRefusal ?? RefuseHeartbeat(outcome.Message, snapshot);
         }
 
         if (!outcome.IsAccepted)
@@ -47,7 +50,7 @@ internal sealed partial class PlacementService
         // The snapshot may include later commands, which may have removed the worker.
         if (!snapshot.Workers.TryGetValue(command.WorkerId, out var worker))
         {
-            return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
+            return lostShardRefusal ?? RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
         // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
@@ -57,8 +60,13 @@ internal sealed partial class PlacementService
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
         using var turn = await listLimiter.WaitAsync(AssignmentCache.CountShards(snapshot, worker));
-        return AnswerHeartbeat(worker, snapshot);
+        var response = AnswerHeartbeat(worker, snapshot);
+        return lostShardRefusal ?? response;
     }
+
+    // A list would make an old worker delete its shards, and an epoch could make it ignore its own cluster.
+    private static HeartbeatResponse? RefuseLostShard(RecordHeartbeat heartbeat, PlacementSnapshot snapshot) =>
+        LostState.ExplainRefusal(snapshot, heartbeat) is { } reason ? new() { Ok = false, Message = reason } : null;
 
     private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot)
     {

@@ -64,7 +64,7 @@ internal static class RpcSetup
             .AddSingleton<WatchService>()
             .AddSingleton<BackupService>()
             .AddSingleton<ImportService>()
-            .AddSingleton<RestoreLevelRaiser>()
+            .AddSingleton<FeatureLevelRaiser>()
             .AddSingleton<DryRunService>()
             .AddSingleton<InterceptingBinder>()
             .AddSingleton<IServiceMethodProvider<InterceptingBinder>>(provider => provider.GetRequiredService<InterceptingBinder>())

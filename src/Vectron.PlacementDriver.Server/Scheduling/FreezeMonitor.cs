@@ -26,10 +26,7 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     private void LogFreezeState()
     {
         // Wait until the node is serving and has replayed its log, because a freeze in the log may have ended long ago.
-        var status = replication.Status;
-        var isServing = status.WaitingFor.Length == 0;
-        var hasReplayedLog = status.AppliedIndex >= status.CommitIndex;
-        if (!isServing || !hasReplayedLog)
+        if (!replication.Status.IsUpToDate())
         {
             return;
         }

@@ -11,7 +11,7 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 
 /// <summary>A new cluster never gives out the ids of a state that its nodes have lost.</summary>
-public sealed class LostStateEvidenceTests
+public sealed partial class LostStateEvidenceTests
 {
     // The lost state had been restored several times, so its ids lie beyond any margin.
     private const ulong OldId = 50_000_000;
@@ -28,7 +28,7 @@ public sealed class LostStateEvidenceTests
         ["backup"] = new RecordOldBackup(NodeId: 2, "w1:9191", OldId, OldId),
     };
 
-    private readonly TestCluster cluster = RestoreSteps.CreateCluster();
+    private TestCluster cluster = RestoreSteps.CreateCluster();
 
     public static TheoryData<string> HintNames => new(Hints.Keys);
 
@@ -114,8 +114,9 @@ public sealed class LostStateEvidenceTests
     }
 
     [Fact]
-    public void OldWorker_WhoseIdWasGivenToAnother_IsAHintAndKeepsItsShards()
+    public void OldWorker_WhoseIdWasGivenToAnother_IsAHintAndKeepsItsShardsAtTheEarlierLevel()
     {
+        cluster = RestoreSteps.CreateCluster(FeatureLevels.LostStates);
         StartWorker(1);
         StartWorker(2);
         cluster.Apply(OldHeartbeat with { WorkerId = 1 });

@@ -61,6 +61,7 @@ public sealed class StoredPropertyTests
             NeverLedShards = [9],
             ReservedWorkerIds = [40],
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
+            FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };
     }
 

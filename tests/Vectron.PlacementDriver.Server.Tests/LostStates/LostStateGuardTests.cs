@@ -26,6 +26,7 @@ namespace Vectron.PlacementDriver.Server.Tests.LostStates;
 public sealed class LostStateGuardTests : IDisposable
 {
     private const ulong SkippedIds = 1 << 20;
+    private const int FirstGuardedLevel = 9;
 
     private readonly string directory = Directory.CreateTempSubdirectory().FullName;
     private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
@@ -62,20 +63,74 @@ public sealed class LostStateGuardTests : IDisposable
         Warnings.Should().BeEmpty();
     }
 
-    [Fact]
-    public async Task Backups_InWhichTheWorkerHoldsNoReplicaAnyMore_AreNoHint()
+    [Theory]
+    [InlineData(FirstGuardedLevel, "write")]
+    [InlineData(FirstGuardedLevel, "search_only")]
+    [InlineData(FeatureLevels.Newest, "write")]
+    [InlineData(FeatureLevels.Newest, "search_only")]
+    public async Task OldWorker_WhoseIdWasGivenToAnother_GetsNoListAndNoEpoch(int featureLevel, string capability)
     {
-        Save("newer", CreateBackup('a', "other", idleHost: "w1"));
+        cluster.MaxFeatureLevel = featureLevel;
+        await using var server = await StartAsync();
+        (await RegisterAsync(server, "w1", capability)).Should().Be(1);
+        (await RegisterAsync(server, "w2")).Should().Be(2);
+        var old = new HeartbeatRequest { WorkerId = "1", RunningShards = { 7 } };
+        await server.Placement.HeartbeatAsync(old);
+        await server.Placement.HeartbeatAsync(new() { WorkerId = "1" });
+        await server.Placement.HeartbeatAsync(new() { WorkerId = "2" });
+        cluster.Apply(new CreateCollection("fresh", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+
+        var response = await server.Placement.HeartbeatAsync(old);
+
+        (response.Ok, response.AssignmentsEpoch).Should().Be((false, 0UL));
+        response.Message.Should().Contain("shard 7, which this cluster never created");
+        (await server.Placement.HeartbeatAsync(new() { WorkerId = "1" })).Message.Should().Contain("fresh");
+    }
+
+    [Fact]
+    public async Task Backups_WhoseNewestLacksTheWorker_AreNoHint()
+    {
+        Save("newer", CreateBackup('a', "other", idleHost: "w2"));
         Save("older", CreateBackup('a', "w1"));
         await using var server = await StartAsync();
 
         (await RegisterAsync(server, "w1")).Should().Be(1);
     }
 
+    [Theory]
+    [InlineData(17, true)]
+    [InlineData(1, false)]
+    public async Task Backup_WithoutShards_IsAHintIfItsClusterHadSome(ulong nextShardId, bool isHint)
+    {
+        var old = new InMemoryReplicationHost(time);
+        Initialize(old, 'a');
+        old.Apply(WorkerRequests.ToCommand(CreateRegistration("w1")));
+        Save("emptied", Serialize(old.Current with { NextShardId = nextShardId }));
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, "w1") > SkippedIds).Should().Be(isHint);
+    }
+
+    [LinuxFact("creates a named pipe")]
+    public async Task ForeignFile_IsReadOnlyToItsSecondLine()
+    {
+        // The pipe stays open, so a reader that waited for its end would never finish.
+        Save("intact", CreateBackup('a', "w1"));
+        var pipe = Path.Combine(directory, "events.jsonl");
+        using var mkfifo = Process.Start("mkfifo", [pipe]);
+        await mkfifo.WaitForExitAsync();
+        await using var writer = new FileStream(pipe, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, 0);
+        writer.Write("{\"event\":1}\n{\"event\":2}\n"u8);
+        await using var server = await StartAsync();
+
+        (await RegisterAsync(server, "w1")).Should().BeGreaterThan(SkippedIds);
+        Warnings.Should().ContainSingle().Which.Should().Match("*events.jsonl*not a backup*");
+    }
+
     [Fact]
     public async Task Backup_BehindADamagedOneAndALaterCluster_IsStillFound()
     {
-        Save("later-cluster", CreateBackup('b', "other", idleHost: "w1"));
+        Save("later-cluster", CreateBackup('b', "other", idleHost: "w2"));
         Save("cut", string.Join('\n', CreateBackup('a', "w1", idleHost: "w2").Split('\n')[..2]));
         Save("garbage", "[1]");
         Save("intact", CreateBackup('a', "w1"));
@@ -87,7 +142,7 @@ public sealed class LostStateGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task MissingDirectory_IsReportedOnce_AndRefusesNobody()
+    public async Task MissingDirectory_OfANewInstallation_IsNoWarning()
     {
         await using var server = await StartAsync(Path.Combine(directory, "missing"));
 
@@ -95,7 +150,7 @@ public sealed class LostStateGuardTests : IDisposable
         time.Advance(TimeSpan.FromSeconds(1));
         (await RegisterAsync(server, "w2")).Should().Be(2);
 
-        Warnings.Should().ContainSingle().Which.Should().Contain("does not exist");
+        Warnings.Should().BeEmpty();
     }
 
     [LinuxFact("creates a named pipe")]
@@ -203,8 +258,13 @@ public sealed class LostStateGuardTests : IDisposable
             old.Apply(WorkerRequests.ToCommand(CreateRegistration(idleHost)));
         }
 
+        return Serialize(old.Current);
+    }
+
+    private static string Serialize(PlacementSnapshot state)
+    {
         using var bytes = new MemoryStream();
-        SnapshotCodec.Write(old.Current, bytes);
+        SnapshotCodec.Write(state, bytes);
         return Encoding.UTF8.GetString(bytes.ToArray());
     }
 }

@@ -1,7 +1,9 @@
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health.Checkers;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Health;
@@ -14,9 +16,25 @@ public static class LostState
         + "and start the nodes on them. If the data is gone, run 'vectron-pd restore FILE' with the newest backup. "
         + "Keep running workers running, and start the others only afterwards";
 
-    /// <summary>Whether the cluster has never given out or skipped a shard id, so that signs of a loss count.</summary>
+    /// <inheritdoc cref="LostStateEvidence.IsPossible"/>
     public static bool IsPossible(PlacementSnapshot state) =>
-        state.NextShardId == LostStateEvidence.FirstShardId && state.Freeze?.Import is null;
+        LostStateEvidence.IsPossible(state.NextShardId, state.Freeze);
+
+    /// <inheritdoc cref="LostShards.HasHadShard"/>
+    public static bool HasHadShard(PlacementSnapshot state) => LostShards.Of(state).HasHadShard;
+
+    /// <summary>
+    /// Explains why a heartbeat must get no list and no epoch, because it names a shard of a lost state; null if it
+    /// names none. The record of the sender's id cannot tell, because another worker may use that id too.
+    /// </summary>
+    public static string? ExplainRefusal(PlacementSnapshot state, RecordHeartbeat heartbeat)
+    {
+        // Until ids are given out or skipped, all lists are empty, and the epoch is low.
+        var mayHarmOldWorkers = state.LostStateSigns is not null && !IsPossible(state);
+        return mayHarmOldWorkers && LostShards.Of(state).FindIn(heartbeat) is { } shardId
+            ? MessageCode.HeartbeatOfLostState.With(heartbeat.WorkerId, shardId).ToString()
+            : null;
+    }
 
     /// <summary>Whether the cluster's feature level lets the state machine act on the signs of a loss.</summary>
     public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= FeatureLevels.LostStates;
@@ -33,8 +51,8 @@ public static class LostState
     }
 
     /// <summary>
-    /// Returns the command that records an earlier cluster's backup, in which the worker at the Raft address holds
-    /// replicas. Returns null if the state already knows of such high ids.
+    /// Returns the command that records an earlier cluster's backup, which lists the worker at the Raft address.
+    /// Returns null if the state already knows of such high ids.
     /// </summary>
     public static Command? PlanBackupRecord(
         PlacementSnapshot state, ulong nodeId, string raftAddress, ulong highestWorkerId, ulong highestShardId)

@@ -87,7 +87,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
         }
 
-        LostStateEvidence.SkipIdsIfNeeded(draft);
+        LostStateEvidence.PrepareForCollection(draft);
         Create(draft, replicaSets);
         return CommandOutcome.Accepted();
     }

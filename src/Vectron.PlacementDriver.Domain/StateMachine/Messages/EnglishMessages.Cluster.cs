@@ -45,7 +45,11 @@ internal static partial class EnglishMessages
         (MessageCode.OldWorkerReported, "a worker reported shards that this cluster never created"),
         (MessageCode.OldDiskSeen, "the unknown worker at {0} has shards on its disk"),
         (MessageCode.OldBackupFound,
-            "the worker at {0} holds replicas in an earlier cluster's backup, which node {1} has in its -backup-dir"),
+            "the worker at {0} is listed in an earlier cluster's backup, which node {1} has in its -backup-dir"),
+        (MessageCode.KnownDiskUsed, "the worker at {0} has shards on its disk, but this cluster never had one"),
+        (MessageCode.HeartbeatOfLostState,
+            "worker '{0}' runs shard {1}, which this cluster never created: "
+            + "its data directory belongs to another cluster, or to a state that these nodes have lost"),
         (MessageCode.StateSeemsLost, "the workers seem to belong to a state that these nodes lack: {0}"),
         (MessageCode.LostIdsSkipped,
             "the ids that the workers' disks may hold were skipped: "

@@ -216,4 +216,5 @@ internal enum MessageCode
 
     // The remaining codes were added at feature level 10. Add new codes at the end.
     LeaderReportsNoIndex, LeaderIndexUnknown, NewCopyAwaitsScrub,
+    KnownDiskUsed, HeartbeatOfLostState,
 }

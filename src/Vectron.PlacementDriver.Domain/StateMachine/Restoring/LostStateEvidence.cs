@@ -16,35 +16,80 @@ internal static class LostStateEvidence
     /// <summary>The next shard id of a cluster that has never given out or skipped one.</summary>
     public const ulong FirstShardId = 1;
 
+    /// <summary>Whether a cluster has never given out or skipped a shard id, so that any sign counts.</summary>
+    /// <remarks>An import raises the counters only with its last part.</remarks>
+    public static bool IsPossible(ulong nextShardId, ClusterFreeze? freeze) =>
+        nextShardId == FirstShardId && freeze?.Import is null;
+
     /// <summary>Records a heartbeat with shards that cannot come from this cluster.</summary>
-    public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
+    /// <returns>A rejection if an old worker has sent it, under an id that this cluster has given to another.</returns>
+    public static CommandOutcome? ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         // A basic worker lists its shards only in its reports of leaders.
         var reportsShards = !heartbeat.RunningShards.IsEmpty || !heartbeat.Leaders.IsEmpty;
-        if (!reportsShards || !RecordsOldWorkers(draft) || !IsOldWorker(draft, heartbeat.WorkerId))
+        if (!reportsShards)
         {
-            return;
+            return null;
         }
 
-        var unknown = UnknownValues.Find(draft, heartbeat);
-        var signs = AddSign(draft, MessageCode.OldWorkerReported.With(), unknown.WorkerId, unknown.ShardId);
-        draft.SetLostStateSigns(signs with { OldWorkerUnixMs = draft.ClockUnixMs });
+        var id = heartbeat.WorkerId;
+        if (IsUnskipped(draft))
+        {
+            RecordOldWorker(draft, heartbeat);
+            return null;
+        }
+
+        if (draft.FindWorker(id) is null && draft.FindAbsentWorker(id) is null)
+        {
+            RecordUnknownWorker(draft, heartbeat);
+            return null;
+        }
+
+        // An id from before the skip may still be in use by a worker of the lost state.
+        var mayBeShared = IsRefined(draft) && HasRecentSigns(draft) && id < EpochBump.Increment;
+        if (!mayBeShared || LostShards.Of(draft).FindIn(heartbeat) is not { } shardId)
+        {
+            return null;
+        }
+
+        RecordOldWorker(draft, heartbeat);
+        return CommandOutcome.Rejected(RejectionReason.NotFound, MessageCode.HeartbeatOfLostState.With(id, shardId));
     }
 
     /// <summary>Records that a worker got no id, because its disk has held shards.</summary>
     public static void RecordRefusedDisk(PlacementDraft draft, string raftAddress)
     {
-        if (RecordsOldWorkers(draft))
+        var countsAlone = IsUnskipped(draft) || HasRecentSigns(draft);
+        var firstDay = FindFirstDay(draft);
+        if ((!countsAlone && firstDay is null) || MayBeOwnRetiredDisk(draft, raftAddress))
         {
-            var signs = AddSign(draft, MessageCode.OldDiskSeen.With(raftAddress), workerId: 0, shardId: 0);
-            draft.SetLostStateSigns(signs with { OldWorkerUnixMs = draft.ClockUnixMs });
+            return;
+        }
+
+        if (!countsAlone && !firstDay!.IsSecondWorker(raftAddress))
+        {
+            draft.SetFirstDay(firstDay with { UsedDiskAddress = raftAddress });
+            return;
+        }
+
+        RecordActiveSign(draft, MessageCode.OldDiskSeen.With(raftAddress), workerId: 0, shardId: 0);
+    }
+
+    /// <summary>Records that a known worker's disk has held shards, if this cluster has never had one.</summary>
+    public static void RecordKnownDisk(PlacementDraft draft, string raftAddress)
+    {
+        var recordsSigns = IsRefined(draft) && (IsUnskipped(draft) || HasRecentSigns(draft));
+        if (recordsSigns && !LostShards.Of(draft).HasHadShard)
+        {
+            var sign = MessageCode.KnownDiskUsed.With(raftAddress);
+            draft.SetLostStateSigns(AddSign(draft, sign, workerId: 0, shardId: 0));
         }
     }
 
     /// <summary>Records an earlier cluster's backup, unless this cluster already uses shard ids.</summary>
     public static void RecordBackup(PlacementDraft draft, RecordOldBackup backup)
     {
-        if (CanSkipIds(draft))
+        if (IsUnskipped(draft))
         {
             var sign = MessageCode.OldBackupFound.With(backup.RaftAddress, backup.NodeId);
             draft.SetLostStateSigns(AddSign(draft, sign, backup.HighestWorkerId, backup.HighestShardId));
@@ -52,43 +97,93 @@ internal static class LostStateEvidence
     }
 
     /// <summary>
-    /// Skips ids as the end of a freeze does. Call this only just before an id is given out, because the cluster then
-    /// accepts no restore or import.
+    /// Skips ids after a sign. Call this only just before an id is given out, because the cluster then accepts no
+    /// restore or import.
     /// </summary>
     public static void SkipIdsIfNeeded(PlacementDraft draft)
     {
-        if (draft.LostStateSigns is not { } signs || !CanSkipIds(draft))
+        if (draft.LostStateSigns is not null && IsUnskipped(draft))
         {
+            SkipIds(draft);
+        }
+    }
+
+    /// <summary>Prepares for a new collection. If it gets the very first ids, the <see cref="FirstDay"/> begins.</summary>
+    public static void PrepareForCollection(PlacementDraft draft)
+    {
+        SkipIdsIfNeeded(draft);
+        if (IsRefined(draft) && IsUnskipped(draft))
+        {
+            draft.SetFirstDay(new FirstDay(draft.ClockUnixMs));
+        }
+    }
+
+    private static bool IsUnskipped(PlacementDraft draft) =>
+        draft.FeatureLevel >= FeatureLevels.LostStates && IsPossible(draft.NextShardId, draft.Freeze);
+
+    private static bool IsRefined(PlacementDraft draft) => draft.FeatureLevel >= FeatureLevels.RefinedLostStates;
+
+    // After a day without signs, the cluster counts as established, and an unknown worker is a mere stranger.
+    private static bool HasRecentSigns(PlacementDraft draft) =>
+        draft.LostStateSigns?.IsRecent(draft.ClockUnixMs) == true;
+
+    private static FirstDay? FindFirstDay(PlacementDraft draft) =>
+        draft.FirstDay is { } firstDay && firstDay.Includes(draft.ClockUnixMs) ? firstDay : null;
+
+    private static bool MayBeOwnRetiredDisk(PlacementDraft draft, string raftAddress) =>
+        IsRefined(draft) && LostShards.Of(draft).HasHadShard && draft.HasRetiredWorkerAt(raftAddress);
+
+    private static void RecordUnknownWorker(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var firstDay = FindFirstDay(draft);
+        if (HasRecentSigns(draft) || firstDay?.IsSecondWorker(heartbeat.WorkerId) == true)
+        {
+            RecordOldWorker(draft, heartbeat);
+        }
+        else if (firstDay is not null)
+        {
+            draft.SetFirstDay(firstDay with { RunningWorkerId = heartbeat.WorkerId });
+        }
+    }
+
+    private static void RecordOldWorker(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var unknown = UnknownValues.Find(draft, heartbeat);
+        RecordActiveSign(draft, MessageCode.OldWorkerReported.With(), unknown.WorkerId, unknown.ShardId);
+    }
+
+    private static void RecordActiveSign(PlacementDraft draft, CodedMessage sign, ulong workerId, ulong shardId)
+    {
+        var signs = AddSign(draft, sign, workerId, shardId) with { OldWorkerUnixMs = draft.ClockUnixMs };
+        if (draft.FirstDay is null)
+        {
+            draft.SetLostStateSigns(signs);
             return;
         }
 
+        // The cluster has shards, so it accepts no restore anyway, and can skip at once.
+        draft.SetLostStateSigns(signs with { LateSkipUnixMs = draft.ClockUnixMs });
+        SkipIds(draft);
+    }
+
+    private static void SkipIds(PlacementDraft draft)
+    {
         // The ids that were seen have at most 31 bits, so the margin cannot make them overflow.
         var (workerId, shardId) = FreezeMargins.GetIdsAboveAllSeen(draft);
         var margin = FreezeMargins.GetIdMargin(draft);
-        draft.RaiseCountersAfterFreeze(workerId + margin, shardId + margin, discardsLostShards: false);
-        draft.SetLostStateSigns(signs with { UpdatedUnixMs = draft.ClockUnixMs });
-        draft.AddHistoryEntry(
-            HistorySubject.Cluster, MessageCode.LostIdsSkipped.With(draft.NextWorkerId, draft.NextShardId));
-    }
-
-    // An import raises the counters only with its last part.
-    private static bool CanSkipIds(PlacementDraft draft) =>
-        draft is { NextShardId: FirstShardId, FeatureLevel: >= FeatureLevels.LostStates }
-        && draft.Freeze?.Import is null;
-
-    // After a day without signs, the cluster counts as established, and an unknown worker is a mere stranger.
-    private static bool RecordsOldWorkers(PlacementDraft draft) =>
-        CanSkipIds(draft) || draft.LostStateSigns?.IsRecent(draft.ClockUnixMs) == true;
-
-    // An old worker can have a known id, if another worker got that id before the first sign.
-    private static bool IsOldWorker(PlacementDraft draft, ulong workerId)
-    {
-        if (CanSkipIds(draft))
+        if (IsRefined(draft))
         {
-            return true;
+            // The assignments epoch stays low, so that old workers ignore this cluster, and obey their own again.
+            draft.SkipIds(workerId + margin, shardId + margin);
+        }
+        else
+        {
+            draft.RaiseCountersAfterFreeze(workerId + margin, shardId + margin, discardsLostShards: false);
         }
 
-        return draft.FindWorker(workerId) is null && draft.FindAbsentWorker(workerId) is null;
+        draft.SetLostStateSigns(draft.LostStateSigns! with { UpdatedUnixMs = draft.ClockUnixMs });
+        draft.AddHistoryEntry(
+            HistorySubject.Cluster, MessageCode.LostIdsSkipped.With(draft.NextWorkerId, draft.NextShardId));
     }
 
     private static LostStateSigns AddSign(PlacementDraft draft, CodedMessage sign, ulong workerId, ulong shardId)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
@@ -15,6 +16,13 @@ internal sealed record LostStateSigns(CodedMessage LastSign, long UpdatedUnixMs)
 
     /// <summary>The highest shard id that the lost state is known to have used; 0 for none.</summary>
     public ulong SeenShardId { get; init; }
+
+    /// <summary>
+    /// When the ids were skipped, if that was after the first collection; otherwise null. The collections of that time
+    /// may have got the lost state's shard ids.
+    /// </summary>
+    [SinceLevel(FeatureLevels.RefinedLostStates)]
+    public long? LateSkipUnixMs { get; init; }
 
     /// <summary>Whether something has happened within the last day.</summary>
     public bool IsRecent(long nowUnixMs) => nowUnixMs - UpdatedUnixMs < TimeSpan.MillisecondsPerDay;

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Records that a worker holds replicas in the backup of an earlier cluster. Has no effect once this cluster has given
-/// out or skipped a shard id, so it does no harm if it arrives late.
+/// Records that a worker is listed in the backup of an earlier cluster that had shards. Has no effect once this cluster
+/// has given out or skipped a shard id, so it does no harm if it arrives late.
 /// </summary>
 /// <param name="NodeId">The node that has the backup.</param>
 /// <param name="RaftAddress">The worker's Raft address.</param>

@@ -126,6 +126,7 @@ internal sealed class SnapshotBuilder
             Freeze = globalValues.Freeze,
             SkippedShardIds = globalValues.SkippedShardIds,
             LostStateSigns = globalValues.LostStateSigns,
+            FirstDay = globalValues.FirstDay,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

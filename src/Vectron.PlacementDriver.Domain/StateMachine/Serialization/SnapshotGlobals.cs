@@ -45,6 +45,9 @@ internal sealed record SnapshotGlobals
     [SinceLevel(FeatureLevels.LostStates)]
     public LostStateSigns? LostStateSigns { get; init; }
 
+    [SinceLevel(FeatureLevels.RefinedLostStates)]
+    public FirstDay? FirstDay { get; init; }
+
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
     public IncomingBackup? Incoming { get; init; }
 }

@@ -90,6 +90,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         // Ids that unregistered workers are using, and that must not be assigned to other workers.
         StrangerIds = snapshot.ReservedWorkerIds,
         LostStateSigns = snapshot.LostStateSigns,
+        FirstDay = snapshot.FirstDay,
         Incoming = snapshot.IncomingBackup,
     };
 

@@ -38,11 +38,12 @@ internal sealed partial class PlacementDraft
     /// </remarks>
     public void RaiseCountersAfterFreeze(ulong newNextWorkerId, ulong newNextShardId, bool discardsLostShards)
     {
-        var firstSkippedId = NextShardId;
-        SkippedShardIds = discardsLostShards ? [] : IdRange.Add(SkippedShardIds, firstSkippedId, end: newNextShardId);
-        NextWorkerId = newNextWorkerId;
-        NextShardId = newNextShardId;
+        SkipIds(newNextWorkerId, newNextShardId);
+        if (discardsLostShards)
+        {
+            SkippedShardIds = [];
+        }
+
         AssignmentsEpoch = FreezeMargins.GetRaisedAssignmentsEpoch(this, AssignmentsEpoch);
-        hasChanges = true;
     }
 }

@@ -28,6 +28,29 @@ internal sealed partial class PlacementDraft
     /// <inheritdoc cref="PlacementSnapshot.LostStateSigns"/>
     public LostStateSigns? LostStateSigns { get; private set; }
 
+    /// <inheritdoc cref="PlacementSnapshot.FirstDay"/>
+    public FirstDay? FirstDay { get; private set; }
+
+    public bool HasRetiredWorkerAt(string raftAddress) =>
+        workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker))
+            .Any(worker => worker.IsRetired && worker.RaftAddress == raftAddress);
+
+    public void SetFirstDay(FirstDay firstDay)
+    {
+        hasChanges |= FirstDay != firstDay;
+        FirstDay = firstDay;
+    }
+
+    /// <summary>Stores higher id counters. Workers keep the shards whose ids are skipped.</summary>
+    public void SkipIds(ulong newNextWorkerId, ulong newNextShardId)
+    {
+        SkippedShardIds = IdRange.Add(SkippedShardIds, first: NextShardId, end: newNextShardId);
+        NextWorkerId = newNextWorkerId;
+        NextShardId = newNextShardId;
+        FirstDay = null;
+        hasChanges = true;
+    }
+
     public void SetLostStateSigns(LostStateSigns signs)
     {
         LostStateSigns = signs;
@@ -80,6 +103,7 @@ internal sealed partial class PlacementDraft
         Freeze = null;
         IncomingBackup = null;
         LostStateSigns = null;
+        FirstDay = null;
         hasChanges = true;
         wasReplaced = true;
     }

@@ -22,6 +22,7 @@ internal sealed partial class PlacementDraft
         SkippedShardIds = state.SkippedShardIds;
         ReservedWorkerIds = state.ReservedWorkerIds;
         LostStateSigns = state.LostStateSigns;
+        FirstDay = state.FirstDay;
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
         history = state.History;
@@ -57,6 +58,7 @@ internal sealed partial class PlacementDraft
         SkippedShardIds = SkippedShardIds,
         ReservedWorkerIds = ReservedWorkerIds,
         LostStateSigns = LostStateSigns,
+        FirstDay = FirstDay,
         Reshapes = Reshapes,
         NextRerankerId = NextRerankerId,
         SearchOnlyWorkerIds = SearchOnlyWorkerIds,

@@ -115,6 +115,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>What suggests that this cluster has taken the place of a lost state; null if nothing does.</summary>
     internal LostStateSigns? LostStateSigns { get; init; }
 
+    /// <summary>Set by the first collection of a new cluster, and cleared when ids are skipped.</summary>
+    internal FirstDay? FirstDay { get; init; }
+
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];
 

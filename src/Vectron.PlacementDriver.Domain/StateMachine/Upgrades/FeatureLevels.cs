@@ -251,6 +251,12 @@ public static class FeatureLevels
     /// <summary>Workers with hung replicas get a new shard if it would otherwise have too few replicas.</summary>
     internal const int ImpairedFallbacks = 10;
 
+    /// <summary>
+    /// A used disk at a known address is a sign of a lost state, and so are two unknown workers on the first day. The
+    /// cluster's own retired disk is none. Old workers neither disturb new ones with their ids, nor get a high epoch.
+    /// </summary>
+    internal const int RefinedLostStates = 10;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = IndexedSnapshots;
 }

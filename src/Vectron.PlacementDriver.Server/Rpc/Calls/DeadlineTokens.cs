@@ -12,6 +12,9 @@ internal sealed class DeadlineTokens(TimeProvider time)
     // Calls that begin within this time share one timer, so the default deadline may come that much earlier.
     private static readonly TimeSpan SharingWindow = TimeSpan.FromSeconds(1);
 
+    // Vectron's worker gives its registration 2 s, and exits after five failures.
+    private static readonly TimeSpan MaxBriefWait = TimeSpan.FromSeconds(1);
+
     private Window? currentWindow;
 
     /// <summary>Whether the caller has set a deadline.</summary>
@@ -43,6 +46,23 @@ internal sealed class DeadlineTokens(TimeProvider time)
         }
 
         return window.Token;
+    }
+
+    /// <summary>Waits for optional work, but leaves at least half of the caller's time for the call itself.</summary>
+    /// <returns>Whether the work has ended.</returns>
+    public async Task<bool> WaitBrieflyAsync(Task work, ServerCallContext call)
+    {
+        var timeLeft = CallDeadline.Of(call) - time.GetUtcNow().UtcDateTime;
+        var wait = TimeSpan.FromTicks(Math.Clamp(timeLeft.Ticks / 2, 0, MaxBriefWait.Ticks));
+        try
+        {
+            await work.WaitAsync(wait, time, GetToken(call));
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
     }
 
     // The token source is never disposed, because calls may still be using its token. The source releases its timer

@@ -11,7 +11,7 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(StateReader reader, CommandProposer proposer, RestoreLevelRaiser levelRaiser)
+internal sealed class ImportService(StateReader reader, CommandProposer proposer, FeatureLevelRaiser levelRaiser)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     // Unlike the restore of a backup, an import demands no minimum feature level.
@@ -26,7 +26,7 @@ internal sealed class ImportService(StateReader reader, CommandProposer proposer
         // run raises the level only in the returned snapshot.
         var isFirstPart = request.Part == 0;
         var snapshot = isFirstPart
-            ? await levelRaiser.RaiseIfNeededAsync(NoMinimumLevel, request.DryRun, context)
+            ? await levelRaiser.RaiseForRestoreAsync(NoMinimumLevel, request.DryRun, context)
             : await reader.ReadAsync(context);
         if (snapshot.FeatureLevel < FeatureLevels.ImportedExtras)
         {

@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -23,7 +25,16 @@ internal sealed class LostStateChecker : ClusterChecker
         var sign = state.LostStateSigns!.LastSign;
         var problem = MessageCode.StateSeemsLost.With(sign).ToString();
         var recovery = RestoreRule.IsUnused(state) ? LostState.Advice : AdviseUsedCluster(state);
-        return new Violation(severity, problem, $"{recovery}. {AdviseIfNothingIsLost(sign, severity)}");
+        if (DescribeEarlyCollections(state) is not { } early)
+        {
+            return new Violation(severity, problem, $"{recovery}. {AdviseIfNothingIsLost(sign, severity)}");
+        }
+
+        return new Violation(
+            severity,
+            $"{problem}. {early} may hold foreign vectors, because the old shard ids were skipped too late",
+            $"{recovery}. If you do not need the old ones, delete what was created too early, and create it again. "
+                + AdviseIfNothingIsLost(sign, Severity.Error));
     }
 
     /// <summary>An error while old workers report or are refused, then a warning for a day, and then null.</summary>
@@ -38,6 +49,23 @@ internal sealed class LostStateChecker : ClusterChecker
         var hasOldWorkers = signs.OldWorkerUnixMs is { } lastSeenUnixMs
             && nowUnixMs - lastSeenUnixMs < state.Settings.UnhealthyAfterMs;
         return hasOldWorkers ? Severity.Error : Severity.Warning;
+    }
+
+    // Names the collections that were created before the ids were skipped; null if there are none.
+    private static string? DescribeEarlyCollections(PlacementSnapshot state)
+    {
+        if (state.LostStateSigns!.LateSkipUnixMs is not { } skipUnixMs)
+        {
+            return null;
+        }
+
+        var early = state.Collections.Values.Where(collection => collection.CreatedUnixMs <= skipUnixMs).ToArray();
+        return early.Length switch
+        {
+            0 => null,
+            1 => $"The collection {QuotedText.Of(early[0].Name)}",
+            _ => InvariantText.Of($"The {early.Length} collections that existed at {Wording.FormatTime(skipUnixMs)}"),
+        };
     }
 
     private static string AdviseIfNothingIsLost(CodedMessage sign, Severity severity)

@@ -17,8 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
 /// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the
-/// worker is unknown, removed or retired. A heartbeat can freeze the cluster if it shows that the worker knows a later
-/// state than the driver does.
+/// worker is unknown, removed or retired, or belongs to a lost state. A heartbeat can freeze the cluster if it shows
+/// that the worker knows a later state than the driver does.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -79,8 +79,13 @@ public sealed record RecordHeartbeat(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // These checks come first, because even a rejected heartbeat can show a lost state or freeze the cluster.
-        LostStateEvidence.ApplyHeartbeat(draft, this);
+        var oldWorkerRejection = LostStateEvidence.ApplyHeartbeat(draft, this);
         var showsLaterState = FreezeEvidence.FreezeIfOutdated(draft, this);
+        if (oldWorkerRejection is not null)
+        {
+            return oldWorkerRejection;
+        }
+
         var worker = FindOrRelistSender(draft);
         if (worker is null)
         {

@@ -92,6 +92,11 @@ public sealed record RegisterWorker(
                 MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly));
         }
 
+        if (Capabilities.Contains(WorkerCapability.HasData))
+        {
+            LostStateEvidence.RecordKnownDisk(draft, RaftAddress);
+        }
+
         return AddOrUpdate(draft, known);
     }
 

@@ -7,18 +7,44 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
-/// Raises the feature level before a restore or an import, which need an <em>unused</em> cluster: one that never had a
-/// worker or shard. A cluster stays at the first level until its leader has asked every node which levels it supports.
-/// Without this step, an early restore or import would run by the rules of the first level.
+/// Raises the feature level for a call that cannot wait for <see cref="FeatureLevelTask"/>. A cluster stays at the
+/// first level until its leader has asked every node which levels it supports. Without this step, an early restore,
+/// import or worker's call would run by the rules of the first level.
 /// </summary>
 /// <remarks>This class refuses only what a higher level would allow. The state machine checks the rest.</remarks>
-internal sealed class RestoreLevelRaiser(StateReader reader, DeadlineTokens deadlines, IReplicationHost replication)
+internal sealed class FeatureLevelRaiser(
+    StateReader reader, DeadlineTokens deadlines, IReplicationHost replication, PlacementDriverOptions options)
 {
+    private readonly Lock sync = new();
+    private Task<ImmutableArray<MemberReport>>? survey;
+
+    /// <summary>
+    /// Raises the level of a cluster that has just been founded, unless that would delay a worker's call for long. The
+    /// first level knows nothing of lost states.
+    /// </summary>
+    public async Task LeaveFirstLevelAsync(ServerCallContext context)
+    {
+        // A node that has not replayed its log yet looks just founded too, so a read must confirm that.
+        var isJustFounded = IsJustFounded(replication.Current)
+            && IsJustFounded(await replication.ReadAsync(CallDeadline.Of(context), deadlines.GetToken(context)));
+        if (!isJustFounded)
+        {
+            return;
+        }
+
+        var members = ShareSurveyAsync();
+        if (await deadlines.WaitBrieflyAsync(members, context))
+        {
+            await RaiseAsync(await members, context);
+        }
+    }
+
     /// <summary>
     /// Raises the feature level to the highest that all members support, if the cluster is unused or the backup needs a
     /// higher level.
@@ -28,7 +54,7 @@ internal sealed class RestoreLevelRaiser(StateReader reader, DeadlineTokens dead
     /// <param name="context">The call.</param>
     /// <returns>A state at the resulting level, against which a dry run can be checked.</returns>
     /// <exception cref="RpcException">The resulting level is too low for the restore or import.</exception>
-    public async Task<PlacementSnapshot> RaiseIfNeededAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
+    public async Task<PlacementSnapshot> RaiseForRestoreAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
     {
         var state = await reader.ReadAsync(context);
         var isUnusedAtOldLevel = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
@@ -39,19 +65,46 @@ internal sealed class RestoreLevelRaiser(StateReader reader, DeadlineTokens dead
             return state;
         }
 
-        var members = await replication.DescribeMembersAsync(deadlines.GetToken(context));
+        var members = await ShareSurveyAsync().WaitAsync(deadlines.GetToken(context));
         var commonLevel = FeatureLevelTask.GetHighestCommonLevel(members);
         var resultingState = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
         RequireLevelForBackup(resultingState.FeatureLevel, backupLevel, members);
         ThrowIfBlockedByRerankers(resultingState, members);
-        if (!isDryRun && commonLevel > state.FeatureLevel)
+        if (!isDryRun)
         {
-            // Do not pass the call's idempotency key: it belongs to the restore or import.
-            var raise = new RaiseFeatureLevel(commonLevel);
-            await replication.ProposeAsync(raise, key: null, CallDeadline.Of(context), deadlines.GetToken(context));
+            await RaiseAsync(members, context);
         }
 
         return resultingState;
+    }
+
+    private bool IsJustFounded(PlacementSnapshot state) =>
+        state is { FeatureLevel: FeatureLevels.First, Freeze: null }
+        && options.MaxFeatureLevel > FeatureLevels.First
+        && RestoreRule.IsUnused(state);
+
+    private Task<ImmutableArray<MemberReport>> ShareSurveyAsync()
+    {
+        lock (sync)
+        {
+            if (survey is not { IsCompleted: false })
+            {
+                survey = replication.DescribeMembersAsync(CancellationToken.None);
+            }
+
+            return survey;
+        }
+    }
+
+    private async Task RaiseAsync(ImmutableArray<MemberReport> members, ServerCallContext context)
+    {
+        var level = FeatureLevelTask.GetHighestCommonLevel(members);
+        if (level > replication.Current.FeatureLevel)
+        {
+            // The call's idempotency key belongs to the call's own command.
+            var raise = new RaiseFeatureLevel(level);
+            await replication.ProposeAsync(raise, key: null, CallDeadline.Of(context), deadlines.GetToken(context));
+        }
     }
 
     private static void RequireLevelForBackup(int level, uint backupLevel, ImmutableArray<MemberReport> members)

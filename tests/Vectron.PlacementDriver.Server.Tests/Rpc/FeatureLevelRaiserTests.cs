@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>A cluster has just started. It is still at level 1, and a reranker has already registered.</summary>
 #pragma warning disable CA1001 // xunit disposes the fields through IAsyncLifetime.
-public sealed class RestoreLevelRaiserTests : IAsyncLifetime
+public sealed class FeatureLevelRaiserTests : IAsyncLifetime
 #pragma warning restore CA1001
 {
     private InMemoryReplicationHost cluster = null!;
