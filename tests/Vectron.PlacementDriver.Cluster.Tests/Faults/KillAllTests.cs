@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Generators;
 using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
 
@@ -23,7 +24,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
     public async Task KillAllAndRestartAMajority_Repeatedly_LosesNothing()
     {
         var (maxCycles, maxSeconds) = (RunSettings.GetInt32("VECTRON_CYCLES", DefaultCycles), RunSettings.GetInt32("VECTRON_SECONDS", 3_600));
-        var random = new Random(RunSettings.GetInt32("VECTRON_SEED", 1));
+        var random = new Random(Seeds.First);
         await using var cluster = await ProcessCluster.StartAsync(
             FaultTestCluster.NodeCount, "-shards-per-collection", "1", "-unhealthy-after", "1h");
         await cluster.EnrollWorkerAsync();

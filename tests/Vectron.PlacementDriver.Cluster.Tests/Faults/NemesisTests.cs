@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Testing.Faults;
+using Vectron.PlacementDriver.Testing.Generators;
 using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
 
@@ -13,7 +14,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
 {
     private const int DefaultFaultCount = 4;
 
-    private static int Seed => RunSettings.GetInt32("VECTRON_SEED", 1);
+    private static int Seed => Seeds.First;
 
     [SkippableFact]
     [Trait("Category", "Long")]

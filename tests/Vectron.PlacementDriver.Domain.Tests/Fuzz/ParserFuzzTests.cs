@@ -40,7 +40,7 @@ public sealed class ParserFuzzTests(ITestOutputHelper output)
         byte[][] corpus = [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Golden"), filePattern).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)];
         corpus.Should().NotBeEmpty();
 
-        var (tried, accepted) = new Mutator(corpus, seed: 1).Run<UnreadableStateException>(parser);
+        var (tried, accepted) = new Mutator(corpus, Seeds.First).Run<UnreadableStateException>(parser);
 
         output.WriteLine($"{filePattern}: {tried} inputs, {accepted} accepted");
         tried.Should().BePositive();

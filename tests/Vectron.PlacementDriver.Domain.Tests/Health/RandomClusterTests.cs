@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -19,12 +20,13 @@ public sealed class RandomClusterTests
 
     private static readonly string[] Zones = ["a", "b", "c", "d"];
 
-    /// <summary>The seeds to run. <c>VECTRON_CLUSTER_SEEDS</c> sets how many; the default is 20.</summary>
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(1, int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture))];
+    private static readonly int SeedCount =
+        int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture);
+
+    public static TheoryData<int> ClusterSeeds => [.. Seeds.Take(SeedCount)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [MemberData(nameof(ClusterSeeds))]
     [Trait("Category", "Long")]
     public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
     {

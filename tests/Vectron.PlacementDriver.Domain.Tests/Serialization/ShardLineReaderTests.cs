@@ -74,7 +74,8 @@ public sealed class ShardLineReaderTests
         var reader = new ShardLineReader();
         var parsedCount = 0;
 
-        _ = new Mutator([ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine)], seed: 1) { MinInputCount = 2_000 }.Run<UnreadableStateException>(line =>
+        byte[][] corpus = [ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine)];
+        _ = new Mutator(corpus, Seeds.First) { MinInputCount = 2_000 }.Run<UnreadableStateException>(line =>
         {
             if (reader.TryRead(line) is { } shard)
             {

@@ -17,7 +17,7 @@ public sealed class LogSealFuzzTests(ITestOutputHelper output)
         var record = LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 };
         record.Encode(bytes);
 
-        var (inputCount, acceptedCount) = new Mutator([bytes], seed: 1).Run<ArgumentException>(input =>
+        var (inputCount, acceptedCount) = new Mutator([bytes], Seeds.First).Run<ArgumentException>(input =>
         {
             Array.Resize(ref input, LogSealRecord.Size);
             if (LogSealRecord.Decode(input) is { } decoded)

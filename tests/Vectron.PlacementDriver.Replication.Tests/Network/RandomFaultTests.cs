@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
@@ -16,13 +17,12 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
 {
     private const int StepCount = 12;
 
-    private static readonly int FirstSeed = ReadIntEnvironmentVariable("VECTRON_SEED", 1);
-
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
     [Trait("Category", "Long")]
-    public Task LiveMajority_AfterRandomFaults_CommitsAndHasEveryAcknowledgedWrite(int nodeCount) => RunSeedAsync(nodeCount, FirstSeed);
+    public Task LiveMajority_AfterRandomFaults_CommitsAndHasEveryAcknowledgedWrite(int nodeCount) =>
+        RunSeedAsync(nodeCount, Seeds.First);
 
     [Theory]
     [InlineData(3)]
@@ -30,7 +30,7 @@ public sealed class RandomFaultTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public async Task LiveMajority_WithMoreSeeds_CommitsAndHasEveryAcknowledgedWrite(int nodeCount)
     {
-        foreach (var seed in Enumerable.Range(FirstSeed + 1, ReadIntEnvironmentVariable("VECTRON_NETWORK_RUNS", 4)))
+        foreach (var seed in Enumerable.Range(Seeds.First + 1, ReadIntEnvironmentVariable("VECTRON_NETWORK_RUNS", 4)))
         {
             await RunSeedAsync(nodeCount, seed);
         }

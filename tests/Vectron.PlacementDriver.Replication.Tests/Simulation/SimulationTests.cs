@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
@@ -6,9 +7,8 @@ public sealed class SimulationTests
 {
     private const int MinSeedsPerProcess = 5;
 
-    // For longer runs, these environment variables set the number of seeds and the first seed.
+    // For longer runs, this environment variable sets the number of seeds.
     private static readonly int SeedCount = ReadIntVariable("VECTRON_SIMULATIONS", 300);
-    private static readonly int FirstSeed = ReadIntVariable("VECTRON_SEED", 1);
 
     [Fact]
     public Task Cluster_UnderRandomFaults_LosesNoWriteAndServesNoStaleRead() =>
@@ -33,7 +33,7 @@ public sealed class SimulationTests
     {
         // Each process uses one processor, so a long run splits the seeds between two processes.
         var seedsPerProcess = Math.Max(MinSeedsPerProcess, (seedCount + 1) / 2);
-        var results = await Task.WhenAll(Enumerable.Range(FirstSeed, seedCount).Chunk(seedsPerProcess)
+        var results = await Task.WhenAll(Seeds.Take(seedCount).Chunk(seedsPerProcess)
             .Select(seeds => SimulationProcess.RunSeedsAsync(nodeCount, seeds[0], seeds[^1])));
 
         foreach (var (exitCode, lines) in results)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
@@ -27,7 +28,7 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
     {
-        var (runCount, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), ReadIntVariable("VECTRON_SEED", 1));
+        var (runCount, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), Seeds.First);
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = FastTimings, MaxFeatureLevel = featureLevel });
         var node = cluster.Nodes[0];
         await cluster.PutKeysAsync(100);

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Tests.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Wal;
 
@@ -26,6 +27,8 @@ public sealed class RandomLogTests : IAsyncDisposable
 
     private long LastIndex => termsByIndex.Count - 1;
 
+    public static TheoryData<int> RandomSeeds => [.. Seeds.Take(3)];
+
     public async ValueTask DisposeAsync()
     {
         await openedLog.DisposeAsync();
@@ -33,9 +36,7 @@ public sealed class RandomLogTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [MemberData(nameof(RandomSeeds))]
     [Trait("Category", "Long")]
     public async Task Log_AfterRandomOperations_KeepsAllAcknowledgedWrites(int seed)
     {

@@ -42,7 +42,8 @@ public sealed class ClientFuzzTests(ITestOutputHelper output) : ServiceFixture
         var methods = PlacementService.Descriptor.Methods.Where(method => !method.IsClientStreaming && !method.IsServerStreaming).ToArray();
         var methodIndex = 0;
 
-        var (inputCount, nonRejectedCount) = new Mutator([.. Corpus.Select(message => message.ToByteArray())], seed: 1).Run<RpcException>(bytes =>
+        var mutator = new Mutator([.. Corpus.Select(message => message.ToByteArray())], Seeds.First);
+        var (inputCount, nonRejectedCount) = mutator.Run<RpcException>(bytes =>
         {
             var method = methods[methodIndex++ % methods.Length];
 

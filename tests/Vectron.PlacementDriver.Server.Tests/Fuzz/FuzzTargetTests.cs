@@ -31,7 +31,7 @@ public sealed class FuzzTargetTests(ITestOutputHelper output)
             target.Run(input);
         }
 
-        var (mutatedInputCount, _) = new Mutator(inputs, seed: 1).Run<OperationCanceledException>(target.Run);
+        var (mutatedInputCount, _) = new Mutator(inputs, Seeds.First).Run<OperationCanceledException>(target.Run);
         output.WriteLine($"{inputs.Length} known inputs, {mutatedInputCount} mutated inputs");
         mutatedInputCount.Should().BePositive();
     }

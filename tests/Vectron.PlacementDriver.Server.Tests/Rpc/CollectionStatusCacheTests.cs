@@ -14,6 +14,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -43,11 +44,10 @@ public sealed class CollectionStatusCacheTests
 
     private PlacementSnapshot State => replication.Current;
 
+    public static TheoryData<int> RandomSeeds => [.. Seeds.Take(4)];
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [MemberData(nameof(RandomSeeds))]
     [Trait("Category", "Long")]
     public void GetStatus_AfterEachRandomCommand_EqualsTheRebuiltResponse(int seed)
     {

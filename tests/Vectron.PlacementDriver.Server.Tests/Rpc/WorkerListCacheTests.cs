@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -28,11 +29,12 @@ public sealed class WorkerListCacheTests
         replication.Restore(BusyFleet.Create(WorkerCount, shardCount: 2));
     }
 
+    public static TheoryData<int> RandomSeeds => [.. Seeds.Take(2)];
+
     private PlacementSnapshot State => replication.Current;
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [MemberData(nameof(RandomSeeds))]
     [Trait("Category", "Long")]
     public void Parts_AfterRandomCommandsAndRestores_EqualAFreshlyBuiltList(int seed)
     {

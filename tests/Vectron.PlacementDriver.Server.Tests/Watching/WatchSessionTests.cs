@@ -12,6 +12,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Watching;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
@@ -40,7 +41,7 @@ public sealed class WatchSessionTests
     {
         var view = new WatchView(kind, collection, workerId);
         var (snapshotCount, changeCount) = (0, 0);
-        for (var seed = 1; seed <= SeedCount; seed++)
+        foreach (var seed in Seeds.Take(SeedCount))
         {
             var watcherView = await WatchRandomHistoryAsync(view, new Random(seed));
             snapshotCount += watcherView.SnapshotCount;
