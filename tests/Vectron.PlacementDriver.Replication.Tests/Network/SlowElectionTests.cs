@@ -29,22 +29,4 @@ public sealed class SlowElectionTests
 
         newLeader.State.Values.Keys.Should().Contain(["before", "after"]);
     }
-
-    [Fact]
-    public async Task SlowWrites_AreReportedInTheLogAndToOperators()
-    {
-        await using var cluster = new MemoryCluster(1);
-        await cluster.StartAsync();
-        var node = cluster.Nodes[0];
-        cluster.SetWriteDelay(node, TimeSpan.FromMilliseconds(210));
-
-        // Three writes are enough, unless a busy machine interrupts some of them.
-        for (var i = 0; i < 50 && node.Raft.Disk.SlowWritesMessage.Length == 0; i++)
-        {
-            _ = await node.PutAsync($"key{i}", "1");
-        }
-
-        node.Log.Lines.Should().ContainSingle(line => line.StartsWith("Warning 2111 A write to the log took", StringComparison.Ordinal));
-        node.Raft.Disk.SlowWritesMessage.Should().Contain("should take less than 200 ms");
-    }
 }

@@ -33,7 +33,15 @@ public sealed class FiveNodesTests
         await cluster.WaitUntilInSyncAsync();
     }
 
+    [Theory]
+    [InlineData(3, HeartbeatResult.ReplicatedWithLeaderTerm)]
+    [InlineData(4, HeartbeatResult.Replicated)]
+    [InlineData(5, HeartbeatResult.Replicated)]
+    public void PartialResponse_CountsTowardACommit_OnlyWithUpToThreeMembers(int members, HeartbeatResult expected) =>
+        PartialResponses.PreventUnsafeCommit(HeartbeatResult.ReplicatedWithLeaderTerm, members).Should().Be(expected);
+
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Append_ThatSendsOnlySomeEntries_DoesNotCountTowardTheCommitQuorum()
     {
         await using var cluster = await TestCluster.StartAsync(5);

@@ -49,6 +49,26 @@ public sealed class DiskMonitorTests
     }
 
     [Fact]
+    public async Task SlowWrites_AreReportedInTheLogAndToOperators()
+    {
+        var time = new SkippingTimeProvider();
+        var writeTime = TimeSpan.Zero;
+        await using var cluster = new TestCluster(
+            1, options => options with { BeforeLogWrite = () => time.Skip(writeTime) });
+        var node = cluster.Nodes[0];
+        node.Time = time;
+        await node.StartAsync();
+        await cluster.WaitForLeaderAsync();
+
+        // The clock skips more time than a busy machine could pause the thread for.
+        writeTime = TimeSpan.FromSeconds(30);
+        await cluster.PutKeysAsync(3);
+
+        node.Log.Lines.Should().ContainMatch("Warning 2111 A write to the log took*");
+        node.Raft.Disk.SlowWritesMessage.Should().Match("recent writes to the log took up to * ms, and should take*");
+    }
+
+    [Fact]
     public void Pauses_OfAWriteThatEndsOnAnotherThread_AreOnlyTheCollectors()
     {
         var before = new ThreadPauses(ThreadId: 1, TimeSpan.Zero, TimeSpan.Zero);
