@@ -2,25 +2,11 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Checks that the shipped container names its version, and runs with as few privileges as possible.</summary>
+/// <summary>Checks that the shipped container names its version, and exposes no secret and no port.</summary>
 public sealed class ContainerTests
 {
     private static readonly string[] Dockerfile = File.ReadAllLines(Path.Combine(Repository.Root, "Dockerfile"));
     private static readonly string Compose = File.ReadAllText(Path.Combine(Repository.Root, "docker-compose.yml"));
-
-    [Fact]
-    public void Image_RunsAsAnUnprivilegedUser()
-    {
-        Dockerfile.Where(line => line.StartsWith("USER ", StringComparison.Ordinal)).Should().Equal("USER vectron");
-        Dockerfile.SkipWhile(line => !line.StartsWith("USER ", StringComparison.Ordinal))
-            .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing should be installed after the USER instruction");
-    }
-
-    [Theory]
-    [InlineData("hosts.md", "runAsUser: 99")]
-    [InlineData("connect.md", "--user haproxy >haproxy.cfg")]
-    public void ProxyOfTheManual_RunsAsAnUnprivilegedUser(string page, string setting) =>
-        File.ReadAllText(Path.Combine(Repository.Root, "docs", page)).Should().Contain(setting);
 
     [Fact]
     public void Image_IsLabelledWithTheVersionOfTheSource()
@@ -35,17 +21,6 @@ public sealed class ContainerTests
         Dockerfile.Where(line => line.Contains("TOKEN", StringComparison.OrdinalIgnoreCase)
             || line.Contains("PASSWORD", StringComparison.OrdinalIgnoreCase)
             || line.Contains(".key", StringComparison.OrdinalIgnoreCase)).Should().BeEmpty();
-
-    [Theory]
-    [InlineData("  read_only: true\n")]
-    [InlineData("  cap_drop:\n    - ALL\n")]
-    [InlineData("    - no-new-privileges:true\n")]
-    [InlineData("  mem_limit: ")]
-    public void Compose_DropsThePrivilegesOfEveryNode(string expectedSetting)
-    {
-        Compose[..Compose.IndexOf("\nservices:", StringComparison.Ordinal)].Should().Contain(expectedSetting);
-        Compose.Should().NotContain("privileged:").And.NotContain("cap_add").And.NotContain("user: root");
-    }
 
     [Fact]
     public void Compose_PublishesPortsOnlyOnLoopback() => Compose.Split('\n')

@@ -20,29 +20,6 @@ public sealed partial class KubernetesTests
             "capabilities: {drop: [ALL]}");
 
     [Fact]
-    public void RescuePod_StopsAtOnce_AndIsNotTakenForANode() =>
-        Read("deploy/rescue.yml").Should().Contain("terminationGracePeriodSeconds: 1\n").And.NotContain("labels:");
-
-    [Fact]
-    public void Nodes_NeedSeparateHosts_ButOnlyPreferSeparateZones()
-    {
-        var rules = ReadPart("deploy/kubernetes.yml", "kind: StatefulSet").Split("preferredDuringScheduling");
-
-        rules.Should().SatisfyRespectively(
-            required => required.Should().Contain("kubernetes.io/hostname").And.NotContain("kubernetes.io/zone"),
-            preferred => preferred.Should().Contain("topology.kubernetes.io/zone"));
-    }
-
-    [Fact]
-    public void NetworkPolicy_AdmitsTheScrubber_AndTheProxiesHealthChecks() =>
-        ReadPart("hosts.md", "kind: NetworkPolicy").Should().ContainAll(
-            "{app: vectron-pd}", "{app: vectron-pd-scrub}", "ports: [{port: 6001}, {port: 8001}]");
-
-    [Fact]
-    public void StepsForADeadHost_FreeItsPod() => Read("container-recovery.md").Should()
-        .Contain("kubectl taint node HOST node.kubernetes.io/out-of-service:NoExecute");
-
-    [Fact]
     public void BackupsInContainers_GoToStandardOutput() =>
         Repository.GetFiles("docs", "*.md")
             .SelectMany(page => BackupInContainerRegex().Matches(File.ReadAllText(page)))

@@ -36,17 +36,4 @@ internal sealed class SourceFile
 
     /// <summary>All nodes of the tree. Many tests search them, so the tree is walked only once.</summary>
     public SyntaxNode[] Nodes { get; }
-
-    public int LineCount => Root.GetText().Lines.Count;
-
-    /// <summary>The types declared at the top level of the file.</summary>
-    public IEnumerable<BaseTypeDeclarationSyntax> TopLevelTypes =>
-        Nodes.OfType<BaseTypeDeclarationSyntax>()
-            .Where(type => type.Parent is BaseNamespaceDeclarationSyntax or CompilationUnitSyntax);
-
-    public static int CountLines(SyntaxNode node)
-    {
-        var span = node.GetLocation().GetLineSpan();
-        return span.EndLinePosition.Line - span.StartLinePosition.Line + 1;
-    }
 }

@@ -1,4 +1,7 @@
 using System.Buffers;
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -25,7 +28,18 @@ public sealed class CommandSizeEstimateTests
         EmptyHeartbeat with { Origins = [.. Enumerable.Repeat(new OriginReport(ulong.MaxValue, ulong.MaxValue, false, ulong.MaxValue), ItemCount)] },
         new RegisterWorker(
             "w:1", "w:2", [.. Enumerable.Repeat(new string('c', 255), 64)], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), string.Empty),
+        new CreateCollection("docs", 4, Distance.Dot)
+        {
+            Options = new CollectionOptions(1, 1, new(LongNames, LongNames, LongNames), false, false),
+        },
+        new MarkCopies(1, LargeIds),
+        new MarkCopies(1, [1], LongNames),
+        new RecordScrub([new ScrubbedShard(1, 1, CheckedWorkerIds: LargeIds, PoorIndexWorkerIds: LargeIds)]),
     ];
+
+    private static ImmutableArray<ulong> LargeIds => [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)];
+
+    private static ImmutableArray<string> LongNames => [.. Enumerable.Repeat(new string('n', 255), 64)];
 
     private static RecordHeartbeat EmptyHeartbeat => new(1, WorkerLoad.None, [], [], [], []);
 

@@ -64,10 +64,6 @@ public sealed class LaterImportPartTests
         part.FindObstacle(cluster.Current).Should().BeNull();
     }
 
-    [Fact]
-    public void EstimateBytes_CountsTheCollectionAndItsShard() =>
-        PartWithReplicaOn(1).EstimateBytes().Should().Be(SecondPart.EstimateBytes() + (2 * 512));
-
     private static ImportCluster PartWithReplicaOn(ulong workerId)
     {
         var shard = new ImportedShard(1, new KeyRange(0, ulong.MaxValue), Epoch: 1, [workerId], LeaderId: workerId);

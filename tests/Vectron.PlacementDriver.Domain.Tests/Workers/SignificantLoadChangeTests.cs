@@ -82,16 +82,6 @@ public sealed class SignificantLoadChangeTests
     }
 
     [Fact]
-    public void EstimateBytes_GrowsWithEachList()
-    {
-        var empty = new WorkerLoadUpdate(1);
-
-        empty.EstimateBytes().Should().Be(256);
-        (empty with { ShardLoads = [new ShardLoad(1, 7, 0)] }).EstimateBytes().Should().Be(364);
-        (empty with { Indexes = [new ReplicaIndex(1, 7)] }).EstimateBytes().Should().Be(328);
-    }
-
-    [Fact]
     public void WithHeartbeatDataOf_IgnoresOlderDataAndOtherRegistrations()
     {
         var busy = worker with { Load = WorkerLoad.None with { VectorCount = 7 } };

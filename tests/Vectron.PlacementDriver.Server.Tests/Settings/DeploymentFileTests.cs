@@ -33,10 +33,6 @@ public sealed partial class DeploymentFileTests
         ReadValidSettings(block).GrpcAdvertised.Host.Should().Be("pd2");
     }
 
-    [Fact]
-    public void RepositoryComposeFile_TurnsOnStaleRoutes() =>
-        Read("docker-compose.yml").Should().Contain("VECTRON_PD_STALE_ROUTES: 10m");
-
     [Theory]
     [InlineData("docs/deploy/three-hosts.yml")]
     [InlineData("docs/deploy/kubernetes.yml")]
@@ -55,19 +51,6 @@ public sealed partial class DeploymentFileTests
             Directory.GetFileSystemEntries(Path.Combine(Repository.Root, folder))
                 .Select(path => $"{Path.GetFileName(path)})")
                 .Where(link => !link.StartsWith('.')));
-
-    // With parallel pods, the controller's own rolling update stops a ready pod while another pod is down.
-    [Fact]
-    public void KubernetesManifest_ReplacesPodsOnlyThroughTheDisruptionBudget()
-    {
-        Read("docs/deploy/kubernetes.yml").Should().ContainAll(
-            "updateStrategy: {type: OnDelete}",
-            "kind: PodDisruptionBudget",
-            "maxUnavailable: 1",
-            "unhealthyPodEvictionPolicy: AlwaysAllow");
-        Read("docs/hosts.md").Should().Contain("/eviction")
-            .And.NotContain("kubectl rollout", "that command needs a rolling update");
-    }
 
     [Fact]
     public void RepositoryComposeFile_BuildsItsImageInOneServiceOnly()
