@@ -82,7 +82,6 @@ internal static class Checks
     public static readonly CheckDefinition BasicWorkers = Add(new("basic-workers") { IsAboutSetup = true });
     public static readonly CheckDefinition WorkerUnknown = Add(new("worker-unknown"));
     public static readonly CheckDefinition WorkerIgnoresLists = Add(new("worker-ignores-lists"));
-    public static readonly CheckDefinition WorkerUnsteady = Add(new("worker-unsteady"));
     public static readonly CheckDefinition WorkerSlow = Add(new("worker-slow"));
     public static readonly CheckDefinition WorkerChanged = Add(new("worker-changed"));
     public static readonly CheckDefinition WorkerCrowded = Add(new("worker-crowded"));
@@ -91,6 +90,21 @@ internal static class Checks
     public static readonly CheckDefinition WorkerDrained = Add(new("worker-drained"));
     public static readonly CheckDefinition DeletedShardFolders = Add(new("deleted-shard-folders"));
     public static readonly CheckDefinition SearchOnly = Add(new("search-only"));
+
+    // The shortage of workers is left out, because a worker that restarts still counts as healthy.
+    private static readonly CheckDefinition[] RestartEffects =
+    [
+        .. MissingReplicas.Except([ReplicationFactor]), ReplicasOutsideGroup, WorkerSuspect, CommonCause, WorkerDown,
+        WorkerJoining,
+    ];
+
+    public static readonly CheckDefinition WorkerUnsteady = Add(new("worker-unsteady") { Explains = RestartEffects });
+
+    public static readonly CheckDefinition WorkerDataMissing = Add(new("worker-data-missing")
+    {
+        Explains = [WorkerUnsteady, WorkerHung, .. RestartEffects],
+        Precedence = 1,
+    });
 
     // Placement and scheduling.
     public static readonly CheckDefinition Room = Add(new("room") { IsClusterWide = true, IsAboutSetup = true });

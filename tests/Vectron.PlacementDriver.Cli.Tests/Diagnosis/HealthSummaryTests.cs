@@ -20,6 +20,15 @@ public sealed class HealthSummaryTests
     [InlineData("frozen shards-at-risk$1~1", "frozen(shards-at-risk$1~1)")]
     [InlineData("leader node-waiting#1 node-down#2", "node-down#2(leader node-waiting#1)")]
     [InlineData("shards-no-majority$1~1 shards-leaderless$1~1 worker-down@1", "worker-down@1(shards-no-majority$1~1)")]
+    [InlineData("shards-at-risk$1~1 worker-unsteady?@1", "worker-unsteady?@1(shards-at-risk$1~1)")]
+    [InlineData(
+        "shards-at-risk$1~1 worker-down@1 worker-unsteady?@1", "worker-unsteady?@1(worker-down@1 shards-at-risk$1~1)")]
+    [InlineData(
+        "shards-at-risk$1~2 worker-down@2 worker-unsteady?@1",
+        "worker-down@2(shards-at-risk$1~2) worker-unsteady?@1()")]
+    [InlineData(
+        "clock shards-at-risk$1~1 worker-unsteady?@1 worker-data-missing@1",
+        "worker-data-missing@1(worker-unsteady?@1 shards-at-risk$1~1) clock()")]
     [InlineData("a-later-check worker-down@1", "a-later-check() worker-down@1()")]
     public void Symptoms_AreListedBeneathTheirRootCause(string found, string expected)
     {

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Tests.Workers;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -33,6 +34,10 @@ public sealed partial class AdviceTests
         new("worker-down", "worker disk-lost 1", () => Stop(Running(), 1), fleet => Apply(fleet, new DeclareDiskLost(1))),
         new("worker-down", "remove it", () => Stop(Start("a a a a"), 1), fleet => Apply(fleet, new RemoveWorker(1))),
         new("worker-retired", "it gets a new id", () => Run(Apply(Stop(Running("a a a"), 1), new DeclareDiskLost(1)), 2), ReplaceRetiredWorker),
+        new("worker-data-missing", "mount the volume and start it again", WithEmptyDisk,
+            fleet => fleet.StartWorkers(1), Extended),
+        new("worker-data-missing", "worker disk-lost 1", WithEmptyDisk,
+            fleet => Apply(fleet, new DeclareDiskLost(1)), Extended),
         new("worker-joining", "should send a heartbeat", () => Register(Running(), 1, "a"), fleet => fleet.Workers.SendHeartbeat(1)),
         new("worker-later", "mount the correct directory", () => Apply(Running(), TestCluster.Heartbeat(1) with { RunningShards = [99] }), fleet => fleet.StartWorkers(1)),
         new("worker-disk", "mount the right one", RunningAnotherWorkersShard, fleet => fleet.StartWorkers(1)),
@@ -119,6 +124,8 @@ public sealed partial class AdviceTests
         var explanation = fleet.ExplainShard(1);
         fleet.StartWorkers([.. fleet.State.Workers.Keys.Where(id => explanation.Split('\n').Any(line => line.Contains($"orker {id}", StringComparison.Ordinal) && line.Contains("silent", StringComparison.Ordinal)) && fleet.Workers.DeadWorkers.Contains(id))]);
     }
+
+    private Fleet WithEmptyDisk() => Stop(Register(MissingDataTests.StartWithData(Start("a a a")), 1, "a"), 1);
 
     private Fleet RunningAnotherWorkersShard()
     {

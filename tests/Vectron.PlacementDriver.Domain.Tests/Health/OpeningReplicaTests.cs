@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -38,6 +39,48 @@ public sealed class OpeningReplicaTests
         Report(cluster, 60, _ => 0);
 
         cluster.Current.GetFindingsText("shards-leaderless").Should().Contain("raft addresses").And.NotContain("open");
+    }
+
+    [Theory]
+    [InlineData(3, 3, 115, null)]
+    [InlineData(3, 3, 120, "the data directories of workers 1, 2 and 3 are empty")]
+    [InlineData(1, 1, 120, "the data directory of worker 1 is empty")]
+    [InlineData(3, 2, 1_200, null)]
+    public void Doctor_IfAllWorkersOpenAShardForTwoMinutes_AsksWhetherTheyAreEmpty(
+        int replicas, int restarted, int seconds, string? question)
+    {
+        var cluster = Restart(replicas, restarted);
+
+        Report(cluster, seconds, _ => 0);
+
+        var advice = cluster.Current.GetFinding("shards-leaderless")!.Advice;
+        advice.Should().Contain("Another restart would begin that work again").And.NotContain("delet");
+        advice.Contains(question ?? "empty", StringComparison.Ordinal).Should().Be(question is not null);
+    }
+
+    [Fact]
+    public void Doctor_AfterAnotherRestart_CountsTheTwoMinutesAgain()
+    {
+        var cluster = Restart(replicas: 3, restarted: 3);
+        Report(cluster, 120, _ => 0);
+
+        cluster.Register(1);
+        Report(cluster, 60, _ => 0);
+
+        cluster.Current.GetFindingsText("shards-leaderless").Should().Contain("opening").And.NotContain("empty");
+    }
+
+    [Fact]
+    public void Doctor_IfTheFormerLeaderCountsAsHung_StillWarnsAgainstARestart()
+    {
+        var cluster = Restart(replicas: 3, restarted: 3);
+        Report(cluster, 120, _ => 0);
+
+        cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
+
+        cluster.Current.GetFinding("worker-hung")!.Advice.Should()
+            .Be("check its log, but do not restart it while it may be opening its shards");
+        cluster.Current.GetFinding("shards-leaderless")!.Essential.Should().Contain("are empty");
     }
 
     private static TestCluster Restart(int replicas, int restarted)

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 internal static class DiskLostCommand
 {
     // A retired worker needs a new id. It cannot start with a new id until its old data has been deleted.
-    private const string RestartAdvice = "start it with an empty data directory to get a new id";
+    private const string RestartAdvice =
+        "start it with an empty data directory to get a new id, unless a new worker has already taken its address";
 
     /// <summary>Builds the command.</summary>
     public static Command Build()

@@ -80,8 +80,11 @@ internal static class WaitExplainer
             return $"Its members cannot change without a live majority, and {RestartedWorkers.Advice}.";
         }
 
-        var missingIds = shard.Replicas.Where(id => !snapshot.IsLive(shard, id)).ToArray();
-        return $"Its members cannot change without a live majority. Bring {Wording.FormatWorkers(missingIds)} back.";
+        var missing = new MissingMembers(snapshot, [shard.Id]);
+        var advice = missing.SilentIds.Count > 0
+            ? $"bring {Wording.FormatWorkers(missing.SilentIds)} back"
+            : missing.AdviseWithoutMajority();
+        return $"Its members cannot change without a live majority. {Wording.ToSentence(advice)}";
     }
 
     private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)

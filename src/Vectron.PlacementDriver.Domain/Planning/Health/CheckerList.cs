@@ -14,6 +14,7 @@ internal static class CheckerList
     [
         new LostStateChecker(),
         new FreezeChecker(),
+        new MissingDataChecker(),
         new CommonCauseChecker(),
         new MajorityChecker(),
         new LeaderChecker(),

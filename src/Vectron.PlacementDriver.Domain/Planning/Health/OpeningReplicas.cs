@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal static class OpeningReplicas
 {
+    // Workers that have all returned with empty disks look as if they opened their shards for ever.
+    private const long SuspectsEmptyDisksAfterMs = 120_000;
+
     /// <summary>Whether a replica is probably still opening.</summary>
     public static bool Include(Replica replica)
     {
@@ -47,12 +50,44 @@ internal static class OpeningReplicas
     }
 
     /// <summary>Says what to do while the shards open.</summary>
-    public static string Advise(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)
+    public static string Advise(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
-        const string Advice = "wait until the worker has opened its shards, which can take many minutes. "
-            + "Another restart would begin that work again. If the worker's processor is idle, ";
-        return shardIds.All(id => snapshot.Shards[id].Replicas.Length == 1)
-            ? Advice + "read its log"
-            : Advice + "check that it and the other workers reach each other at their raft addresses";
+        const string Wait = "wait until the worker has opened its shards, which can take many minutes. "
+            + "Another restart would begin that work again. ";
+        var ifIdle = shardIds.All(id => snapshot.Shards[id].Replicas.Length == 1)
+            ? "read its log"
+            : "check that it and the other workers reach each other at their raft addresses";
+        return $"{Wait}{AdviseLookingAtDisks(snapshot, shardIds)}If the worker's processor is idle, {ifIdle}";
+    }
+
+    private static string AdviseLookingAtDisks(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    {
+        var shards = shardIds.Select(id => snapshot.Shards[id]).Where(shard => HaveAllLongBeenOpening(snapshot, shard));
+        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => shard.Replicas));
+        if (workerIds.Count == 0)
+        {
+            return "";
+        }
+
+        var workers = Wording.FormatWorkers(workerIds);
+        var question = workerIds.Count == 1
+            ? $"the data directory of {workers} is empty"
+            : $"the data directories of {workers} are empty";
+        return $"Meanwhile, look whether {question}, as when a volume is not mounted. ";
+    }
+
+    private static bool HaveAllLongBeenOpening(PlacementSnapshot snapshot, Shard shard) =>
+        !snapshot.GetReplicas(shard).Any(replica => !HasLongBeenOpening(replica));
+
+    private static bool HasLongBeenOpening(Replica replica)
+    {
+        if (!Include(replica))
+        {
+            return false;
+        }
+
+        // Each restart begins the opening again.
+        var sinceUnixMs = Math.Max(replica.OutsideSinceUnixMs!.Value, replica.Worker!.RegisteredUnixMs);
+        return replica.State.ClockUnixMs - sinceUnixMs >= SuspectsEmptyDisksAfterMs;
     }
 }

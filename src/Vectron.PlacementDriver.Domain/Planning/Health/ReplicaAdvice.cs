@@ -47,6 +47,10 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal string AppendObstacle(Worker worker, string advice) =>
         JoinWithBut(advice, FindObstacleToReplacing(worker));
 
+    /// <summary>The sentence that offers <c>disk-lost</c> for a worker, which the command calls by this id.</summary>
+    internal string AdviseIfDiskIsGone(Worker worker, string id) =>
+        AppendObstacle(worker, $"Only if its disk is gone, run 'vectron-pd worker disk-lost {id}'");
+
     /// <summary>Adapts advice that prepares for repairs. The result is "first REMEDY, and only then ADVICE".</summary>
     internal string PrependRemedy(IEnumerable<ulong> shardIds, string advice) => FindObstacle(shardIds) switch
     {

@@ -57,7 +57,9 @@ internal static partial class EnglishMessages
 
         // Maintenance.
         (MessageCode.MaintenanceOutOfRange, "until_unix_ms {0} must be 0, or later than now ({1}) and at most {2} ms (7 days) ahead"),
-        (MessageCode.MaintenanceWithoutDisk, "worker {0} has lost its disk, so maintenance cannot keep its replicas. Start it with an empty data directory to get a new id"),
+        (MessageCode.MaintenanceWithoutDisk,
+            "worker {0} has lost its disk, so maintenance cannot keep its replicas. Start it with an empty data "
+            + "directory to get a new id, unless a new worker has already taken its address"),
         (MessageCode.MaintenanceEnded, "worker {0} is no longer in maintenance"),
         (MessageCode.MaintenanceBegun, "worker {0} is in maintenance for {1} s: its replicas stay in place"),
 

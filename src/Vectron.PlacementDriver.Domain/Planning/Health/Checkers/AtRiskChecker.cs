@@ -42,6 +42,6 @@ internal sealed class AtRiskChecker : ShardChecker
             return $"stop no other worker; {RestartedWorkers.Advice}";
         }
 
-        return "bring the missing workers back before you stop another";
+        return new MissingMembers(context.Snapshot, shardIds).AdviseWithBareMajority();
     }
 }

@@ -23,16 +23,30 @@ internal sealed class HungWorkerChecker : WorkerChecker
             return null;
         }
 
-        var snapshot = context.Snapshot;
-        var advice = hungShardIds.All(id => MayBeBusy(snapshot, snapshot.Shards[id], worker))
-            ? "check its log. If it is opening a shard or installing a snapshot, wait, "
-                + "because a restart would begin that work again. Otherwise restart it"
-            : "check its log and restart it";
+        var advice = GetAdvice(context.Snapshot, worker, [.. hungShardIds.Select(id => context.Snapshot.Shards[id])]);
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it sends heartbeats, "
                 + $"but does not serve {Wording.FormatShards(hungShardIds)}",
-            $"{advice}; meanwhile, requests go to other replicas");
+            advice)
+        {
+            Essential = advice,
+        };
+    }
+
+    private static string GetAdvice(PlacementSnapshot snapshot, Worker worker, Shard[] shards)
+    {
+        const string Meanwhile = "; meanwhile, requests go to other replicas";
+        if (!shards.All(shard => MayBeBusy(snapshot, shard, worker)))
+        {
+            return "check its log and restart it" + Meanwhile;
+        }
+
+        // A former leader counts as hung while its shard cannot elect one, and no other replica serves then.
+        return shards.All(shard => OpeningReplicas.DelayElection(snapshot, shard))
+            ? "check its log, but do not restart it while it may be opening its shards"
+            : "check its log. If it is opening a shard or installing a snapshot, wait, "
+                + "because a restart would begin that work again. Otherwise restart it" + Meanwhile;
     }
 
     private static bool MayBeBusy(PlacementSnapshot snapshot, Shard shard, Worker worker) =>

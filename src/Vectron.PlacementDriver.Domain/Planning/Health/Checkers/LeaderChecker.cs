@@ -56,14 +56,24 @@ internal sealed class LeaderChecker : ShardChecker
             problem += $"; {OpeningReplicas.Describe(snapshot, openingIds)}";
         }
 
-        var advice = openingIds.Length == shardIds.Count
-            ? OpeningReplicas.Advise(snapshot, openingIds)
-            : "run 'vectron-pd shards --problems' for details; a shard needs a majority of its replicas running, "
-                + "and they must reach each other at their raft addresses";
+        var advice = GetAdvice(snapshot, shardIds, openingIds);
         return ShardsHave(Severity.Error, shardIds, problem, advice) with
         {
             Essential = GetEssentialAdvice(snapshot, shardIds, openingIds),
         };
+    }
+
+    private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, ulong[] openingIds)
+    {
+        const string General = "run 'vectron-pd shards --problems' for details; a shard needs a majority of its "
+            + "replicas running, and they must reach each other at their raft addresses";
+        if (openingIds.Length == 0)
+        {
+            return General;
+        }
+
+        var whileOpening = OpeningReplicas.Advise(snapshot, openingIds);
+        return openingIds.Length == shardIds.Count ? whileOpening : $"{whileOpening}. For the other shards, {General}";
     }
 
     private static string GetEssentialAdvice(

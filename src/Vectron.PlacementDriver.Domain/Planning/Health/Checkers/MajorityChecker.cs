@@ -33,13 +33,18 @@ internal sealed class MajorityChecker : ShardChecker
         }
 
         var failure = DescribeFailure(snapshot, shardIds, failingCount);
-        return ShardsHave(Severity.Error, shardIds, failure, GetAdvice(snapshot, shardIds));
-    }
+        if (shardIds.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id])))
+        {
+            return ShardsHave(Severity.Error, shardIds, failure, RestartedWorkers.Advice);
+        }
 
-    private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>
-        shardIds.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id]))
-            ? RestartedWorkers.Advice
-            : "bring the missing workers back: a shard without a majority cannot replace its replicas";
+        var missing = new MissingMembers(snapshot, shardIds);
+        var advice = missing.AdviseWithoutMajority();
+        return missing.AreAllRetired
+            ? ShardsHave(Severity.Error, shardIds, failure, advice) with { Essential = advice }
+            : ShardsHave(
+                Severity.Error, shardIds, failure, $"{advice}: a shard without a majority cannot replace its replicas");
+    }
 
     private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, int failingCount)
     {

@@ -52,7 +52,7 @@ internal sealed class OutsiderChecker : ShardChecker
             ? OpeningReplicas.Advise(snapshot, openingIds)
             : "after a restart, wait until the worker has opened its shards; "
                 + "otherwise check that it and the other workers reach each other at their raft addresses";
-        return new Violation(Severity.Warning, problem, advice);
+        return new Violation(Severity.Warning, problem, advice) { Essential = advice };
     }
 
     // RemovedReplicaChecker reports the replicas that are no longer members.

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
@@ -7,8 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports workers whose disk is lost, for as long as they remain in the worker list.</summary>
 internal sealed class RetiredWorkerChecker : WorkerChecker
 {
-    private const string RepairAdvice = "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, "
-        + "stop this worker, empty its data directory and start it: it gets a new id and can take the replicas";
+    private const string FollowRepair = "run 'vectron-pd moves' to follow the repair";
 
     public override CheckDefinition Definition => Checks.WorkerRetired;
 
@@ -29,9 +29,24 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         return new Violation(Severity.Warning, problem, advice);
     }
 
-    // If a basic worker blocks the repair, the operator must deal with that first. Other obstacles are only mentioned.
-    private static string AdviseRepair(HealthContext context, Worker worker) =>
-        context.Advice.IsAnyBlockedByBasicWorker(worker.Shards)
-            ? context.Advice.PrependRemedy(worker.Shards, RepairAdvice)
-            : context.Advice.AppendObstacle(worker, RepairAdvice);
+    private static string AdviseRepair(HealthContext context, Worker worker)
+    {
+        var advice = FindSuccessorId(context.Snapshot, worker) is { } successorId
+            ? InvariantText.Of($"{FollowRepair}. Worker {successorId} has taken its address, ")
+                + "so leave the data directory there as it is"
+            : $"{FollowRepair}; if no other worker is eligible, stop this worker, empty its data directory and "
+                + "start it: it gets a new id and can take the replicas";
+
+        // If a basic worker blocks the repair, the operator must deal with that first. Other obstacles are only
+        // mentioned.
+        return context.Advice.IsAnyBlockedByBasicWorker(worker.Shards)
+            ? context.Advice.PrependRemedy(worker.Shards, advice)
+            : context.Advice.AppendObstacle(worker, advice);
+    }
+
+    // The finding names the gRPC address, so a worker that has taken only that one counts too.
+    private static ulong? FindSuccessorId(PlacementSnapshot snapshot, Worker retired) =>
+        snapshot.Workers.Values.FirstOrDefault(worker =>
+            !worker.IsRetired
+            && (worker.RaftAddress == retired.RaftAddress || worker.GrpcAddress == retired.GrpcAddress))?.Id;
 }

@@ -1,0 +1,28 @@
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Reports workers that have probably started with an empty disk. See <see cref="MissingData"/>.</summary>
+internal sealed class MissingDataChecker : WorkerChecker
+{
+    public override CheckDefinition Definition => Checks.WorkerDataMissing;
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var hasReturnedWithoutData = worker is { ReturnedWithoutData: true, IsRetired: false };
+        if (!hasReturnedWithoutData || !MissingData.HasWrittenReplica(context.Snapshot, worker))
+        {
+            return null;
+        }
+
+        return CreateViolation(
+            Severity.Error,
+            $"{DescribeWorker(worker)} started with an empty disk or an older build: it registered without has_data, "
+                + "and none of its replicas has named a leader since",
+            worker,
+            id => "check that its volume is mounted. If not, stop the worker, mount the volume and start it again. "
+                + context.Advice.AdviseIfDiskIsGone(worker, id));
+    }
+}

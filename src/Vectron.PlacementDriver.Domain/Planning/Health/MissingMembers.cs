@@ -1,0 +1,81 @@
+using Vectron.PlacementDriver.Domain.Answers;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>
+/// The members whose replicas of some shards are not live. Only a silent one can be brought back: the others run
+/// already, or are retired, and a new worker may run at their address.
+/// </summary>
+internal sealed class MissingMembers
+{
+    private readonly SortedSet<ulong> silentIds = [];
+    private readonly SortedSet<ulong> runningIds = [];
+    private readonly bool hasRetired;
+
+    // A worker that was retired because it named another disk gets its id back with the former one.
+    private readonly SortedSet<ulong> idsWithFormerDisk = [];
+
+    public MissingMembers(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)
+    {
+        var replicas = shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]));
+        foreach (var replica in replicas.Where(replica => !replica.IsLive))
+        {
+            if (!replica.IsDiskLost)
+            {
+                (replica.Worker!.Healthy ? runningIds : silentIds).Add(replica.WorkerId);
+                continue;
+            }
+
+            hasRetired = true;
+            if (replica.Worker is { DataIncarnation.Length: > 0 })
+            {
+                idsWithFormerDisk.Add(replica.WorkerId);
+            }
+        }
+    }
+
+    /// <summary>Whether every missing member has lost its disk.</summary>
+    public bool AreAllRetired => hasRetired && silentIds.Count == 0 && runningIds.Count == 0;
+
+    /// <summary>The workers that send no heartbeats, in ascending order.</summary>
+    public IReadOnlyCollection<ulong> SilentIds => silentIds;
+
+    /// <summary>Says how the shards can regain their majority, or what is left to do if they cannot.</summary>
+    public string AdviseWithoutMajority()
+    {
+        if (!AreAllRetired)
+        {
+            return silentIds.Count > 0 ? AdviseReturn() : AdviseWait();
+        }
+
+        const string Reload = "too many disks are lost for a repair, so load the vectors into a new collection";
+        return idsWithFormerDisk.Count == 0
+            ? Reload
+            : $"mount the former disk of {Wording.FormatWorkers(idsWithFormerDisk)} if it still exists. "
+                + $"Otherwise {Reload}";
+    }
+
+    /// <summary>Says what to do about shards that need all of their live replicas for a majority.</summary>
+    public string AdviseWithBareMajority()
+    {
+        if (silentIds.Count > 0)
+        {
+            return $"{AdviseReturn()} before you stop another";
+        }
+
+        return runningIds.Count > 0
+            ? $"stop no other worker; {AdviseWait()}"
+            : "stop no other worker until these shards have all their replicas; 'vectron-pd moves' shows the progress";
+    }
+
+    private string AdviseReturn() =>
+        hasRetired ? $"bring {Wording.FormatWorkers(silentIds)} back" : "bring the missing workers back";
+
+    private string AdviseWait()
+    {
+        var workers = Wording.FormatWorkers(runningIds);
+        return runningIds.Count == 1
+            ? $"wait until {workers} runs its shards, or look for the cause in its log"
+            : $"wait until {workers} run their shards, or look for the cause in their logs";
+    }
+}
