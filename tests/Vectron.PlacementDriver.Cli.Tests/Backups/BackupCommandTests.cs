@@ -35,6 +35,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
     [Theory]
     [InlineData(0, 0)]
     [InlineData(20, 7)]
+    [Trait("Category", "Long")]
     public async Task Check_OfStandardInput_AcceptsOnlyAWholeBackup(int missingBytes, int exitCode)
     {
         await cluster.RunAsync("backup", BackupPath);

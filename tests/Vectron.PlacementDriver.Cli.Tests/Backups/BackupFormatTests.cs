@@ -44,6 +44,7 @@ public sealed class BackupFormatTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Backup_InFormat4_NamesWhatItDrops()
     {
         await using var fixture = await StartScrubbedClusterAsync();

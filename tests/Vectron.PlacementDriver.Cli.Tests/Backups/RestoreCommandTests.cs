@@ -41,6 +41,7 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task CheckAndRestore_OfABackupWithBomAndCrLf_BothSucceed()
     {
         await using var newCluster = await ProcessCluster.StartLightweightAsync(1, "-cluster-id", "9");

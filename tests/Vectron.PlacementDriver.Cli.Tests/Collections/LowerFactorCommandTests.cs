@@ -12,6 +12,7 @@ public sealed class LowerFactorCommandTests
     [Theory]
     [InlineData(WorkerKind.Today, true)]
     [InlineData(WorkerKind.FullSnapshots, false)]
+    [Trait("Category", "Long")]
     public async Task SoundCollection_IsScrubbedIfNecessary_AndNoRemovalWaits(WorkerKind kind, bool scrubs)
     {
         await using var fixture = await StartAsync(kind);
@@ -116,6 +117,7 @@ public sealed class LowerFactorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task BusyCollection_WithoutWait_ReturnsAndSaysWhatItNeeds()
     {
         await using var fixture = await StartAsync();
@@ -140,6 +142,7 @@ public sealed class LowerFactorCommandTests
     [Theory]
     [InlineData("pause", "1h", 7, "the removals cannot go on")]
     [InlineData("resume", "100ms", 8, "the change continues")]
+    [Trait("Category", "Long")]
     public async Task Wait_WhileSurplusReplicasRemain_Fails(string scheduling, string timeout, int code, string text)
     {
         await using var fixture = await StartAsync();
@@ -152,6 +155,7 @@ public sealed class LowerFactorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Wait_WhenAnObstacleLasts_GivesUpAndNamesIt()
     {
         await using var fixture = await StartAsync();

@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 public sealed class ManualChangeTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Collection_WithOptionsAndProtection_UsesTheOptionsAndCannotBeDeleted()
     {
         await using var fixture = await LiveWorkersFixture.StartAsync();
@@ -36,6 +37,7 @@ public sealed class ManualChangeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ManualMove_CanBeCancelledBeforeAndAfterTheTargetJoins()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);

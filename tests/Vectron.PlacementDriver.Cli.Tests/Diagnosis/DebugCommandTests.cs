@@ -57,6 +57,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Dash_WritesTheFileToStandardOutput()
     {
         using var process = CliProcess.Start(
@@ -74,6 +75,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
     [Theory]
     [InlineData(1, "both run on 127.0.0.1")]
     [InlineData(2, "2 ports for 3 members")]
+    [Trait("Category", "Long")]
     public async Task Ports_ThatDoNotFitTheMembers_CostOnlyTheMetrics(int portCount, string reason)
     {
         var ports = string.Join(',', cluster.HttpPorts.Split(',').Take(portCount));

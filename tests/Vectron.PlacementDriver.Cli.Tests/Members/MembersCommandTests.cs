@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Members;
 public sealed class MembersCommandTests(ClusterFixture cluster)
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Transfer_OfTheLeadership_MakesAnotherNodeTheLeader()
     {
         var before = await cluster.RunAsync("leader");

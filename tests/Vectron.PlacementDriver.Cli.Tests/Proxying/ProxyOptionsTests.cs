@@ -84,6 +84,7 @@ public sealed class ProxyOptionsTests
     [InlineData("tls.crt", "tls.key")]
     [InlineData("both.pem", "both.pem")]
     [InlineData("a b\t#'\"\\x41$HOME${X[*]}%[src]\r\nü,:.crt", "a b\t#'\"\\x41$HOME${X[*]}%[src]\r\nü,:.key")]
+    [Trait("Category", "Long")]
     public async Task Haproxy_LoadsTheFiles_WhateverTheirNames(string certificateName, string keyName)
     {
         Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scheduling;
 public sealed class ChangeWarningTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task PlacementSet_WithRulesThatTooFewWorkersSatisfy_IsRefusedUnlessForced()
     {
         await using var fixture = await HeartbeatFixture.StartAsync("east-1", "east-2", "east-3", "east-1");
@@ -40,6 +41,7 @@ public sealed class ChangeWarningTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Changes_ThatReduceFaultTolerance_PrintAWarning()
     {
         await using var fixture = await HeartbeatFixture.StartAsync("a", "b", "c", "a");

@@ -12,6 +12,7 @@ public sealed class KeptHistoryTests
     [InlineData("--worker", "2")]
     [InlineData("--subject", "scheduling")]
     [InlineData("--after", "1")]
+    [Trait("Category", "Long")]
     public async Task History_AfterEntriesWereDropped_SaysWhereItBegins(string option, string value)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -37,6 +38,7 @@ public sealed class KeptHistoryTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task SettingsHistory_OnceItIsFull_SaysThatOlderChangesAreDropped()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

@@ -23,6 +23,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     [Theory]
     [InlineData("cosine", WorkerKind.Today)]
     [InlineData("dot", WorkerKind.FullSnapshots)]
+    [Trait("Category", "Long")]
     public async Task AllCopiesSkipOldVectors_DoctorNamesTheSetting_AndRoutesStay(string distance, WorkerKind kind)
     {
         await StartAsync(distance: distance, kind: kind);
@@ -44,6 +45,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     [Theory]
     [InlineData(7, false)]
     [InlineData(8, true)]
+    [Trait("Category", "Long")]
     public async Task Index_IsPoorFromEightMisses_EvenBesideYoungerVectors(int oldCount, bool isPoor)
     {
         await StartAsync(oldCount);
@@ -59,6 +61,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     [Theory]
     [InlineData(4, true)]
     [InlineData(5, false)]
+    [Trait("Category", "Long")]
     public async Task Index_IsGoodFromFiveHitsAmongTheFirstVectors(int hitCount, bool isPoor)
     {
         await StartAsync(hitCount);
@@ -74,6 +77,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Long")]
     public async Task DeletedOrUpdatedVectors_AreReplacedWithoutBlame(bool deletes)
     {
         await StartAsync(OldVectorCheck.VectorsPerShard);
@@ -107,6 +111,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Memory_OutlastsAnOutageAndAScrubByHand()
     {
         await StartAsync();

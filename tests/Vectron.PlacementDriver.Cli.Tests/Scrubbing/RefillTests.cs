@@ -49,6 +49,7 @@ public sealed class RefillTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task MissedDeletes_ThatEmptiedTheShard_AreNotSpreadWithoutAWarning()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -76,6 +77,7 @@ public sealed class RefillTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_WhenTheTargetHasTheOnlyCopyOfAnotherShard_NamesNoDonor()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

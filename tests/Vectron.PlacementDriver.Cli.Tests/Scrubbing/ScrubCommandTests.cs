@@ -100,6 +100,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_WhenEveryReplicaLacksVectors_WarnsAndKeepsAllReplicasInTheRoute()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -119,6 +120,7 @@ public sealed class ScrubCommandTests
     [Theory]
     [InlineData(4, new ulong[] { 1, 2, 3 })]
     [InlineData(5, new ulong[] { 1, 2 })]
+    [Trait("Category", "Long")]
     public async Task Scrub_WhenOneCompleteReplicaMissedADelete_BlamesOnlyThatReplica(int featureLevel, ulong[] routedWorkerIds)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
@@ -156,6 +158,7 @@ public sealed class ScrubCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ScrubAndConfirm_WhileAReplicaDoesNotAnswer_FailAndMarkNothing()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

@@ -11,6 +11,7 @@ public sealed partial class ScrubPauseTests
     [Theory]
     [InlineData(null)]
     [InlineData("docs")]
+    [Trait("Category", "Long")]
     public async Task StoppedWorker_PausesItsPeers_UntilItIsBack(string? collection)
     {
         await fixture.Workers[2].StopAsync();
@@ -27,6 +28,7 @@ public sealed partial class ScrubPauseTests
     [Theory]
     [InlineData(null)]
     [InlineData("docs")]
+    [Trait("Category", "Long")]
     public async Task StopThatTheDriverNoticesDuringARound_EndsItsSearches(string? collection)
     {
         var searchCount = 0;
@@ -47,6 +49,7 @@ public sealed partial class ScrubPauseTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Repeat_WaitsWhileAMajorityNeedsTheWorker()
     {
         var searches = KillDuringNextSearch(fixture.Workers[0]);

@@ -35,6 +35,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     [InlineData("scrub --all --dry-run -o json")]
     [InlineData("worker confirm 1 --yes")]
     [InlineData("placement set docs --replication-factor 1")]
+    [Trait("Category", "Long")]
     public async Task SingleRun_AfterABreak_StopsAndSaysWhy(string command)
     {
         fixture.Workers[1].CrashAfterDeletes();
@@ -48,6 +49,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FatalSearches_EndOneWorkerTwice_AndThenOnlyOtherCollectionsAreScrubbedForADay()
     {
         fixture.Workers.All.ToList().ForEach(worker => worker.CrashAfterDeletes());
@@ -75,6 +77,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FatalSearches_InTwoCollections_PauseAllForADay()
     {
         await fixture.Workers.CreateCollectionAsync("second");
@@ -98,6 +101,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task OrdinaryKillDuringASearch_CostsOnlyThePause()
     {
         var searches = KillDuringNextSearch(fixture.Workers[0]);
@@ -114,6 +118,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Repeat_ThatTheWorkerRefuses_IsTriedAgainBeforeThePauseEnds()
     {
         var worker = fixture.Workers[0];
@@ -131,6 +136,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     [Theory]
     [InlineData(29, true)]
     [InlineData(31, false)]
+    [Trait("Category", "Long")]
     public async Task ThreeBreaks_PauseTheCollection_OnlyWithinAnHour(int minutesApart, bool pauses)
     {
         var output = "";
@@ -146,6 +152,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Pause_SparesUnrelatedWorkers_AndEndsWhenTheWorkerIsNoMember()
     {
         await CreateOnNewWorkersAsync();
@@ -160,6 +167,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FailingWorker_EndsItsRoundEarly_AndThenGetsOnlyTwoPlaces()
     {
         await fixture.RunAsync("settings", "set", "shards_per_collection=24");

@@ -10,6 +10,7 @@ public sealed class ScrubRaceTests
     [InlineData(5, true)]
     [InlineData(5, false)]
     [InlineData(6, false)]
+    [Trait("Category", "Long")]
     public async Task Scrub_ThatBeganBeforeAConfirmation_DoesNotUndoIt(int featureLevel, bool wasMarked)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
@@ -33,6 +34,7 @@ public sealed class ScrubRaceTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfACollectionThatIsDeletedMeanwhile_SkipsIt(bool isCreatedAgain)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

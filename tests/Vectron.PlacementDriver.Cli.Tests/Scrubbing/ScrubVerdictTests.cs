@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubVerdictTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndSaysWhatARefillWouldRemove()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -28,6 +29,7 @@ public sealed class ScrubVerdictTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_WhenTwoReplicasAreNearlyEmpty_ReportsTheDifferencesAndMarksNothing()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -48,6 +50,7 @@ public sealed class ScrubVerdictTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfAReplicaThatMissedUpdates_MarksItAsStaleAndListsTheIds()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -69,6 +72,7 @@ public sealed class ScrubVerdictTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ScrubAndConfirm_OfEmptyReplicas_GiveThemNoVoteAndTakeAnEmptySampleForNoProof()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -97,6 +101,7 @@ public sealed class ScrubVerdictTests
     [Theory]
     [InlineData(4)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfAnEmptiedCollection_SucceedsAtEarlierLevelsToo(int featureLevel)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
@@ -149,6 +154,7 @@ public sealed class ScrubVerdictTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Scrub_OfVectorsFarFromTheOrigin_SamplesMoreThanTheNearestFew()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: "euclidean", dimension: 8);
@@ -178,6 +184,7 @@ public sealed class ScrubVerdictTests
     [Theory]
     [InlineData(WorkerKind.Today, true)]
     [InlineData(WorkerKind.FullSnapshots, false)]
+    [Trait("Category", "Long")]
     public async Task CommandsThatGiveUpCopies_InAScript_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4, kind: kind);

@@ -14,10 +14,12 @@ public sealed partial class ShardVoteModelTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void InsertsOnly_WithWritesLostAtStops_OnlyTwoCopiesWithoutEvidenceOutvoteACompleteOne() =>
         ShouldMarkCompleteCopiesOnlyAsStated(shard => InsertOnlyShard.Replicas.Select(shard.LoseLastInsert));
 
     [Fact]
+    [Trait("Category", "Long")]
     public void InsertsOnly_WithHastyRefills_OnlyTwoCopiesWithoutEvidenceOutvoteACompleteOne() =>
         ShouldMarkCompleteCopiesOnlyAsStated(shard =>
             from donor in InsertOnlyShard.Replicas

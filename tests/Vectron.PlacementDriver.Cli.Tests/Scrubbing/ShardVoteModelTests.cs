@@ -19,6 +19,7 @@ public sealed partial class ShardVoteModelTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public void Vote_BlamesTheCopiesThatAreWrongInEveryHistoryWithTheSameReadings(int replicas)
     {
         var mistakes =

@@ -40,6 +40,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Import_OfAnUnstableCluster_IsRefusedAndListsEveryReason()
     {
         await using var oldDriver = await RecordedDriver.StartAsync(AfterWorkerDeathMs);
@@ -66,6 +67,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
     [InlineData("is led by worker 9, which is not one of its replicas", 11)]
     [InlineData("worker 2 has collections [articles, products]", 12)]
     [InlineData("dimension 0 must be from 1 to 65536", 13)]
+    [Trait("Category", "Long")]
     public async Task Import_OfAnUnsafeState_IsRefusedWithTheReason(string expectedReason, int alterationNumber)
     {
         await using var oldDriver = await RecordedDriver.StartAsync(SteadyStateMs);

@@ -16,6 +16,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Takeover;
 public sealed class ImportReplicaCountTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Import_WithAFourthReplica_KeepsItAndDistrustsOnlyThatOne()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync("write");
@@ -30,6 +31,7 @@ public sealed class ImportReplicaCountTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Import_WithSearchOnlyReplicas_DropsThemAndDistrustsNoOther()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync("search_only", "search_only");
@@ -45,6 +47,7 @@ public sealed class ImportReplicaCountTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Import_WithAFourthReplicaAtLevel7_IsRefusedByCommandAndNode()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync("write");
@@ -88,6 +91,7 @@ public sealed class ImportReplicaCountTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Doctor_AfterAnImport_PrintsEachReasonForAPauseOnce()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync();

@@ -43,6 +43,7 @@ public sealed class LaggingReplicaCommandTests : IAsyncLifetime
     public async Task DisposeAsync() => await server.DisposeAsync();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task NextMaintenance_IsRefusedUntilTheReplicaHasCaughtUp()
     {
         string[] maintenance = ["worker", "maintenance", "1", "10m", "--wait", "--route-ttl", "10ms"];

@@ -26,6 +26,7 @@ public sealed class MaintenanceCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Wait_WhenTheWorkerMustNotStop_FailsWithTheReason()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
@@ -76,6 +77,7 @@ public sealed class MaintenanceCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Wait_WhenCanStopSaysNo_RefusesWithoutWaitingAndChangesNothing()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);

@@ -8,6 +8,7 @@ public sealed class WorkerKindAdviceTests
     [Theory]
     [InlineData(WorkerKind.Today)]
     [InlineData(WorkerKind.FullSnapshots)]
+    [Trait("Category", "Long")]
     public async Task Commands_SayBeforeAnyChangeIfReplacementsStartEmpty(WorkerKind kind)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind);

@@ -65,6 +65,7 @@ public sealed class CommandHistoryTests
 
     [Theory]
     [MemberData(nameof(ReleasesWithAddedHistories))]
+    [Trait("Category", "Long")]
     public void Replay_OfHistoriesAddedForEarlierLevels_HasTheSameEffectsAsTheRelease(string commit)
     {
         var histories = CommandHistory.ReadAll(Release.Of(commit).GetGoldenFilePath(AddedEntries));

@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 public sealed class PlannedReasonTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void Plan_ForARecordedState_GivesTheSameReasonsAsTheReleasedVersion()
     {
         var checkedReasonCount = 0;

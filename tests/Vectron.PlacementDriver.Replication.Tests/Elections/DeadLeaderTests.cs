@@ -11,6 +11,7 @@ public sealed class DeadLeaderTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task Followers_TakeTurnsByIdAndOnlyTheFirstStands(int size)
     {
         await using var cluster = await StartAsync(size);
@@ -28,6 +29,7 @@ public sealed class DeadLeaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FirstFollower_ThatIsBehind_LosesToTheSecond()
     {
         await using var cluster = await StartAsync(3);
@@ -46,6 +48,7 @@ public sealed class DeadLeaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FirstFollower_ThatIsDown_LeavesTheElectionToTheSecond()
     {
         await using var cluster = await StartAsync(5);
@@ -58,6 +61,7 @@ public sealed class DeadLeaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task FirstFollower_ThatIsExcluded_VotesButDoesNotStand()
     {
         await using var cluster = await StartAsync(3);
@@ -100,6 +104,7 @@ public sealed class DeadLeaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task PlannedStop_NeedsNoEarlyElection()
     {
         await using var cluster = await StartAsync(3);

@@ -32,6 +32,7 @@ public sealed class FirstElectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task LowestId_WaitsUntilTheOthersHaveTheMemberList()
     {
         await using var cluster = new MemoryCluster(3, timings: Timings);

@@ -50,6 +50,7 @@ public sealed class BusyFleetTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void WrittenHeartbeats_OfAllWorkers_GoIntoSmallEntries()
     {
         var entrySizes = AppendInBatches(CreateAllHeartbeats());

@@ -44,6 +44,7 @@ public sealed class HistoryConflictTests
     [InlineData(2, 3)]
     [InlineData(3, 3)]
     [InlineData(9, 1)]
+    [Trait("Category", "Long")]
     public async Task Snapshot_ThatContradictsACommittedEntry_IsRefused(long index, long term)
     {
         await using var follower = await StartWithCommittedEntriesAsync();

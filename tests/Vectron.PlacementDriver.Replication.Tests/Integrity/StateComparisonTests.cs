@@ -60,6 +60,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
     // Released nodes hash their state only if they are asked for the index of their last write.
     [Fact]
+    [Trait("Category", "Long")]
     public async Task EqualStates_AfterAnElection_AreComparedAtTheLastWrite()
     {
         var leader = await ElectNextLeaderAsync();
@@ -73,6 +74,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [InlineData(1, false)] // The write is where the other logs have the new leader's empty entry.
     [InlineData(1, true)]
     [InlineData(4, false)] // The write is beyond the end of the other logs.
+    [Trait("Category", "Long")]
     public async Task Node_WithAWriteThatTheOthersLack_IsStoppedWithoutAFurtherWrite(int offset, bool isLeader)
     {
         var leader = await ElectNextLeaderAsync();
@@ -85,6 +87,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task DifferentEventHistory_AtFeatureLevel2_IsNotAMismatch()
     {
         await RaiseToFeatureLevel2Async();
@@ -129,6 +132,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Leader_WithADivergedState_StepsDownAndTheOtherNodesContinue()
     {
         var divergedNode = Leader;
@@ -144,6 +148,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNoNodeStopsServing()
     {
         var leader = Leader;

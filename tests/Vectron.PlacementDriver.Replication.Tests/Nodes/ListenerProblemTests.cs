@@ -18,6 +18,7 @@ public sealed class ListenerProblemTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Member_WithoutALeader_NamesTheProblem()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -48,6 +48,7 @@ public sealed class DamagedForwardTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task DamagedRequest_IsSentAgain()
     {
         Leader.Faults.DamageNext<ProposeRequest>(request => request.Proposals = ByteString.CopyFromUtf8(
@@ -60,6 +61,7 @@ public sealed class DamagedForwardTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task DamagedResponse_LeavesTheOutcomeUnknown()
     {
         Leader.Faults.DamageNext<ProposeResponse>(response => response.Index--);

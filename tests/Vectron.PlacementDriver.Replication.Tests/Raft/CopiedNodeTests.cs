@@ -41,6 +41,7 @@ public sealed class CopiedNodeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Copy_WhoseOriginalStartsLater_LeavesRaft()
     {
         await using var cluster = await TestCluster.StartAsync(3);

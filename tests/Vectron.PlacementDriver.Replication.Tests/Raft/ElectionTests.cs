@@ -48,6 +48,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task NewLeader_InItsFirstReplicationRound_IsNotRejectedByAnyFollower()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -95,6 +96,7 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Voter_WhilePersistingItsVote_DelaysTheResponseAndRejectsPreVotes()
     {
         var stall = new Stall();

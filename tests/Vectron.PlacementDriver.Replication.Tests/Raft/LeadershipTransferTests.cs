@@ -25,6 +25,7 @@ public sealed class LeadershipTransferTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Category", "Long")]
     public async Task TransferBeforeShutdown_OnTheLeader_DoesNotWaitForAnElectionTimeout(int size)
     {
         await using var cluster = await TestCluster.StartAsync(size, options => options with { Timings = SlowTimings });
@@ -42,6 +43,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Transfer_RepeatedSeveralTimes_ElectsANewLeaderEachTime()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -60,6 +62,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Transfer_RequestedSeveralTimesConcurrently_HappensOnce()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -76,6 +79,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task TransferBeforeShutdown_WhenAConcurrentTransferIsCancelled_StillSucceeds()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -110,6 +114,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Transfer_DuringWrites_GivesEveryWriteADefiniteOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -206,6 +211,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task StandForElection_InAnOlderTermOrOnTheLeader_IsRefused()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -220,6 +226,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task StandForElection_OnAQuarantinedNode_IsRefused()
     {
         await using var cluster = await TestCluster.StartAsync(3);

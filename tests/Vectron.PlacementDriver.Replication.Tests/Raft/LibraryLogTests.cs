@@ -35,6 +35,7 @@ public sealed class LibraryLogTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Logging_OfAttemptsToSendASnapshotToAStoppedFollower_StaysAtDebugLevel()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });

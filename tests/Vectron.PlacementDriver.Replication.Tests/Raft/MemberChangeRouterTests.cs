@@ -14,6 +14,7 @@ public sealed class MemberChangeRouterTests
     [InlineData(StatusCode.Unimplemented, MemberChangeOutcome.NotForwarded)] // A leader of an earlier release.
     [InlineData(StatusCode.FailedPrecondition, MemberChangeOutcome.NotForwarded)]
     [InlineData(StatusCode.Unavailable, MemberChangeOutcome.NotLeader)]
+    [Trait("Category", "Long")]
     public async Task Change_ThatTheLeaderFails_IsRedirectedOnlyIfNothingHappened(StatusCode status, MemberChangeOutcome expected)
     {
         await using var cluster = await TestCluster.StartAsync(3);

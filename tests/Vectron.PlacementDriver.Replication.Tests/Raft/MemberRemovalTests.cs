@@ -23,6 +23,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task RemoveMember_OfAStoppedNode_IsNoticedByThatNodeAfterItRestarts()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -38,6 +39,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AddMember_OfARemovedNode_MakesItAMemberAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -73,6 +75,7 @@ public sealed class MemberRemovalTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Append_ToARemovedMember_NeitherFailsNorCountsTowardACommit()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -43,6 +43,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task RemoveMember_AfterAnInterruptedAddition_KeepsTheNewMember()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -79,6 +80,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task RemoveMember_CalledOnAFollowerOrWithAnUnknownId_ReportsTheReason()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -104,6 +106,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ProveLeadership_OfAPartitionedLeader_ReturnsNoIndex()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -162,6 +165,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ProveLeadership_WhenAFollowerConfirmedADifferentTerm_IgnoresThatConfirmation()
     {
         await using var cluster = await TestCluster.StartAsync(3);

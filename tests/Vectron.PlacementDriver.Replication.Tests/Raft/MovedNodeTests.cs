@@ -23,6 +23,7 @@ public sealed class MovedNodeTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Follower_RestartedAtANewAddress_RejoinsAfterBeingRemovedAndAddedAgain()
     {
         await using var cluster = await TestCluster.StartAsync(3);

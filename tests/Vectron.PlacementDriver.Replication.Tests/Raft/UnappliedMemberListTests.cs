@@ -16,6 +16,7 @@ public sealed class UnappliedMemberListTests
     [InlineData(2, 4, FeatureLevels.Newest)]
     [InlineData(3, 5, FeatureLevels.Newest)]
     [InlineData(2, 4, FeatureLevels.First)]
+    [Trait("Category", "Long")]
     public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewestList(int unappliedListCount, int expectedMemberCount, int featureLevel)
     {
         await using var follower = await StandaloneFollower.StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });

@@ -14,6 +14,7 @@ public sealed class HandOffTests
     private const int Repetitions = 3_000;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Queue_ClosedWhileProposalsArrive_AcceptsOrRefusesEachProposalOnce() => Race.Run(Repetitions, () =>
     {
         var queue = new ProposalQueue(4, TimeProvider.System);

@@ -18,6 +18,7 @@ public sealed class LostFileTests
     [InlineData("end", "delete")]
     [InlineData("lock", "delete")]
     [InlineData("*", "delete the directory")]
+    [Trait("Category", "Long")]
     public async Task Check_AfterFilesWereLost_KeepsEveryAcknowledgedWrite(string pattern, string how)
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 8 });

@@ -28,6 +28,7 @@ public sealed class NodeLogTests
     [Theory]
     [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.SegmentLog)]
+    [Trait("Category", "Long")]
     public async Task Commit_ByConcurrentCallers_CompletesForEveryCaller(int featureLevel)
     {
         await using var opened = await LogFixture.OpenAsync(featureLevel: featureLevel);

@@ -74,6 +74,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Snapshot_ThatTheLeaderCannotWrite_TransfersLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
@@ -129,6 +130,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Put_OfManyBytesInFewEntries_TriggersASnapshot()
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 10_000 });
@@ -163,6 +165,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Restart_WithMemberListsInTheLog_DoesNotApplyThemToTheState()
     {
         await using var cluster = await TestCluster.StartAsync(3);

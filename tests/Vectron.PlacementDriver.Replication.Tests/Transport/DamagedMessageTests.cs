@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class DamagedMessageTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Append_IsRefusedAndTheFollowerCatchesUp()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -26,6 +27,7 @@ public sealed class DamagedMessageTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task AppendResponse_DoesNotChangeTheTerm()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -40,6 +42,7 @@ public sealed class DamagedMessageTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task SnapshotHeaderAndResponse_DoNotKeepTheFollowerFromCatchingUp()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });

@@ -23,6 +23,7 @@ public sealed class FirstStartTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Restart_AfterTheFirstStart_NeedsOnlyAMajority()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -61,6 +61,7 @@ public sealed class IdentityTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_FromAMemberWithADifferentIncarnation_IsRefused()
     {
         await using var cluster = await TestCluster.StartAsync(3);

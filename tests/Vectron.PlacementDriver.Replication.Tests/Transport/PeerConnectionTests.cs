@@ -133,6 +133,7 @@ public sealed class PeerConnectionTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Commit_WithAHungFollower_DoesNotWaitForThatFollowerInEveryReplicationRound()
     {
         const int commitCount = 50;

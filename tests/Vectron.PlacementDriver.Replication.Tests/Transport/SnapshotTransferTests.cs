@@ -75,6 +75,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task InstallSnapshot_WhoseTotalTimeExceedsTheChunkTimeout_Succeeds()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -134,6 +135,7 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task CatchUp_WhenANewSnapshotBecomesDueDuringEachTransfer_NeedsOnlyAFewTransfers()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });

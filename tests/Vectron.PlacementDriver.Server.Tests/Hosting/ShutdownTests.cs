@@ -96,6 +96,7 @@ public sealed class ShutdownTests : ServiceFixture
     [InlineData("127.0.0.1")]
     [InlineData("localhost")]
     [InlineData("0.0.0.0")]
+    [Trait("Category", "Long")]
     public async Task Stop_ClosesOnlyTheClientsPort_WhileItWaitsForCalls(string host)
     {
         var address = new HostPort(host, FreePorts.Take());

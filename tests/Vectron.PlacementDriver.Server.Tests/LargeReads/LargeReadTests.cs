@@ -26,6 +26,7 @@ public sealed class LargeReadTests : ServiceFixture
     [InlineData("TakeBackup")]
     [InlineData("/metrics")]
     [InlineData("/ui/api/feed")]
+    [Trait("Category", "Long")]
     public async Task LargeRead_WaitsForItsTurn_WhileHeartbeatsAndRoutesAreServed(string call)
     {
         await AddWorkersAsync(3);
@@ -62,6 +63,7 @@ public sealed class LargeReadTests : ServiceFixture
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ListCollections_TakesATurnOnlyOnceItIsLarge()
     {
         await AddWorkersAsync(3);
@@ -94,6 +96,7 @@ public sealed class LargeReadTests : ServiceFixture
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task ListWorkers_WhileManyReadersHaveStalled_ArrivesWhole()
     {
         // Each list needs several chunks, and all of them together exceed what may be on its way.

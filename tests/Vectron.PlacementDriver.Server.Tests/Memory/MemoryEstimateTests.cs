@@ -18,6 +18,7 @@ public sealed class MemoryEstimateTests
     [InlineData(40, 8, 16)]
     [InlineData(100, 36, 64)]
     [InlineData(1_000, 36, 64)]
+    [Trait("Category", "Long")]
     public void AHundredThousandShards_FitIntoOneGibibyte(int workers, int nameLength, int addressLength)
     {
         var bytes = Extrapolate(CreateCluster(workers, factor: 3, addressLength), collections: 6_250, nameLength);

@@ -32,6 +32,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("manhattan", null)]
     [InlineData("0", null)]
     [InlineData(" dot", null)]
+    [Trait("Category", "Long")]
     public async Task CreateCollection_Distance_IsParsedCaseInsensitivelyAndRefusedIfUnknown(string distance, string? expected)
     {
         await AddWorkersAsync(1);
@@ -59,6 +60,7 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData(65_536, true)]
     [InlineData(65_537, false)]
     [InlineData(int.MaxValue, false)]
+    [Trait("Category", "Long")]
     public async Task CreateCollection_Dimension_IsAcceptedOnlyWithinItsBounds(int dimension, bool isAccepted)
     {
         await AddWorkersAsync(1);

@@ -84,6 +84,7 @@ public sealed class DryRunCallsTests : ServiceFixture
     // tests cover them.
     [Theory]
     [MemberData(nameof(ChangeKinds))]
+    [Trait("Category", "Long")]
     public async Task DryRun_OfEachChange_IsSupportedAndWritesNothing(string changeKind)
     {
         await SetUpClusterAsync(3);

@@ -70,6 +70,7 @@ public sealed class FirstRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_NearItsDeadline_GetsTheRoutesAsTheyAre()
     {
         using var call = await CallNearTheDeadlineAsync();
@@ -79,6 +80,7 @@ public sealed class FirstRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Call_NearItsDeadlineWhileDeletedShardsRun_IsUnavailable()
     {
         using var call = await CallNearTheDeadlineAsync(reusesName: true);

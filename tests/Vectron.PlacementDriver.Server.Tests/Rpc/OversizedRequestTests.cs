@@ -25,6 +25,7 @@ public sealed class OversizedRequestTests : ServiceFixture
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Heartbeat_WithTheReportsOfAFullList_IsAccepted()
     {
         await AddWorkersAsync(1);

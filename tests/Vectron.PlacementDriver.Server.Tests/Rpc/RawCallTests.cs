@@ -35,6 +35,7 @@ public sealed class RawCallTests : ServiceFixture
 
     [Theory]
     [MemberData(nameof(RequestNames))]
+    [Trait("Category", "Long")]
     public async Task GetWorker_RawRequest_ReturnsTheExpectedStatus(string name)
     {
         await CreateDocsCollectionAsync();

@@ -16,6 +16,7 @@ public sealed class UnsafeCollectionNameTests : ServiceFixture
     [InlineData("backwards\u202e")]
     [InlineData("\u2066isolated")]
     [InlineData("\u200fmark")]
+    [Trait("Category", "Long")]
     public async Task CreateCollection_NameWithALineSeparatorOrDirectionMark_IsRefusedWithAnEscapedOneLineError(string name)
     {
         await AddWorkersAsync(1);

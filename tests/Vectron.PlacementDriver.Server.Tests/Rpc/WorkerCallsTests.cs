@@ -93,6 +93,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("capability", 256, false)]
     [InlineData("capability", 0, false)]
     [InlineData("grpc_address", 1_048_576, false)]
+    [Trait("Category", "Long")]
     public async Task RegisterWorker_TextField_IsAcceptedUpToItsLimit(string field, int length, bool isAccepted)
     {
         var text = new string('x', length);
@@ -145,6 +146,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData(" 1")]
     [InlineData("1.0")]
     [InlineData("18446744073709551616")]
+    [Trait("Category", "Long")]
     public async Task Heartbeat_MalformedWorkerId_FailsWithInvalidArgument(string id)
     {
         var status = await GetFailureStatusAsync(Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = id }));
@@ -178,6 +180,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("memory_usage_percent", 2_000_000f, null)]
     [InlineData("disk_usage_percent", float.MaxValue, null)]
     [InlineData("disk_usage_percent", 99.9994f, 99_999)]
+    [Trait("Category", "Long")]
     public async Task Heartbeat_UsagePercentage_IsStoredInThousandthsOrRefusedIfInvalid(string field, float percent, int? expectedMilliPercent)
     {
         await AddWorkersAsync(1);
@@ -202,6 +205,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData(1e13f, false)]
     [InlineData(-1f, false)]
     [InlineData(float.NaN, false)]
+    [Trait("Category", "Long")]
     public async Task Heartbeat_QueryRate_IsAcceptedOnlyWithinItsBounds(float rate, bool isAccepted)
     {
         await AddWorkersAsync(1);
@@ -214,6 +218,7 @@ public sealed class WorkerCallsTests : ServiceFixture
     [InlineData("vector_count")]
     [InlineData("memory_bytes")]
     [InlineData("active_shards")]
+    [Trait("Category", "Long")]
     public async Task Heartbeat_NegativeCount_IsRefused(string field)
     {
         await AddWorkersAsync(1);

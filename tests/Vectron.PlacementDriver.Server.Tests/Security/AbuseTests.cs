@@ -76,6 +76,7 @@ public sealed class AbuseTests : IAsyncLifetime, IDisposable
     }
 
     [LinuxFact("binds 127.0.0.66")]
+    [Trait("Category", "Long")]
     public async Task PingFlood_WithTls_ClosesTheConnection()
     {
         await using var authority = TestAuthority.Create();

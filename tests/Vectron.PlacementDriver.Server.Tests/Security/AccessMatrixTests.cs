@@ -116,6 +116,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
 
     [Theory]
     [MemberData(nameof(Calls))]
+    [Trait("Category", "Long")]
     public async Task Call_ByEachCaller_IsAllowedOnlyForTheListedRoles(string call)
     {
         foreach (var caller in SecureServer.AllCallers)

@@ -34,6 +34,7 @@ public sealed class CertificateChainTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Client_AfterRenewalsUnderNewIntermediates_IsStillAccepted()
     {
         await using var client = CreateClient(await root.IssueChainFilesAsync("edge", "vectron://1/gateway/edge"));

@@ -19,6 +19,7 @@ public sealed class ClientExpiryTests(SecureServer server) : IClassFixture<Secur
     [InlineData("1/operator/fresh", 10, null)]
     [InlineData("2/operator/other-cluster", -1, null)]
     [InlineData("1/peer/2", -1, null)]
+    [Trait("Category", "Long")]
     public async Task Certificate_OfOurAuthority_IsListedByItsExpiry(
         string uri, int daysLeft, ClientCertificateState? expected)
     {

@@ -52,6 +52,7 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
     [InlineData("/HealthZ/?a=b&Stale-Routes=1", "503 Service Unavailable", "no stale routes\n")]
     [InlineData("/healthz?from=stale-routes", "200 OK", "ok\n")]
     [InlineData("/readyz?stale-routes", "503 Service Unavailable", "this node is not serving\n")]
+    [Trait("Category", "Long")]
     public async Task Check_OfANodeWithoutStaleRoutes_FailsOnlyIfItAsksForThem(string path, string status, string body)
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);

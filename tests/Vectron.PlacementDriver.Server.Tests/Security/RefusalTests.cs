@@ -78,6 +78,7 @@ public sealed class RefusalTests(SecureServer server) : IClassFixture<SecureServ
     [InlineData("/debug/state", "Basic gateway", 403)]
     [InlineData("/debug/state", "Basic operator", 200)]
     [InlineData("/nothing", "", 404)]
+    [Trait("Category", "Long")]
     public async Task HttpRequest_WithOrWithoutToken_ReturnsTheStatusThatThePolicyRequires(string path, string credentials, int expectedStatusCode)
     {
         await Eventually.TrueAsync(() => server.Replication.Current.Identity is not null);

@@ -52,6 +52,7 @@ public sealed class LoadSheddingTests : ServiceFixture
     [InlineData("Heartbeat", 1_000, 0, false)]
     [InlineData("DeleteCollection", 1_000, 511, false)]
     [InlineData("CreateCollection", 1, 0, true)]
+    [Trait("Category", "Long")]
     public void UnderOverload_TheLimitIsSharedByTheBusyConnections(
         string method, int connectionCount, int ownCalls, bool isRefused)
     {
