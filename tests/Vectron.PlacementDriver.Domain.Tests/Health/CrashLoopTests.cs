@@ -46,8 +46,16 @@ public sealed partial class CrashLoopTests
         GetOutlook(fleet).Should().EndWith("Unless it returns, repair starts in 55 s.");
     }
 
-    /// <summary>Lets worker 1 crash at each of several starts.</summary>
-    internal static Fleet Restart(Fleet fleet, int times, int restartSeconds)
+    [Fact]
+    public void Finding_NamesAnEmptyDiskAsAPossibleCause()
+    {
+        var fleet = Restart(new Fleet("a a a").CreateCollection(), times: 3, restartSeconds: 5);
+
+        fleet.State.GetFinding("worker-unsteady")!.Advice.Should().Contain("empty disk")
+            .And.Contain("Only if its disk is gone, run 'vectron-pd worker disk-lost 1'");
+    }
+
+    private static Fleet Restart(Fleet fleet, int times, int restartSeconds)
     {
         for (var i = 0; i < times; i++)
         {

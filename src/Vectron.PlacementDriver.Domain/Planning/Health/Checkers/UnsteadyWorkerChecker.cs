@@ -22,12 +22,25 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
         }
 
         var remainingMs = lastReturn.UnsteadyUntilUnixMs - context.Snapshot.ClockUnixMs;
-        return new Violation(
-            Severity.Warning,
-            InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), ")
-                + $"so it gets no new replicas until it has run for another {Wording.FormatDuration(remainingMs)}",
-            "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
-                + "or on a query of the wrong length (docs/vectron-workers.md); "
-                + "run 'vectron-pd worker maintenance' before a planned restart");
+        var brief = $"{DescribeWorker(worker)} keeps restarting";
+        var problem = InvariantText.Of($"{brief} ({lastReturn.Restarts} times in a row), ")
+            + $"so it gets no new replicas until it has run for another {Wording.FormatDuration(remainingMs)}";
+        return CreateViolation(Severity.Warning, problem, worker, id => Advise(context, worker, id)) with
+        {
+            Brief = brief,
+        };
+    }
+
+    private static string Advise(HealthContext context, Worker worker, string id)
+    {
+        var advice = "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
+            + "or on a query of the wrong length (docs/vectron-workers.md). ";
+        if (!worker.Shards.IsEmpty)
+        {
+            advice += "An empty disk can be the cause too, so check that its volume is mounted. "
+                + $"{context.Advice.AdviseIfDiskIsGone(worker, id)}. ";
+        }
+
+        return advice + "Before a planned restart, run 'vectron-pd worker maintenance'";
     }
 }
