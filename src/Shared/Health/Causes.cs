@@ -103,7 +103,7 @@ internal static class Causes
         }
 
         // An older node does not say whose replicas the shards lack. This only affects the order of its findings.
-        if (symptom is { Summary: null, ShardIds.Count: > 0 })
+        if (symptom is { Summary: null, WorkerIds.Count: 0, NodeIds.Count: 0 })
         {
             return true;
         }

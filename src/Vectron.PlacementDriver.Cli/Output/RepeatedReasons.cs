@@ -1,36 +1,21 @@
-using System.Text.RegularExpressions;
-
 namespace Vectron.PlacementDriver.Cli.Output;
 
 /// <summary>Shortens lines that give the same reason for a wait. One silent worker can hold up several findings.</summary>
-internal static partial class RepeatedReasons
+internal static class RepeatedReasons
 {
     /// <summary>Returns the lines, with each reason written out only the first time.</summary>
-    public static IEnumerable<string> Shorten(IEnumerable<string> lines)
+    /// <param name="lines">The lines.</param>
+    /// <param name="reasons">The reasons with which lines can end. An older node sends none.</param>
+    public static IEnumerable<string> Shorten(IEnumerable<string> lines, IReadOnlyList<string> reasons)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var line in lines)
         {
-            var reason = ReasonRegex().Match(line);
-            if (!reason.Success)
-            {
-                yield return line;
-                continue;
-            }
-
-            var comparableReason = VaryingPartRegex().Replace(reason.Value, "");
-            var isNew = seen.Add(comparableReason);
-            var textBeforeReason = line[..reason.Index];
-            yield return isNew ? line : $"{textBeforeReason}The reason is the same as above.";
+            // One reason may end with another.
+            var reason = reasons.Where(each => line.EndsWith(each, StringComparison.Ordinal))
+                .MaxBy(each => each.Length);
+            var isRepeated = reason is not null && !seen.Add(reason);
+            yield return isRepeated ? $"{line[..^reason!.Length]}The reason is the same as above." : line;
         }
     }
-
-    // The reason is the rest of the line after "Shard 7 is waiting. ".
-    [GeneratedRegex(@"(?<=Shard \d+ is waiting\. ).+")]
-    private static partial Regex ReasonRegex();
-
-    // Durations and shard ids are ignored when reasons are compared. A countdown may advance between two lines, and a
-    // reason names a shard only as an example.
-    [GeneratedRegex(@"\d+ (s|min|h)\b|shard \d+")]
-    private static partial Regex VaryingPartRegex();
 }

@@ -28,6 +28,8 @@ internal sealed record DryRunReport(
     /// <summary>Warnings about shards that the change would make less healthy.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    private IReadOnlyList<string> WaitReasons { get; init; } = [];
+
     /// <summary>Creates the report from the responses to one or more dry runs.</summary>
     public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> responses, ImmutableArray<string> dangers) => new(
         DryRun: true,
@@ -40,6 +42,7 @@ internal sealed record DryRunReport(
         Dangers: [.. responses.SelectMany(GetNotesNotInPlan), .. dangers])
     {
         Warnings = [.. responses.SelectMany(response => response.Warnings)],
+        WaitReasons = [.. responses.SelectMany(response => response.WaitReasons)],
     };
 
     /// <inheritdoc/>
@@ -62,7 +65,7 @@ internal sealed record DryRunReport(
         }
 
         var warningLines = Warnings.Select(warning => $"warning: {warning}");
-        foreach (var line in RepeatedReasons.Shorten([.. planLines, .. Dangers, .. warningLines]))
+        foreach (var line in RepeatedReasons.Shorten([.. planLines, .. Dangers, .. warningLines], WaitReasons))
         {
             console.WriteLine(line);
         }

@@ -26,6 +26,8 @@ internal sealed record MovesReport(
     ImmutableArray<string> Sentences,
     ImmutableArray<MovesReport.MoveRow> Moves) : Report
 {
+    private IReadOnlyList<string> WaitReasons { get; init; } = [];
+
     /// <summary>Creates the report from a response.</summary>
     public static MovesReport Of(GetProgressResponse response) => new(
         response.Revision,
@@ -46,7 +48,10 @@ internal sealed record MovesReport(
             move.StartedUnixMs,
             move.Attempts,
             move.WaitsFor,
-            move.Reason))]);
+            move.Reason))])
+    {
+        WaitReasons = response.WaitReasons,
+    };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -69,7 +74,7 @@ internal sealed record MovesReport(
             Display.WriteTable(console, table);
         }
 
-        foreach (var line in RepeatedReasons.Shorten(Sentences))
+        foreach (var line in RepeatedReasons.Shorten(Sentences, WaitReasons))
         {
             console.WriteLine(line);
         }

@@ -20,6 +20,8 @@ internal sealed record PlanReport(
     /// <summary>What the plan assumes, such as "worker 1 were draining"; empty for a plan of the real state.</summary>
     private string Assumptions { get; init; } = "";
 
+    private IReadOnlyList<string> WaitReasons { get; init; } = [];
+
     /// <summary>Creates the report from a request and its response.</summary>
     public static PlanReport Of(PlanMovesRequest request, PlanMovesResponse response) => new(
         response.Revision,
@@ -31,6 +33,7 @@ internal sealed record PlanReport(
             move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))])
     {
         Assumptions = string.Join(" and ", ListAssumptions(request)),
+        WaitReasons = response.WaitReasons,
     };
 
     /// <inheritdoc/>
@@ -57,7 +60,7 @@ internal sealed record PlanReport(
             Display.WriteTable(console, table);
         }
 
-        foreach (var line in RepeatedReasons.Shorten(Sentences))
+        foreach (var line in RepeatedReasons.Shorten(Sentences, WaitReasons))
         {
             console.WriteLine(line);
         }

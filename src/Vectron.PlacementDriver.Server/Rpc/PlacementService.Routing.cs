@@ -19,6 +19,7 @@ internal sealed partial class PlacementService
             if (worker is null)
             {
                 var reason = $"shard {shard.Id} of collection {QuotedText.Of(collection.Name)} has no healthy replica";
+                context.ResponseTrailers.Add(RpcMetadata.NoReplica, "true");
                 return RpcStatus.Refuse<GetWorkerResponse>(context, StatusCode.Unavailable, reason);
             }
 
@@ -37,6 +38,7 @@ internal sealed partial class PlacementService
             if (workers.IsEmpty)
             {
                 var reason = $"collection {QuotedText.Of(collection.Name)} has no healthy replica";
+                context.ResponseTrailers.Add(RpcMetadata.NoReplica, "true");
                 return RpcStatus.Refuse<ListWorkersForCollectionResponse>(context, StatusCode.Unavailable, reason);
             }
 

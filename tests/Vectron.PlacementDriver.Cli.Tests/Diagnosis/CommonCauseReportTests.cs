@@ -30,4 +30,19 @@ public sealed class CommonCauseReportTests
         JsonElement.Parse(json.Output).GetProperty("findings").EnumerateArray()
             .Count(finding => finding.GetProperty("check").GetString() == "worker-down").Should().Be(3);
     }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Doctor_WithTwoDeadWorkers_KeepsEveryWarningAndTheCommandIn150Words()
+    {
+        await using var fixture = await HeartbeatFixture.StartAsync("", "", "");
+        await fixture.KillWorkerAsync(1);
+        await fixture.KillWorkerAsync(2);
+        await fixture.RunAsync("scheduling", "resume", "all");
+
+        var text = (await fixture.RunAsync("doctor")).Output;
+
+        text.Should().ContainAll("disk-lost", "do not restart", "do not stop or wipe").And.NotContain("should work");
+        text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Should().HaveCountLessThanOrEqualTo(150, text);
+    }
 }

@@ -45,6 +45,7 @@ public sealed class LookupRefusalTests : ServiceFixture
         AppDomain.CurrentDomain.FirstChanceException -= Count;
 
         response.Headers.GetValues("grpc-message").Single().Should().Contain(name).And.Contain(reason);
+        response.Headers.Contains("vectron-no-replica").Should().Be(exists);
         exceptionCount.Should().Be(0);
 
         // Other tests run in this process, so only exceptions about this collection count.

@@ -10,7 +10,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 internal static class RouteCommand
 {
     // If a shard has no healthy replica, the driver answers UNAVAILABLE, so that gateways retry. A node that is not
-    // serving returns the same status code, so only this text tells the two cases apart.
+    // serving returns the same status code, so this trailer tells the two cases apart.
+    private const string NoReplicaTrailer = "vectron-no-replica";
+
+    // Nodes before 1.9.0 send no trailer, and the exit code must be the same with them.
     private const string NoReplicaText = "has no healthy replica";
 
     /// <summary>Builds the command.</summary>
@@ -44,6 +47,10 @@ internal static class RouteCommand
         }
     }
 
-    private static bool MeansNoHealthyReplica(PlacementDriverException answer) =>
-        answer.StatusCode == StatusCode.Unavailable && answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal);
+    private static bool MeansNoHealthyReplica(PlacementDriverException answer)
+    {
+        var hasTrailer = (answer.InnerException as RpcException)?.Trailers.Get(NoReplicaTrailer) is not null;
+        return answer.StatusCode == StatusCode.Unavailable
+            && (hasTrailer || answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal));
+    }
 }

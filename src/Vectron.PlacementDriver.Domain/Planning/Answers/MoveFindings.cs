@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Shared.Health;
@@ -8,7 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// Selects the health findings that explain why replicas move or stay. These findings are listed at the end of
 /// plans and progress reports.
 /// </summary>
-/// <remarks>Each method returns the lines to print, and whether any finding calls for a move.</remarks>
+/// <remarks>
+/// Each method returns the lines to print, and whether any finding calls for a move. It adds the reasons for waits,
+/// with which some lines end, to <c>waitReasons</c>, so that a client can print each reason only once.
+/// </remarks>
 internal static class MoveFindings
 {
     /// <summary>Replaces the findings if planning stopped early to limit its cost.</summary>
@@ -21,18 +25,27 @@ internal static class MoveFindings
         "The reasons why replicas stay are left out to limit the cost. 'vectron-pd doctor' lists them.";
 
     /// <summary>Describes the findings of the real state, one per line.</summary>
-    public static (string[] Lines, bool NeedsMoves) DescribeReal(PlacementSnapshot snapshot)
+    public static (string[] Lines, bool NeedsMoves) DescribeReal(PlacementSnapshot snapshot, List<string>? waitReasons)
     {
-        var findings = HealthReport.Of(snapshot, ConcernsMoves).Findings;
+        var findings = Find(snapshot, waitReasons);
         return (Lines: [.. findings.Select(DescribeAsFact)], NeedsMoves: findings.Any(NeedsMove));
     }
 
     /// <summary>Describes the findings of an assumed state, except those that moves would simply fix.</summary>
-    public static (string[] Lines, bool NeedsMoves) DescribeHypothetical(PlacementSnapshot snapshot)
+    public static (string[] Lines, bool NeedsMoves) DescribeHypothetical(
+        PlacementSnapshot snapshot, List<string>? waitReasons)
     {
-        var findings = HealthReport.Of(snapshot, ConcernsMoves).Findings;
+        var findings = Find(snapshot, waitReasons);
         var lasting = findings.Where(finding => !WouldBeFixedByMoves(finding));
         return (Lines: [.. lasting.Select(DescribeAsAssumption)], NeedsMoves: findings.Any(NeedsMove));
+    }
+
+    private static ImmutableArray<Finding> Find(PlacementSnapshot snapshot, List<string>? waitReasons)
+    {
+        var findings = HealthReport.Of(snapshot, ConcernsMoves).Findings;
+        waitReasons?.AddRange(
+            findings.Select(finding => finding.WaitExplanation).Where(reason => reason.Length > 0).Distinct());
+        return findings;
     }
 
     private static bool ConcernsMoves(Checker checker) => checker.FixedBy is not null || checker.CanBlockMoves;

@@ -44,16 +44,18 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
     public static ImmutableArray<string> DescribeChange(
-        PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default)
+        PlacementSnapshot before, PlacementSnapshot after, List<string>? waitReasons = null,
+        CancellationToken cancellationToken = default)
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
-        return mayDiffer ? MovePlanDescriber.DescribeDryRun(plan, after) : [];
+        return mayDiffer ? MovePlanDescriber.DescribeDryRun(plan, after, waitReasons) : [];
     }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
     /// <param name="hypothetical">The state that the plan was made for, if that is not the real state.</param>
+    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
     /// <example>
     /// <code>
     /// plan.Describe(current);                    // the real plan
@@ -61,12 +63,14 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// plan.Describe(afterDryRun, afterDryRun);   // a dry run, in which even the current state is not real
     /// </code>
     /// </example>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null) =>
+    public ImmutableArray<string> Describe(
+        PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null, List<string>? waitReasons = null) =>
         hypothetical switch
         {
-            null => MovePlanDescriber.DescribeReal(this, snapshot),
-            _ when ReferenceEquals(snapshot, hypothetical) => MovePlanDescriber.DescribeDryRun(this, after: snapshot),
-            _ => MovePlanDescriber.DescribeWhatIf(this, real: snapshot, assumed: hypothetical),
+            null => MovePlanDescriber.DescribeReal(this, snapshot, waitReasons),
+            _ when ReferenceEquals(snapshot, hypothetical) =>
+                MovePlanDescriber.DescribeDryRun(this, after: snapshot, waitReasons),
+            _ => MovePlanDescriber.DescribeWhatIf(this, real: snapshot, assumed: hypothetical, waitReasons),
         };
 
     private static MovePlan Create(

@@ -19,22 +19,25 @@ internal static class MovePlanDescriber
     }
 
     /// <summary>Describes a plan that was made for the real state.</summary>
-    public static ImmutableArray<string> DescribeReal(MovePlan plan, PlacementSnapshot real) =>
-        Describe(plan, Mode.Real, planInput: real, stateOfOngoingWork: real);
+    public static ImmutableArray<string> DescribeReal(
+        MovePlan plan, PlacementSnapshot real, List<string>? waitReasons) =>
+        Describe(plan, Mode.Real, planInput: real, stateOfOngoingWork: real, waitReasons);
 
     /// <summary>Describes a plan that was made for an assumed state, as in "what if worker 3 were down".</summary>
     public static ImmutableArray<string> DescribeWhatIf(
-        MovePlan plan, PlacementSnapshot real, PlacementSnapshot assumed) =>
-        Describe(plan, Mode.WhatIf, planInput: assumed, stateOfOngoingWork: real);
+        MovePlan plan, PlacementSnapshot real, PlacementSnapshot assumed, List<string>? waitReasons) =>
+        Describe(plan, Mode.WhatIf, planInput: assumed, stateOfOngoingWork: real, waitReasons);
 
     /// <summary>Describes a plan for the state after a dry run. Even its moves in progress may not be real.</summary>
-    public static ImmutableArray<string> DescribeDryRun(MovePlan plan, PlacementSnapshot after) =>
-        Describe(plan, Mode.DryRun, planInput: after, stateOfOngoingWork: after);
+    public static ImmutableArray<string> DescribeDryRun(
+        MovePlan plan, PlacementSnapshot after, List<string>? waitReasons) =>
+        Describe(plan, Mode.DryRun, planInput: after, stateOfOngoingWork: after, waitReasons);
 
     private static ImmutableArray<string> Describe(
-        MovePlan plan, Mode mode, PlacementSnapshot planInput, PlacementSnapshot stateOfOngoingWork)
+        MovePlan plan, Mode mode, PlacementSnapshot planInput, PlacementSnapshot stateOfOngoingWork,
+        List<string>? waitReasons)
     {
-        var (findings, needsMoves) = DescribeFindings(plan, mode, planInput);
+        var (findings, needsMoves) = DescribeFindings(plan, mode, planInput, waitReasons);
         var ongoingMoveCount = stateOfOngoingWork.MovingShards.Count;
 
         var sentences = ImmutableArray.CreateBuilder<string>();
@@ -62,7 +65,7 @@ internal static class MovePlanDescriber
 
     // NeedsMoves says whether any finding calls for a move. If the findings are skipped, that is assumed.
     private static (string[] Lines, bool NeedsMoves) DescribeFindings(
-        MovePlan plan, Mode mode, PlacementSnapshot planInput)
+        MovePlan plan, Mode mode, PlacementSnapshot planInput, List<string>? waitReasons)
     {
         if (plan.IsPartial)
         {
@@ -74,7 +77,9 @@ internal static class MovePlanDescriber
             return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
         }
 
-        return mode == Mode.Real ? MoveFindings.DescribeReal(planInput) : MoveFindings.DescribeHypothetical(planInput);
+        return mode == Mode.Real
+            ? MoveFindings.DescribeReal(planInput, waitReasons)
+            : MoveFindings.DescribeHypothetical(planInput, waitReasons);
     }
 
     private static string Summarize(MovePlan plan, int ongoingMoveCount, bool needsMoves)

@@ -118,12 +118,14 @@ public sealed record MoveProgress(
     }
 
     /// <summary>Describes the progress in sentences.</summary>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
+    /// <param name="snapshot">The state.</param>
+    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, List<string>? waitReasons = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, hasFindingThatNeedsMove) = IsPartial
             ? (Lines: [MoveFindings.PartialForecastNote], NeedsMoves: true)
-            : MoveFindings.DescribeReal(snapshot);
+            : MoveFindings.DescribeReal(snapshot, waitReasons);
         sentences.Add(Summarize(snapshot, hasFindingThatNeedsMove));
         if (RemainingBytes > 0)
         {

@@ -68,4 +68,7 @@ public sealed record Finding(
 
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";
+
+    /// <summary>The end of <see cref="Obstacles"/> that says why one shard waits; empty if none does.</summary>
+    internal string WaitExplanation { get; init; } = "";
 }

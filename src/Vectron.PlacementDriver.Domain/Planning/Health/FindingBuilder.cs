@@ -60,13 +60,10 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
 
         var outlook = PlanShardOutlook(checker, sortedShardIds);
         var violation = checker.Summarize(planning.Health, sortedShardIds);
-        yield return ToFinding(checker, violation) with
+        yield return WithOutlook(ToFinding(checker, violation), outlook) with
         {
             Count = sortedShardIds.Count,
             ShardIds = [.. sortedShardIds.Take(MaxListedIds)],
-            Outlook = outlook.Text,
-            Obstacles = outlook.Obstacles,
-            Progress = outlook.Progress,
             RelatedWorkerIds = FindWorkersWithMissingReplica(sortedShardIds),
         };
     }
@@ -96,7 +93,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
     {
         if (checker.FixedBy is not { } kind)
         {
-            return new MoveOutlook(Text: "", Obstacles: "", Progress: "");
+            return new MoveOutlook(Text: "", Obstacles: "", Progress: "", WaitExplanation: "");
         }
 
         var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
@@ -177,6 +174,14 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         var outlook = MoveOutlook.Plan(
             planning, kind, leavingCount, shards,
             shard => checker.PlanFix(planning, worker, shard), GetEstimate(checker));
-        return finding with { Outlook = outlook.Text, Obstacles = outlook.Obstacles, Progress = outlook.Progress };
+        return WithOutlook(finding, outlook);
     }
+
+    private static Finding WithOutlook(Finding finding, MoveOutlook outlook) => finding with
+    {
+        Outlook = outlook.Text,
+        Obstacles = outlook.Obstacles,
+        Progress = outlook.Progress,
+        WaitExplanation = outlook.WaitExplanation,
+    };
 }

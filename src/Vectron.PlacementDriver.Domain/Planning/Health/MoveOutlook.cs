@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Text">The progress ("2 moves are in progress."), followed by the obstacles.</param>
 /// <param name="Obstacles">Why other moves cannot start ("Shard 7 is waiting. No eligible worker: ...").</param>
 /// <param name="Progress">The text without the waiting shard.</param>
-internal readonly record struct MoveOutlook(string Text, string Obstacles, string Progress)
+/// <param name="WaitExplanation">Why that shard waits, which ends the text and the obstacles; may be empty.</param>
+internal readonly record struct MoveOutlook(string Text, string Obstacles, string Progress, string WaitExplanation)
 {
     // Planning a move for one shard may run the deciders on every worker, so an outlook covers only this many shards.
     // Later outlooks cover the remaining shards, once the first ones have moved.
@@ -53,14 +54,17 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles, strin
         }
 
         var textWithoutWait = string.Join(' ', progress.Concat(obstacles));
+        var explanation = "";
         if (fixes.Waits.Count > 0)
         {
-            obstacles.Add(DescribeWorstWait(planning, fixes.Waits));
+            // A wait that needs an operator matters more than a wait that will end by itself.
+            var worst = fixes.Waits.FirstOrDefault(wait => !EndsByItself(planning, wait), defaultValue: fixes.Waits[0]);
+            explanation = WaitExplainer.Explain(planning.Snapshot, worst);
+            obstacles.Add(InvariantText.Of($"Shard {worst.Shard.Id} is waiting. {explanation}"));
         }
 
         var sentences = progress.Concat(obstacles);
-        return new MoveOutlook(
-            Text: string.Join(' ', sentences), Obstacles: string.Join(' ', obstacles), Progress: textWithoutWait);
+        return new MoveOutlook(string.Join(' ', sentences), string.Join(' ', obstacles), textWithoutWait, explanation);
     }
 
     private static PlannedFixes PlanFixes(IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
@@ -85,14 +89,6 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles, strin
     private static string DescribeNextMoves(MovePlanning planning) => planning.Snapshot.MovingShards.IsEmpty
         ? "The moves are about to start, unless the driver has only just elected its leader."
         : "Further moves start as the limits on concurrent moves allow.";
-
-    private static string DescribeWorstWait(MovePlanning planning, List<Wait> waits)
-    {
-        // A wait that needs an operator matters more than a wait that will end by itself.
-        var worst = waits.FirstOrDefault(wait => !EndsByItself(planning, wait), defaultValue: waits[0]);
-        var explanation = WaitExplainer.Explain(planning.Snapshot, worst);
-        return InvariantText.Of($"Shard {worst.Shard.Id} is waiting. {explanation}");
-    }
 
     private static bool EndsByItself(MovePlanning planning, Wait wait)
     {

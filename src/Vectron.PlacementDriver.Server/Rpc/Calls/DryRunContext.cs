@@ -73,11 +73,13 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
             RecordChanges(before, copy.Current, copy.LastChanges!);
             if (includePlan)
             {
+                List<string> waitReasons = [];
                 var plan = await forecasts.RunAsync(
                     call.GetHttpContext(),
-                    token => MovePlan.DescribeChange(before, copy.Current, token),
+                    token => MovePlan.DescribeChange(before, copy.Current, waitReasons, token),
                     call.CancellationToken);
                 response.Plan.AddRange(plan);
+                response.WaitReasons.AddRange(waitReasons);
             }
         }
 

@@ -38,6 +38,9 @@ internal static class RpcMetadata
     /// <summary>Trailer of routes that were answered early, although the new collection's workers are still starting it.</summary>
     public const string Starting = "vectron-starting";
 
+    /// <summary>Trailer of an UNAVAILABLE lookup: the node serves, but no replica is healthy.</summary>
+    public const string NoReplica = "vectron-no-replica";
+
     /// <summary>Trailer of a failed write: <see cref="UnknownOutcome"/> if the write may have been applied.</summary>
     public const string Outcome = "vectron-outcome";
 

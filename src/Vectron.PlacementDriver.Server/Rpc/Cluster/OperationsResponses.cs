@@ -57,7 +57,9 @@ internal static class OperationsResponses
             ShardEpoch = move.Epoch,
             Reason = hypotheticalState is null ? move.Reason : move.Reason.ToForecast(),
         }));
-        response.Sentences.AddRange(plan.Describe(snapshot, hypotheticalState));
+        List<string> waitReasons = [];
+        response.Sentences.AddRange(plan.Describe(snapshot, hypotheticalState, waitReasons));
+        response.WaitReasons.AddRange(waitReasons);
         return response;
     }
 
@@ -110,7 +112,9 @@ internal static class OperationsResponses
             Partial = progress.IsPartial,
             Outlook = progress.Outlook,
         };
-        response.Sentences.AddRange(progress.Describe(snapshot));
+        List<string> waitReasons = [];
+        response.Sentences.AddRange(progress.Describe(snapshot, waitReasons));
+        response.WaitReasons.AddRange(waitReasons);
         var listedShards = progress.MovingShards.Take(MaxListedItems);
         response.Moves.AddRange(listedShards.Select(shard => DescribeMove(snapshot, shard)));
         return response;

@@ -27,7 +27,10 @@ internal sealed class BasicWorkerChecker : ClusterChecker
                 $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workerIds)}: "
                     + "the heartbeats report only shard leaders, so membership changes cannot be verified",
                 $"{ReplicaAdvice.SeeBasicManual} for the settings that these workers need, "
-                    + "or use workers that send running_shards, shard_membership and shard_progress");
+                    + "or use workers that send running_shards, shard_membership and shard_progress")
+            {
+                Brief = "basic workers block repairs of their shards",
+            };
         }
     }
 }

@@ -44,9 +44,10 @@ internal sealed class CommonCauseChecker : ClusterChecker
             + "'vectron-pd workers' lists them, and 'vectron-pd doctor --verbose' has advice for those that are lost";
         ulong[] workerIds = [.. group.Workers.Select(worker => worker.Id).Order()];
         var wait = startingCount > 0 ? "wait two minutes, then " : "";
-        var ifDiskIsGone = runningIds.Length == workerIds.Length
-            ? ""
-            : ". Only if a disk is gone, run 'vectron-pd worker disk-lost ID'";
+
+        // If all workers are silent, none is left to repair anything from.
+        var mayNeedRepair = runningIds.Length < workerIds.Length && snapshot.Workers.Values.Any(each => each.Healthy);
+        var ifDiskIsGone = mayNeedRepair ? ". Only if a disk is gone, run 'vectron-pd worker disk-lost ID'" : "";
         return new Violation(severity, problem, advice)
         {
             WorkerIds = [.. workerIds],
