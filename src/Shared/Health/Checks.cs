@@ -54,6 +54,8 @@ internal static class Checks
     public static readonly CheckDefinition ReplicasBehind = Add(new("replicas-behind"));
     public static readonly CheckDefinition ShardsStarting = Add(new("shards-starting"));
     public static readonly CheckDefinition ShardsOverReplicated = Add(new("shards-over-replicated"));
+    public static readonly CheckDefinition ShardsNeedWrite = Add(new("shards-need-write"));
+    public static readonly CheckDefinition MovesNeedScrub = Add(new("moves-need-scrub"));
     public static readonly CheckDefinition ScrubDue = Add(new("scrub-due"));
     public static readonly CheckDefinition ScrubOverdue = Add(new("scrub-overdue"));
     public static readonly CheckDefinition TrustReplicas = Add(new("trust-replicas"));

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class IdleShardChecker : ShardChecker
 {
-    public override CheckDefinition Definition => Checks.Named("shards-need-write");
+    public override CheckDefinition Definition => Checks.ShardsNeedWrite;
 
     public override bool CanBlockMoves => true;
 

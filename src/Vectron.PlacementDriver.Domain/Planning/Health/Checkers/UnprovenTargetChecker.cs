@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports moves that keep their source until a clean scrub proves their new replica.</summary>
 internal sealed class UnprovenTargetChecker : ShardChecker
 {
-    public override CheckDefinition Definition => Checks.Named("moves-need-scrub");
+    public override CheckDefinition Definition => Checks.MovesNeedScrub;
 
     public override bool CanBlockMoves => true;
 
