@@ -185,7 +185,7 @@ internal sealed class ScrubReportText(ScrubReport report)
             yield return $"{effect} Its vectors are not lost. "
                 + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
                 + "The other cause is that most vectors of a shard were deleted. Repair the index of "
-                + $"{report.DescribeCollections(shardIds)} as docs/vectron-workers.md describes, then scrub again.";
+                + $"{report.DescribeCollections(shardIds)} as docs/scrub.md describes, then scrub again.";
         }
     }
 

@@ -1,6 +1,4 @@
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
@@ -22,15 +20,8 @@ public sealed partial class TroubleshootingTests
         .Should().BeEmpty();
 
     [Fact]
-    public void EveryCheck_HasAnEntry() => ShouldHaveEntries(
-        "health.md",
-        CheckRowRegex(),
-        [
-            .. HealthReport.CheckNames,
-            .. NodeCheckerList.CheckNames,
-            Checks.NoAnswer.Name,
-            Checks.HealthUnknown.Name,
-        ]);
+    public void EveryCheck_HasAnEntry() =>
+        ShouldHaveEntries("health.md", CheckRowRegex(), Checks.All.Select(check => check.Name));
 
     private static void ShouldHaveEntries(string page, Regex entry, IEnumerable<string> expected)
     {

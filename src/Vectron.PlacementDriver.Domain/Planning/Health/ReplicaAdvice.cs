@@ -17,7 +17,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>How a cluster gets its first workers.</summary>
     internal const string FirstWorkers =
         "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones. "
-        + "If these nodes replace an earlier cluster, first read docs/lost-state.md";
+        + "If these nodes replace an earlier cluster, first read docs/recovery.md#a-lost-state";
 
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
 

@@ -44,6 +44,6 @@ internal sealed class IgnoredListChecker : WorkerChecker
                 + InvariantText.Of($"it has run shard {shard.Id} at epoch {outdated.Epoch} instead of {shard.Epoch}, ")
                 + "so gets and writes can fail with 'stale shard epoch'",
             "if the driver was restored or reset, run 'vectron-pd freeze declare' and then 'vectron-pd freeze leave'; "
-                + "otherwise check the worker's log, and restart it as docs/vectron-workers.md describes");
+                + "otherwise check the worker's log, and restart it as docs/operations.md describes");
     }
 }

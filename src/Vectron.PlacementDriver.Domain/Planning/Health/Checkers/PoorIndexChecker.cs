@@ -42,6 +42,6 @@ internal sealed class PoorIndexChecker : ShardChecker
             : "";
         return "set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0 on the workers that lack it, "
             + $"and restart them in turn{caution}. Mass deletes cause this too, and a restart repairs that. "
-            + "First read 'Repair a poor index' in docs/vectron-workers.md";
+            + "First read 'Repair a poor index' in docs/scrub.md";
     }
 }
