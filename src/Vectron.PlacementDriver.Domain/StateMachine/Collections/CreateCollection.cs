@@ -127,7 +127,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
         var matchingWorkers = rules.Filter(eligible.Workers);
 
-        // If too few workers match, this adds others, such as those in maintenance. So a candidate need not be eligible.
+        // If too few workers match, this adds others. So a candidate need not be eligible.
         return InitialWorkers.Choose(draft, matchingWorkers, rules, GetReplicationFactor(draft));
     }
 

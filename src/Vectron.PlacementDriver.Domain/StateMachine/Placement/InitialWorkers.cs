@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Chooses the workers among which new shards are placed. If too few workers are available, workers that are suspect, are
-/// in maintenance or have hung replicas fill the gap, because a replica that is added later may never get the vectors.
+/// Chooses the workers among which new shards are placed. If too few workers are available, others fill the gap: those
+/// that are suspect, are in maintenance or have hung replicas. A replica that is added later may never get the vectors.
 /// </summary>
 internal static class InitialWorkers
 {
