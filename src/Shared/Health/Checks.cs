@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// </remarks>
 internal static class Checks
 {
+    /// <summary>The name of <see cref="Limits"/>, which the public API has as a constant.</summary>
+    public const string LimitsName = "limits";
+
     private static readonly Dictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
 
     // Shards that lack replicas.
@@ -121,7 +124,7 @@ internal static class Checks
     public static readonly CheckDefinition NoSpare = Add(new("no-spare"));
     public static readonly CheckDefinition BalancingWaits = Add(new("balancing-waits"));
     public static readonly CheckDefinition Paused = Add(new("paused"));
-    public static readonly CheckDefinition Limits = Add(new("limits"));
+    public static readonly CheckDefinition Limits = Add(new(LimitsName));
 
     public static readonly CheckDefinition Frozen = Add(new("frozen")
     {

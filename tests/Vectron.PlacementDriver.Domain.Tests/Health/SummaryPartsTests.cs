@@ -16,8 +16,8 @@ public sealed class SummaryPartsTests
     }
 
     [Fact]
-    public void TwoDeadWorkers_KeepTheWarningAndTheCommandInTheirStep() =>
-        Stop("a a a", 1, 2).State.GetFinding("common-cause")!.NextStep.Should()
+    public void DeadZone_KeepsTheWarningAndTheCommandInItsStep() =>
+        Stop("a a b b c c", 1, 2).State.GetFinding("common-cause")!.NextStep.Should()
             .ContainAll("do not restart them", "worker disk-lost ID");
 
     [Fact]

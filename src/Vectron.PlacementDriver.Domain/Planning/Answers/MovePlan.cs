@@ -44,8 +44,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
     public static ImmutableArray<string> DescribeChange(
-        PlacementSnapshot before, PlacementSnapshot after, List<string>? waitReasons = null,
-        CancellationToken cancellationToken = default)
+        PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
+        DescribeChange(before, after, waitReasons: null, cancellationToken);
+
+    /// <summary>Also adds the reasons for waits, with which some sentences end, to a list.</summary>
+    public static ImmutableArray<string> DescribeChange(
+        PlacementSnapshot before, PlacementSnapshot after, List<string>? waitReasons,
+        CancellationToken cancellationToken)
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
@@ -55,7 +60,6 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
     /// <param name="hypothetical">The state that the plan was made for, if that is not the real state.</param>
-    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
     /// <example>
     /// <code>
     /// plan.Describe(current);                    // the real plan
@@ -63,8 +67,12 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// plan.Describe(afterDryRun, afterDryRun);   // a dry run, in which even the current state is not real
     /// </code>
     /// </example>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null) =>
+        Describe(snapshot, hypothetical, waitReasons: null);
+
+    /// <summary>Also adds the reasons for waits, with which some sentences end, to a list.</summary>
     public ImmutableArray<string> Describe(
-        PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null, List<string>? waitReasons = null) =>
+        PlacementSnapshot snapshot, PlacementSnapshot? hypothetical, List<string>? waitReasons) =>
         hypothetical switch
         {
             null => MovePlanDescriber.DescribeReal(this, snapshot, waitReasons),

@@ -118,9 +118,10 @@ public sealed record MoveProgress(
     }
 
     /// <summary>Describes the progress in sentences.</summary>
-    /// <param name="snapshot">The state.</param>
-    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, List<string>? waitReasons = null)
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot) => Describe(snapshot, waitReasons: null);
+
+    /// <summary>Also adds the reasons for waits, with which some sentences end, to a list.</summary>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, List<string>? waitReasons)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, hasFindingThatNeedsMove) = IsPartial

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared.Health;
+
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>How much of one of the cluster's limits is in use.</summary>
@@ -5,7 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Share">The share that is in use; 1 at the limit.</param>
 public sealed record LimitUse(string Name, double Share)
 {
-    /// <summary>The check <c>limits</c> warns from this share of the size at which refusals begin.</summary>
+    /// <summary>The name of the check that warns of all limits.</summary>
+    public const string CheckName = Checks.LimitsName;
+
+    /// <summary>The check warns from this share of the size at which refusals begin.</summary>
     public const double WarningShare = 0.8;
 
     /// <summary>The warning; null while the limit is far.</summary>
