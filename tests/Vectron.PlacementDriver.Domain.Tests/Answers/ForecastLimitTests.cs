@@ -16,6 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 public sealed class ForecastLimitTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void MoreMovesThanAForecastHolds_AreCutOffButEveryShardIsStillExplained()
     {
         var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 4_096, ReplicationFactor = 1 });
@@ -44,6 +45,7 @@ public sealed class ForecastLimitTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Plan_WhenMoreShardsMustWaitThanItsBudgetCovers_LeavesTheReasonsToDoctor()
     {
         var cluster = TestCluster.WithOneShard();
@@ -61,6 +63,7 @@ public sealed class ForecastLimitTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Plans_ThatHaveUsedUpTheirBudget_TryEveryShardWithin64Seconds()
     {
         var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 128, ReplicationFactor = 1, MaxMovesPerLeader = 4 });

@@ -73,6 +73,7 @@ public sealed class FirstPlacementTests
     [InlineData(3, "a a", FeatureLevels.Newest, 3)]
     [InlineData(2, "a", FeatureLevels.Newest, 2)]
     [InlineData(3, "a", FeatureLevels.FirstPlacement - 1, 2)]
+    [Trait("Category", "Long")]
     public void FillUp_GrowsOneVoterOnlyIfAThirdCanFollowOrTheFactorIs2(int factor, string newWorkers, int featureLevel, int expectedReplicas)
     {
         var fleet = new Fleet("a", featureLevel).CreateCollection();

@@ -24,6 +24,7 @@ public sealed class SetCollectionPlacementTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void ReplicationFactor_RaisedThenLowered_AddsThenRemovesReplicas()
     {
         var (cluster, workers) = MoveTestCluster.Create(6);
@@ -60,6 +61,7 @@ public sealed class SetCollectionPlacementTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void ReplicationFactor_LoweredWithNewRules_RemovesOnlyTheReplicasThatBreakTheRules()
     {
         var cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings with { ShardsPerCollection = 1, ReplicationFactor = 5 });

@@ -45,6 +45,7 @@ public sealed partial class AdviceTests
         FollowingTheAdvice_ClearsTheFinding(check, words, workerKind);
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(GetNames), false)]
     public void FollowingTheAdvice_ClearsTheFinding(string check, string words, FleetKind workerKind)
     {

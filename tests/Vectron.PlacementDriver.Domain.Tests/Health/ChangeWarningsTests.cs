@@ -38,6 +38,7 @@ public sealed class ChangeWarningsTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Drain_OfTheLastWorkerOfAZone_WarnsOfPoorZoneSpread()
     {
         var fleet = new Fleet("a b c a b").CreateCollection();

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 public sealed class DiskTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void WorkerWithAFullDisk_LosesJustEnoughReplicasAndReceivesNoNewOnes()
     {
         var fleet = new Fleet("a a a a a a").CreateCollection().CreateCollection("more");

@@ -13,6 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 public sealed class ReplicaSpreadTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void ZoneSpread_WhenARecoveredZoneHasOnlyFormerMembers_IsReportedUntilANewWorkerJoins()
     {
         var fleet = new Fleet("a b c a b").CreateCollection();
@@ -51,6 +52,7 @@ public sealed class ReplicaSpreadTests
     [Theory]
     [InlineData("a a a b b b", "/")]
     [InlineData("a/1 a/1 a/1 a/2 a/2 a/2", "a")]
+    [Trait("Category", "Long")]
     public void WorkerWithoutAZoneOrRack_IsNotUsedToImproveTheSpread(string locations, string incompleteLocation)
     {
         var fleet = new Fleet(locations).CreateCollection();
@@ -62,6 +64,7 @@ public sealed class ReplicaSpreadTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void ReplicasInOneRack_WhenRacksAreAdded_AreSpreadAcrossTheRacks()
     {
         var fleet = new Fleet("a/1 a/1 a/1 a/1 a/1 a/1").CreateCollection();

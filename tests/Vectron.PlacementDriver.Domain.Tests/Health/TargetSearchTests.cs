@@ -24,6 +24,7 @@ public sealed class TargetSearchTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void SampledSearch_ThatMissesTheOnlySuitableWorker_FindsItInALaterPlan()
     {
         var foundIds = Enumerable.Range(0, 25).Select(elapsedSeconds =>

@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 public sealed class BootstrapTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void InitialMember_ThatNeverStartsTheShard_IsReplacedOnceTheOthersElectALeader()
     {
         var cluster = TestCluster.WithWorkers(5, MoveTestCluster.Settings);

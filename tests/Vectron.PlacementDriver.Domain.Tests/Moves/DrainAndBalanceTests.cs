@@ -53,6 +53,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Shards_CreatedWithTooFewWorkers_GetTheMissingReplicasWhenWorkersJoin()
     {
         var (cluster, workers) = MoveTestCluster.Create(1, MoveTestCluster.Settings with { NewcomerWaitMs = 0 });
@@ -139,6 +140,7 @@ public sealed class DrainAndBalanceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Collection_DeletedDuringMoves_IsRemovedFromEveryWorker()
     {
         var (cluster, workers) = MoveTestCluster.Create(6);

@@ -23,6 +23,7 @@ public sealed class DrainCheckTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Drain_WhileTheRulesAllowNoOtherWorker_IsRefused()
     {
         var (cluster, workers) = MoveTestCluster.Create(5, SingleShardSettings);

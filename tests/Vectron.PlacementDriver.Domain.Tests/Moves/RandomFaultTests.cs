@@ -12,7 +12,7 @@ public sealed class RandomFaultTests
 {
     private const int WorkerCount = 8;
 
-    private const int ShortRunCount = 2;
+    private const int ShortRunCount = 1;
 
     /// <summary>
     /// The environment variable that sets the number of random runs in the long test. A failing run prints its seed.

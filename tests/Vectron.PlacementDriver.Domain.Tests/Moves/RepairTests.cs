@@ -97,6 +97,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Worker_InMaintenanceAndSlowToStartItsReplicas_KeepsThem()
     {
         var (cluster, workers) = MoveTestCluster.Create(5);
@@ -169,6 +170,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Shard_WithTwoOfFiveReplicasDead_IsFullyRepaired()
     {
         var (cluster, workers) = MoveTestCluster.Create(9, MoveTestCluster.Settings with { ReplicationFactor = 5, ShardsPerCollection = 1 });
@@ -180,6 +182,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Target_ThatNeverStartsTheShard_IsReplacedByAnother()
     {
         var (cluster, workers) = MoveTestCluster.Create(3);
@@ -198,6 +201,7 @@ public sealed class RepairTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Target_ThatFailedToStartAShard_IsStillUsedIfNoOtherWorkerIsEligible()
     {
         var (cluster, workers) = MoveTestCluster.Create(3);

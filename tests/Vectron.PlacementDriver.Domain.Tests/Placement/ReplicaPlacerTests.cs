@@ -25,6 +25,7 @@ public sealed class ReplicaPlacerTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Place_WorkersInAnyOrder_GivesTheSamePlacement() =>
         Gen.Select(SizeGenerator, Gen.Int).Seeded().Sample((sizes, seed) =>
         {

@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 public sealed class DeterminismTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void Apply_SameLogUnderAnotherCultureAndTimeZone_GivesTheSameHash() => History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();
@@ -37,6 +38,7 @@ public sealed class DeterminismTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Restore_SnapshotFromTheMiddleOfTheLog_GivesTheSameHashAsAFullReplay() =>
         Gen.Select(History.Any, Gen.Int[0, 60]).Seeded().Sample((history, snapshotIndex) =>
         {
@@ -53,6 +55,7 @@ public sealed class DeterminismTests
         });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Apply_OneCommandPerEntry_GivesTheSameStateExceptForTheIndex() => History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();

@@ -32,6 +32,7 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Builder_LaterChanges_DoNotAffectMapsBuiltEarlier() => AnyChanges.Seeded().Sample(changes =>
     {
         var (model, builder) = (ImmutableSortedDictionary<ulong, string>.Empty, new IdDictionary<string>().ToBuilder());
@@ -67,6 +68,7 @@ public sealed class IdDictionaryTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void FindChangesSince_MapsOfAnyHeight_ListsTheDifferencesInOrderOfId() => Gen.Select(AnyChanges, AnyChanges).Seeded().Sample((first, second) =>
     {
         var earlier = Apply(new IdDictionary<string>(), first);

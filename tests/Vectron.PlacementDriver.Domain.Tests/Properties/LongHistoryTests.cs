@@ -18,6 +18,7 @@ public sealed class LongHistoryTests(ITestOutputHelper output)
     private const int DefaultCommandCount = 20_000;
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Apply_LongHistoryTwice_GivesTheSameHash()
     {
         var count = int.TryParse(Environment.GetEnvironmentVariable("VECTRON_COMMANDS"), CultureInfo.InvariantCulture, out var configuredCount) ? configuredCount : DefaultCommandCount;

@@ -97,6 +97,7 @@ public sealed class StateInvariantTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Apply_AnyHistory_RaisesTheRevisionAndEpochWhenAssignmentsChange() => CheckAfterEachEntry((before, after) =>
     {
         foreach (var worker in after.Workers.Values)

@@ -20,6 +20,7 @@ public sealed class RestoreTests
     private readonly TestCluster cluster = RestoreSteps.CreateCluster();
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Restore_AnyBackup_KeepsTheContentAndRaisesEveryCounter() => Properties.History.Any.Seeded().Sample(history =>
     {
         var machine = new PlacementStateMachine();

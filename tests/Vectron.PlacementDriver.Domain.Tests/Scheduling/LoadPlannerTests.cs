@@ -102,6 +102,7 @@ public sealed class LoadPlannerTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Leaders_WithFluctuatingLoad_DoNotMove()
     {
         var random = new Random(7);

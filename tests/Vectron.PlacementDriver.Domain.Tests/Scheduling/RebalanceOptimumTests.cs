@@ -14,6 +14,7 @@ public sealed class RebalanceOptimumTests
     private static readonly Gen<(int Workers, int Shards)[]> AnyGrowthSteps = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 2]).Array[2, 3];
 
     [Fact]
+    [Trait("Category", "Long")]
     public void PlanAll_SmallCluster_NeedsNoMoreMovesThanTheOptimum() => AnyGrowthSteps.Seeded().Sample(
         growthSteps =>
         {

@@ -18,6 +18,7 @@ public sealed class RepairPriorityTests
     [InlineData(2, 0)]
     [InlineData(2, 120_000)]
     [InlineData(1, 120_000)]
+    [Trait("Category", "Long")]
     public void SlowNewcomer_IsNamedAndHoldsUpOnlyItsOwnShards(int maxMovesPerLeader, long deathDelayMs)
     {
         var (cluster, workers) = MoveTestCluster.Create(5, MoveTestCluster.Settings with { ShardsPerCollection = 20, MaxMovesPerLeader = maxMovesPerLeader });

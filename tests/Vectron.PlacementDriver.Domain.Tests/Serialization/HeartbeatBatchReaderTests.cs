@@ -77,6 +77,7 @@ public sealed class HeartbeatBatchReaderTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void TryReadEntry_WithOneByteChangedAddedOrRemoved_NeverDiffersFromTheSerializer()
     {
         var parsedCount = 0;

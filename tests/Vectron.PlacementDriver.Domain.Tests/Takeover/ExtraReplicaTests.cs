@@ -46,6 +46,7 @@ public sealed class ExtraReplicaTests
     [InlineData(5, new ulong[] { 3, 4, 5 }, new ulong[] { 1, 2 })]
     [InlineData(9, new ulong[] { 1, 2, 3 }, new ulong[] { 4, 5 })]
     [InlineData(3, new ulong[] { 1, 2, 3 }, new ulong[] { 4, 5 })]
+    [Trait("Category", "Long")]
     public void AcceptLoss_AfterCopiesDiffered_KeepsThoseThatLackedNothing(ulong epoch, ulong[] lacking, ulong[] full)
     {
         var group = new ImportedGroup(epoch, [1, 2, 3, 4, 5]);
@@ -89,6 +90,7 @@ public sealed class ExtraReplicaTests
     [InlineData(new ulong[] { 1, 2 })]
     [InlineData(new ulong[] { 5 })]
     [InlineData(new ulong[] { 1, 2, 3, 4, 5 })]
+    [Trait("Category", "Long")]
     public void AcceptLoss_AfterLateCopiesMissedWrites_StillRemovesTheNewestReplicas(ulong[] idsWithGap)
     {
         var group = new ImportedGroup(epoch: 9, [5, 4, 3, 2, 1]);
