@@ -10,6 +10,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
     private const int WritesBetweenFaults = 30;
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Writes_LeaderKilled_NothingIsLostOrStale() =>
         KillLeaderAsync(clientPause: TimeSpan.FromMilliseconds(250));
 

@@ -51,6 +51,7 @@ public sealed class ChartTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Overview_NavigatingAway_CausesNoScriptError()
     {
         Browser.SkipIfNotInstalled();

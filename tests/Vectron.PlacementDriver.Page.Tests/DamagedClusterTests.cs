@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class DamagedClusterTests(Browser browser)
 {
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Badge_WithProblemsAndRisks_CountsWhatTheListShows()
     {
         Browser.SkipIfNotInstalled();
@@ -47,6 +48,7 @@ public sealed class DamagedClusterTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Workers_AfterAFinishedDrain_ShowsDrained()
     {
         Browser.SkipIfNotInstalled();

@@ -52,6 +52,7 @@ public sealed class DetailTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task CollectionDetails_ShowRulesAndProtection()
     {
         Browser.SkipIfNotInstalled();
@@ -66,6 +67,7 @@ public sealed class DetailTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Page_WithoutALeader_SaysUnavailableAndOffersNoRepair()
     {
         Browser.SkipIfNotInstalled();

@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 public sealed class ImpairedWorkerTests(Browser browser)
 {
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Worker_WithHungReplica_IsFlagged()
     {
         Browser.SkipIfNotInstalled();
@@ -24,6 +25,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Worker_WithMarkedCopy_IsFlagged()
     {
         Browser.SkipIfNotInstalled();
@@ -35,6 +37,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Worker_RunningAnUnknownShard_IsFlagged()
     {
         Browser.SkipIfNotInstalled();

@@ -92,6 +92,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task ShardDetails_NonMemberWorkerEntered_ShowsTheDeciderResults()
     {
         Browser.SkipIfNotInstalled();
@@ -190,6 +191,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Workers_SortAndFilter_UpdateTheRows()
     {
         Browser.SkipIfNotInstalled();

@@ -28,6 +28,7 @@ public sealed class ProbingClientTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Worker_AfterAFailedHeartbeat_ProbesOverANewConnection()
     {
         await using var server = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null);

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 public sealed class ReplayAgainstServerTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Run_RecordedTrace_FindsNoContractBreaches()
     {
         await using var server = await RunningServer.StartAsync(

@@ -26,6 +26,7 @@ public sealed class NewCollectionTests
     [InlineData(0, 0)]
     [InlineData(2, 0)]
     [InlineData(4, 1)]
+    [Trait("Category", "Long")]
     public void Play_CollectionIsDeletedAndCreatedAgain_NoSearchFindsDeletedVectors(int seconds, int searchOnlyCount)
     {
         var report = VirtualScenario.Play(new Scenario

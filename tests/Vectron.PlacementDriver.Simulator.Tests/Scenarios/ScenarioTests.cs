@@ -25,6 +25,7 @@ public sealed class ScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Files))]
+    [Trait("Category", "Long")]
     public void Play_ScenarioFile_MeetsItsEndConditions(string name) => Play(name);
 
     [Theory]

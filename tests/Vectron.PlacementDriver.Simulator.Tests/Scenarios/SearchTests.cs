@@ -46,6 +46,7 @@ public sealed class SearchTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public void Play_WorkerReturnsWithIncompleteReplicas_ReceivesNoSearches(bool isWiped)
     {
         var scenario = new Scenario

@@ -57,6 +57,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     [InlineData("drain-one", WorkerKind.Today)]
     [InlineData("three-workers-one-wiped", WorkerKind.Today)]
     [InlineData("drain-one", WorkerKind.Specification)]
+    [Trait("Category", "Long")]
     public void Play_CommonScenario_LosesNoDataAndExplainsBlockedMoves(string name, WorkerKind kind) => Play(name, kind);
 
     [Theory]
@@ -119,6 +120,7 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_RebalanceAtTheFirstFeatureLevel_LosesCompleteReplicas()
     {
         var report = VirtualScenario.Play(ReadScenario("cluster-doubled").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.First);

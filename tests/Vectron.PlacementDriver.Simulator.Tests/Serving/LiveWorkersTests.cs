@@ -18,6 +18,7 @@ public sealed class LiveWorkersTests
     private const int WritesToForceCompaction = 4000;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task GetVector_IsFoundOnAllReplicasAfterWriteAndOnNoneAfterDelete()
     {
         await using var fixture = await StartAsync();
@@ -63,6 +64,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Search_LargeShard_ReturnsAHundredIdsAndSometimesMissesTheBestMatch()
     {
         await using var fixture = await StartAsync();
@@ -114,6 +116,7 @@ public sealed class LiveWorkersTests
     [InlineData(WorkerKind.Today, 100)] // The current Vectron worker, whose snapshots contain no vectors.
     [InlineData(WorkerKind.FullSnapshots, WritesToForceCompaction)]
     [InlineData(WorkerKind.Specification, WritesToForceCompaction)]
+    [Trait("Category", "Long")]
     public async Task Start_MissedWritesAreInTheLogOrASnapshot_CatchesUpFully(WorkerKind kind, int missedWriteCount)
     {
         await using var fixture = await StartAsync(kind);
@@ -126,6 +129,7 @@ public sealed class LiveWorkersTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Start_AfterLogCompaction_WorkerStaysStaleUntilItGetsACopyOfAnotherWorkersStore()
     {
         await using var fixture = await StartAsync();

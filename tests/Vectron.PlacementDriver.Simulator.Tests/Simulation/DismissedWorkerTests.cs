@@ -17,6 +17,7 @@ public sealed class DismissedWorkerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task Run_EmptyWorkerIsRemovedOrRetired_ReportsNoBreachEvenAfterARestart(bool isRetired)
     {
         var report = await RunAsync(async run =>

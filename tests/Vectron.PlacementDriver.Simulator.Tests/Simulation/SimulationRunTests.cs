@@ -14,6 +14,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Simulation;
 public sealed class SimulationRunTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Run_SmallCluster_PassesWithEvenPlacement()
     {
         await using var server = await RunningServer.StartAsync(
@@ -95,6 +96,7 @@ public sealed class SimulationRunTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Run_OtherClientsCreateAndDeleteCollections_ReportsNoBreach()
     {
         var replication = new InMemoryReplicationHost(TimeProvider.System);
