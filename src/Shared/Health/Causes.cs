@@ -75,10 +75,10 @@ internal static class Causes
             return true;
         }
 
-        // The warning also follows a deliberate reset.
-        if (cause.Is(Checks.LostState) && symptom.Is(Checks.Frozen))
+        // The warning also follows a deliberate reset, so a freeze or a failing worker must keep its own advice.
+        if (cause.Is(Checks.LostState) && !Findings.IsError(cause))
         {
-            return !Findings.IsError(cause);
+            return !symptom.Is(Checks.ReplicationFactor) && !symptom.Is(Checks.Room);
         }
 
         // A client's certificate stops no node, and neither does one that is only about to expire.

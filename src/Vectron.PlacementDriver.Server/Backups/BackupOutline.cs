@@ -32,7 +32,7 @@ internal sealed class BackupOutline
 
     public ulong AssignmentsEpoch { get; private set; }
 
-    /// <summary>Why the lines could not be read; null if they could. What came before the problem still counts.</summary>
+    /// <summary>Why the lines could not be read; null if they could. Earlier lines still count.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Reads only the totals.</summary>
@@ -41,7 +41,7 @@ internal sealed class BackupOutline
     /// <summary>Reads the totals and the workers.</summary>
     public static BackupOutline ReadWorkers(string file) => Read(file, includesWorkers: true);
 
-    /// <summary>Whether the worker may have the cluster's vectors. It keeps those of deleted and moved shards.</summary>
+    /// <summary>Whether the worker may have the cluster's vectors, even of deleted or moved shards.</summary>
     public bool MayHaveVectorsAt(string raftAddress) => NextShardId > 1 && raftAddresses.Contains(raftAddress);
 
     private static BackupOutline Read(string file, bool includesWorkers)

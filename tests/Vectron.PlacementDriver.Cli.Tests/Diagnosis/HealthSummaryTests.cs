@@ -14,6 +14,7 @@ public sealed class HealthSummaryTests
     [InlineData("common-cause@1@2 client-refused?@1", "client-refused?@1() common-cause@1@2()")]
     [InlineData("clock frozen replication-factor lost-state", "lost-state(frozen replication-factor) clock()")]
     [InlineData("last-copy~1 worker-down@1 lost-state?", "lost-state?() worker-down@1(last-copy~1)")]
+    [InlineData("worker-disk@1 lost-state?", "lost-state?() worker-disk@1()")]
     [InlineData("frozen lost-state?", "lost-state?() frozen()")]
     [InlineData("clock lost-state second-cluster?", "second-cluster?() lost-state() clock()")]
     [InlineData("frozen worker-down@1 shards-at-risk~1", "frozen() worker-down@1(shards-at-risk~1)")]

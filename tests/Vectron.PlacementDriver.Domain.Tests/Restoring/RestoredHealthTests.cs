@@ -37,10 +37,17 @@ public sealed class RestoredHealthTests
     }
 
     [Fact]
-    public void DeletedCollection_IsNamedDuringTheFreeze()
+    public void DeletedCollection_IsNamedDuringAndAfterTheFreeze()
     {
         Report(GetShardIds("docs"));
         FindAdvice("frozen").Should().Match(Dropped);
+
+        cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
+        cluster.UnixMs += TimeSpan.MillisecondsPerMinute;
+        cluster.Register(1);
+        Report(GetShardIds("docs"));
+
+        FindAdvice("shards-no-majority").Should().Match(Dropped).And.NotContain("missing workers");
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal sealed record FirstDay(long SinceUnixMs)
 
     public bool Includes(long unixMs) => unixMs - SinceUnixMs < TimeSpan.MillisecondsPerDay;
 
-    /// <summary>Whether a worker that reports shards is the second unknown one. A refused worker does not run.</summary>
+    /// <summary>Whether a running worker is the second unknown one. A refused worker does not run.</summary>
     public bool IsSecondWorker(ulong workerId) =>
         UsedDiskAddress is not null || (RunningWorkerId is { } firstId && firstId != workerId);
 

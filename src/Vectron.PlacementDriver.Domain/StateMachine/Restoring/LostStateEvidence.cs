@@ -108,7 +108,7 @@ internal static class LostStateEvidence
         }
     }
 
-    /// <summary>Prepares for a new collection. If it gets the very first ids, the <see cref="FirstDay"/> begins.</summary>
+    /// <summary>Prepares for a new collection. If it gets the first ids, the <see cref="FirstDay"/> begins.</summary>
     public static void PrepareForCollection(PlacementDraft draft)
     {
         SkipIdsIfNeeded(draft);

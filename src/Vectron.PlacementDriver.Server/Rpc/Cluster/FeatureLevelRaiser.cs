@@ -54,7 +54,8 @@ internal sealed class FeatureLevelRaiser(
     /// <param name="context">The call.</param>
     /// <returns>A state at the resulting level, against which a dry run can be checked.</returns>
     /// <exception cref="RpcException">The resulting level is too low for the restore or import.</exception>
-    public async Task<PlacementSnapshot> RaiseForRestoreAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
+    public async Task<PlacementSnapshot> RaiseForRestoreAsync(
+        uint backupLevel, bool isDryRun, ServerCallContext context)
     {
         var state = await reader.ReadAsync(context);
         var isUnusedAtOldLevel = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;

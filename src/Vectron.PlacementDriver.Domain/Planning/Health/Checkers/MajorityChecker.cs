@@ -33,6 +33,11 @@ internal sealed class MajorityChecker : ShardChecker
         }
 
         var failure = DescribeFailure(snapshot, shardIds, failingCount);
+        if (DroppedCollections.Describe(snapshot, shardIds) is { ExplainsAll: true } dropped)
+        {
+            return ShardsHave(Severity.Error, shardIds, failure, dropped.Text);
+        }
+
         if (shardIds.Any(id => RestartedWorkers.BlockMajority(snapshot, snapshot.Shards[id])))
         {
             return ShardsHave(Severity.Error, shardIds, failure, RestartedWorkers.Advice);
