@@ -229,6 +229,47 @@ public sealed class LeaderIndexRuleTests
         fixture.Reasons[3].Should().Be(CopyReason.Late);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void Move_WithAFollowerWithoutIndex_LosesItsProofIfAWriteComesBeforeTheTargetsIndex(ulong firstReporterId)
+    {
+        var fixture = new IdleShardFixture();
+        fixture.DrainUntilCatchingUp();
+        fixture.Report(index: 0, 3);
+
+        fixture.Report(LastWrite + 1, firstReporterId);
+
+        fixture.Shard.Move!.SentVectors.Should().BeFalse("worker 3 may have led between two heartbeats");
+    }
+
+    [Fact]
+    public void Move_WithAFollowerWithoutIndex_KeepsItsProofIfTheTargetsIndexComesFirst()
+    {
+        var fixture = new IdleShardFixture();
+        fixture.DrainUntilCatchingUp();
+        fixture.Report(index: 0, 3);
+        fixture.Report(LastWrite, 4);
+
+        fixture.Run(minutes: 10, LastWrite + 1);
+
+        fixture.Shard.Replicas.Should().Equal(2, 3, 4);
+    }
+
+    [Fact]
+    public void Move_WithAFollowerThatOpensItsReplica_KeepsItsProofUnderWrites()
+    {
+        var fixture = new IdleShardFixture();
+        fixture.DrainUntilCatchingUp();
+        fixture.Restart(3);
+        fixture.ReportNoLeader(3, index: 0);
+
+        fixture.Run(minutes: 10, LastWrite + 1);
+
+        fixture.Shard.Replicas.Should().Equal(2, 3, 4);
+    }
+
     [Fact]
     public void Target_ThatLoadsItsSnapshotForLong_IsProvenByItsIndexAndNotByATimer()
     {

@@ -64,7 +64,9 @@ internal static partial class IgnoredSnapshots
         foreach (var replica in CopyEvidence.GetNonRetiringReplicas(draft, worker))
         {
             var leaderId = FindLeaderId(views, replica.Shard.Id);
-            var shard = WithoutProofByMoveIfUntrusted(replica, leaderId);
+            var shard = MayWriteHideIgnoredSnapshot(replica, workerBefore)
+                ? replica.Shard.WithoutProofByMove()
+                : WithoutProofByMoveIfUntrusted(replica, leaderId);
             if (shard.MembersLackingWrites?.Contains(worker.Id) == true)
             {
                 shard = JudgeMember(draft, draft.GetReplica(shard, worker), workerBefore, leaderId);
@@ -95,6 +97,34 @@ internal static partial class IgnoredSnapshots
 
     private static ulong FindLeaderId(List<ShardLeaderReport> views, ulong shardId) =>
         IShardKeyed.Find<ShardLeaderReport>(CollectionsMarshal.AsSpan(views), shardId)?.LeaderId ?? 0;
+
+    // A follower without an index may have been elected, and have sent the target its snapshot, since its last
+    // heartbeat. A write gives both an index, so no later heartbeat would show that.
+    private static bool MayWriteHideIgnoredSnapshot(in Replica reporter, Worker workerBefore)
+    {
+        var shard = reporter.Shard;
+        if (shard.Move is not { SentVectors: true } move || !reporter.ReportsIndex)
+        {
+            return false;
+        }
+
+        var hasFollowerWithoutIndex = false;
+        foreach (var member in reporter.State.GetReplicas(shard))
+        {
+            var before = member.WorkerId == reporter.WorkerId ? reporter.State.GetReplica(shard, workerBefore) : member;
+            var isTarget = member.WorkerId == move.TargetId;
+            var isWriteKnown = before.AppliedIndex >= reporter.AppliedIndex;
+            if (isWriteKnown || (isTarget && before.ReportsIndex))
+            {
+                return false;
+            }
+
+            var hasHadIndex = before.AppliedIndex > 0 || shard.WasRestoredOrImported;
+            hasFollowerWithoutIndex |= !isTarget && hasHadIndex && before.LeaderView != 0 && HasShownNoIndex(before);
+        }
+
+        return hasFollowerWithoutIndex;
+    }
 
     // Any member's report of a leader counts, because the target may report before that leader does.
     private static Shard WithoutProofByMoveIfUntrusted(in Replica reporter, ulong leaderId)
