@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
 /// <summary>Checks <see cref="SafetyRules"/> for every short sequence of events that can happen to one shard.</summary>
-public sealed class ExhaustiveTests(ITestOutputHelper output)
+public sealed partial class ExhaustiveTests(ITestOutputHelper output)
 {
     private const int Level3 = FeatureLevels.ProvenRemovals - 1;
     private const int Level4 = FeatureLevels.Participation - 1;
@@ -156,9 +156,11 @@ public sealed class ExhaustiveTests(ITestOutputHelper output)
 
     private static bool IsStopOrFactor3(WorldEvent next) => next.Name == "factor 3" || next.Name.EndsWith("stops", StringComparison.Ordinal);
 
-    private static World Start(int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, ulong writeCount)
+    private static World Start(
+        int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, ulong writeCount,
+        bool forgetsIndex = false)
     {
-        var world = World.Create(featureLevel, hasFullSnapshots, workerCount, replicationFactor);
+        var world = World.Create(featureLevel, hasFullSnapshots, workerCount, replicationFactor, forgetsIndex);
         Explorer.RunUntilRest(world);
         if (writeCount > 0)
         {

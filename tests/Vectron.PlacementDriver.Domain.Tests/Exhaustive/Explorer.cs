@@ -20,8 +20,9 @@ internal sealed class Explorer(int depth, int interruptions)
     private readonly HashSet<(UInt128 Hash, int Interruptions)> played = [];
     private readonly Queue<Node> queue = [];
 
-    /// <summary>Chooses the events to try. By default, these are all but those about participation and scrubs.</summary>
-    public Func<WorldEvent, bool> Filter { get; init; } = next => next is { IsAboutParticipation: false, IsAboutScrubs: false };
+    /// <summary>Chooses the events to try. The default omits those about participation, scrubs and indexes.</summary>
+    public Func<WorldEvent, bool> Filter { get; init; } =
+        next => next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false };
 
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;

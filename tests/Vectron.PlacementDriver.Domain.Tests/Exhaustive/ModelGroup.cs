@@ -7,6 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 /// <remarks>
 /// Writes, elections and membership changes each take a log entry, but workers report only the index of the last write.
 /// The log is compacted at every 100th entry, down to its last 50. A member that lacks older entries gets a snapshot.
+/// A full snapshot carries its sender's reported index. The receiver loads the vectors only if that index is above its
+/// own, and otherwise skips them without an error.
 /// </remarks>
 internal sealed record ModelGroup
 {
@@ -16,6 +18,9 @@ internal sealed record ModelGroup
     private const ulong EntriesKept = 50;
 
     public required bool HasFullSnapshots { get; init; }
+
+    /// <summary>Whether workers with full snapshots forget their index when they restart.</summary>
+    public bool ForgetsIndex { get; init; }
 
     /// <summary>All workers, including those that are not members.</summary>
     public ImmutableArray<ModelWorker> Workers { get; init; }
@@ -32,7 +37,7 @@ internal sealed record ModelGroup
     /// <summary>The log indexes of each batch of writes.</summary>
     public ImmutableArray<WriteBatch> Writes { get; private set; } = [];
 
-    private ulong SnapshotIndex => LastIndex <= EntriesBetweenSnapshots ? 0 : LastIndex - ((LastIndex - 1) % EntriesBetweenSnapshots);
+    private ulong SnapshotIndex => GetLastSnapshotUpTo(LastIndex);
 
     public ModelGroup Copy() => this with { Workers = [.. Workers.Select(worker => worker with { })] };
 
@@ -42,11 +47,31 @@ internal sealed record ModelGroup
     /// <summary>Whether a worker holds all vectors, or can still get the missing ones from the group.</summary>
     public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && FindBatchesToSkip(worker) == 0;
 
+    /// <summary>Whether a worker holds all vectors now.</summary>
+    public bool HoldsAllVectors(ulong id) =>
+        Find(id) is { HasGap: false } worker && FindMissedBatches(worker, upToIndex: LastIndex) == 0;
+
     /// <summary>Whether a worker has received at least one write.</summary>
     public bool HoldsVectors(ulong id) => !Writes.IsEmpty && Find(id)?.LogIndex >= Writes[0].FirstIndex;
 
     public void Bootstrap(ImmutableArray<ulong> members) =>
         (Members, LastIndex, ConfigChangeId) = ([.. members], (ulong)members.Length, (ulong)members.Length);
+
+    /// <summary>
+    /// Starts a worker's replica. One that forgets its index replays the log since its last snapshot, so it has an
+    /// index only if a write follows that snapshot. One without full snapshots is taken to report 0 in any case.
+    /// </summary>
+    public void StartReplica(ModelWorker worker)
+    {
+        worker.RunsShard = true;
+        if (ForgetsIndex)
+        {
+            worker.LogStart = Math.Max(worker.LogStart, GetLastSnapshotUpTo(worker.LogIndex));
+        }
+
+        var lastWriteIndex = Writes.LastOrDefault(batch => batch.LastIndex <= worker.LogIndex).LastIndex;
+        worker.ReportedIndex = HasFullSnapshots && lastWriteIndex > worker.LogStart ? lastWriteIndex : 0;
+    }
 
     /// <summary>Writes vectors, unless the group has no leader.</summary>
     public void Write(ulong count)
@@ -58,12 +83,12 @@ internal sealed record ModelGroup
         }
     }
 
-    /// <summary>Holds elections, unless the group has no majority. The next running member wins the last one.</summary>
+    /// <summary>Holds elections, unless the group has no majority. The next possible member wins the last one.</summary>
     public void HoldElections(ulong count)
     {
         if (LeaderId != 0)
         {
-            LeaderId = Members.Where(IsRunning).MinBy(id => (id <= LeaderId, id));
+            LeaderId = Members.Where(CanBeElected).MinBy(id => (id <= LeaderId, id));
             Append(count);
         }
     }
@@ -112,7 +137,9 @@ internal sealed record ModelGroup
             {
                 Members = replicas.Contains(id) ? Members.Add(id) : Members.Remove(id);
                 ConfigChangeId = LastIndex + 1;
-                Append(1);
+
+                // It matters who sends the snapshot if leaders can forget their index, so an event may come first.
+                Append(1, catchesUp: !ForgetsIndex || !replicas.Contains(id));
             }
         }
     }
@@ -124,13 +151,18 @@ internal sealed record ModelGroup
             RunningShards = [ShardId],
             Leaders = [new ShardLeaderReport(ShardId, worker.IsActive && Members.Contains(worker.Id) ? LeaderId : 0)],
             Memberships = worker.Id == LeaderId ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
-            Progress = [new ShardProgressReport(ShardId, worker.ReportedIndex, worker.Epoch)],
+            Progress = [new ShardProgressReport(ShardId, worker.IsOpening ? 0 : worker.ReportedIndex, worker.Epoch)],
         };
+
+    private static ulong GetLastSnapshotUpTo(ulong index) =>
+        index <= EntriesBetweenSnapshots ? 0 : index - ((index - 1) % EntriesBetweenSnapshots);
 
     private bool IsRunning(ulong id) => Find(id) is { IsActive: true };
 
+    private bool CanBeElected(ulong id) => IsRunning(id) && Find(id)!.LogIndex == LastIndex;
+
     // Running members receive the entries one by one, so they never need a snapshot.
-    private void Append(ulong count)
+    private void Append(ulong count, bool catchesUp = true)
     {
         foreach (var worker in Workers.Where(worker => worker.IsActive && Members.Contains(worker.Id) && worker.LogIndex == LastIndex))
         {
@@ -138,13 +170,45 @@ internal sealed record ModelGroup
         }
 
         LastIndex += count;
-        Replicate();
+        if (catchesUp)
+        {
+            Replicate();
+        }
     }
 
     private void CatchUp(ModelWorker worker)
     {
+        if (ForgetsIndex && NeedsSnapshot(worker))
+        {
+            ReceiveFullSnapshot(worker, Find(LeaderId)!);
+            return;
+        }
+
         worker.SkippedBatches |= FindBatchesToSkip(worker);
         ReceiveEntries(worker, LastIndex);
+    }
+
+    private bool NeedsSnapshot(ModelWorker worker) => worker.Id != LeaderId
+        && (worker.LogIndex + EntriesKept < SnapshotIndex || worker.LogIndex < Find(LeaderId)?.LogStart);
+
+    private void ReceiveFullSnapshot(ModelWorker worker, ModelWorker sender)
+    {
+        // The driver knows that a new member needs a snapshot. No heartbeat shows that another member got one.
+        var isNewMember = worker.LogIndex == 0;
+        var isUnsuspected = !isNewMember && (worker.IsGapHidden || !worker.HasGap);
+        if (sender.ReportedIndex > worker.ReportedIndex)
+        {
+            worker.ReportedIndex = sender.ReportedIndex;
+            worker.SkippedBatches = sender.SkippedBatches;
+            worker.IsGapHidden = sender.HasGap && (sender.IsGapHidden || isUnsuspected);
+        }
+        else if (FindMissedBatches(worker, upToIndex: LastIndex) is var missed and not 0)
+        {
+            worker.IsGapHidden = isUnsuspected;
+            worker.SkippedBatches |= missed;
+        }
+
+        (worker.LogStart, worker.LogIndex) = (LastIndex, LastIndex);
     }
 
     // A replica reports the index of the last write even if it got only an empty snapshot.
@@ -156,7 +220,11 @@ internal sealed record ModelGroup
 
     private uint FindBatchesToSkip(ModelWorker worker) => HasFullSnapshots || worker.LogIndex + EntriesKept >= SnapshotIndex
         ? 0
-        : Writes.Index().Where(each => each.Item.LastIndex > worker.LogIndex && each.Item.FirstIndex <= SnapshotIndex).Aggregate(0u, (bits, each) => bits | (1u << each.Index));
+        : FindMissedBatches(worker, upToIndex: SnapshotIndex);
+
+    private uint FindMissedBatches(ModelWorker worker, ulong upToIndex) => Writes.Index()
+        .Where(each => each.Item.LastIndex > worker.LogIndex && each.Item.FirstIndex <= upToIndex)
+        .Aggregate(0u, (bits, each) => bits | (1u << each.Index));
 
     internal readonly record struct WriteBatch(ulong FirstIndex, ulong LastIndex);
 }

@@ -35,13 +35,26 @@ internal sealed record ModelWorker
     /// <summary>The index of the last entry on the worker's disk.</summary>
     public ulong LogIndex { get; set; }
 
-    /// <summary>The index of the last write that the process applied; 0 after a restart.</summary>
+    /// <summary>The index of the snapshot that the process started from, or has received since.</summary>
+    /// <remarks>The replica offers no earlier entries. Tracked only for workers that forget their index.</remarks>
+    public ulong LogStart { get; set; }
+
+    /// <summary>The index of the last write that the process applied, replayed or loaded; 0 for none.</summary>
     public ulong ReportedIndex { get; set; }
 
     /// <summary>A bit for each batch of writes that the replica skipped by installing a snapshot without vectors. It never gets them.</summary>
     public uint SkippedBatches { get; set; }
 
     public bool HasGap => SkippedBatches != 0;
+
+    /// <summary>Whether heartbeats gave the driver no reason to suspect the gap that an ignored snapshot left.</summary>
+    public bool IsGapHidden { get; set; }
+
+    /// <summary>Whether heartbeats suggest a hidden gap. The driver may wait for the worker's next one.</summary>
+    public bool IsGapSuspected { get; set; }
+
+    /// <summary>Whether the last heartbeat that the driver received claimed the lead, and showed index 0.</summary>
+    public bool LedWithoutIndex { get; set; }
 
     /// <summary>The last index other than 0 that the driver received from this worker.</summary>
     public ulong HeardIndex { get; set; }

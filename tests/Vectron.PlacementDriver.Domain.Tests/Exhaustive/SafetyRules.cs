@@ -45,6 +45,41 @@ internal sealed record SafetyRules
         }
     }
 
+    /// <summary>Checks that no route has a copy that ignored a snapshot, while a complete one could serve.</summary>
+    public void CheckGaps(World world)
+    {
+        var group = world.Group;
+        if (!group.ForgetsIndex || !group.Workers.Any(worker => worker.HasGap))
+        {
+            return;
+        }
+
+        var route = ShardRouter.GetRoute(world.State, world.Shard).Targets.Select(worker => worker.Id).ToArray();
+        var hasKnownGap = route.Any(id => group.Find(id) is { HasGap: true, IsGapHidden: false });
+        if (hasKnownGap && route.Any(group.HoldsAllVectors))
+        {
+            Violation ??= ViolationKind.IncompleteCopyRouted;
+        }
+    }
+
+    /// <summary>Checks a decision that followed a heartbeat in which the leader showed index 0.</summary>
+    public void CheckChangeUnderLeaderWithoutIndex(Shard before, Shard after, ModelGroup group)
+    {
+        if (group.Writes.IsEmpty || group.Find(group.LeaderId) is not { LedWithoutIndex: true })
+        {
+            return;
+        }
+
+        // A stopped worker may come back with its copy, but never into a group that it was removed from.
+        var addsMember = after.Replicas.Except(before.Replicas).Any();
+        var removesCopyFirst = after.Move is { RemovesFirst: true }
+            && before.Replicas.Except(after.Replicas).Any(group.HoldsAllVectors);
+        if (addsMember || removesCopyFirst)
+        {
+            Violation ??= ViolationKind.MovedUnderLeaderWithoutIndex;
+        }
+    }
+
     /// <summary>Asks for each member whether it may stop now.</summary>
     public void CheckStops(World world)
     {
@@ -114,8 +149,11 @@ internal sealed record SafetyRules
     private void CheckRemovalOfNeededCopy(Shard after, ModelGroup group)
     {
         var targetId = after.Move!.TargetId;
-        AwaitsReplacement |= !after.Replicas.Contains(targetId);
-        if (after.Replicas.Any(id => (targetId == 0 || id == targetId) && group.Find(id) is not null && !group.IsComplete(id)))
+        var replacingIds = after.Replicas.Where(id => targetId == 0 || id == targetId);
+
+        // The driver cannot foresee that a leader will forget its index before it has filled the target.
+        AwaitsReplacement |= !after.Replicas.Contains(targetId) && !group.ForgetsIndex;
+        if (replacingIds.Any(id => group.Find(id) is { IsGapHidden: false } && !group.IsComplete(id)))
         {
             Violation ??= ViolationKind.CompleteCopyRemoved;
         }

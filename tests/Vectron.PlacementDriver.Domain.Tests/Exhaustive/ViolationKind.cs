@@ -20,4 +20,10 @@ internal enum ViolationKind
 
     /// <summary>A copy that takes part in its group is not in the route, although there is no evidence against it.</summary>
     LeftOutOfRoute,
+
+    /// <summary>A member was added, or a copy removed to make room for one, while the leader reported 0.</summary>
+    MovedUnderLeaderWithoutIndex,
+
+    /// <summary>A copy that has ignored a snapshot is in the route, beside a complete one.</summary>
+    IncompleteCopyRouted,
 }

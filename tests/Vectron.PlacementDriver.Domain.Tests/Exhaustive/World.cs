@@ -49,13 +49,15 @@ internal sealed class World
     public long UnixMs { get; private set; }
 
     /// <summary>Starts the workers and creates a collection with one shard. The shard has no leader yet.</summary>
-    public static World Create(int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor)
+    public static World Create(
+        int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, bool forgetsIndex = false)
     {
         var world = new World(
             PlacementSnapshot.Empty with { FeatureLevel = featureLevel, Settings = Settings with { ReplicationFactor = replicationFactor } },
             new ModelGroup
             {
                 HasFullSnapshots = hasFullSnapshots,
+                ForgetsIndex = forgetsIndex,
                 Workers = [.. Enumerable.Range(1, workerCount).Select(number => new ModelWorker { Number = number })],
             },
             new SafetyRules(),
@@ -84,6 +86,7 @@ internal sealed class World
         if (worker.HasLostDisk)
         {
             (worker.HasLostDisk, worker.LogIndex, worker.SkippedBatches, worker.HeardIndex) = (false, 0, 0, 0);
+            (worker.LogStart, worker.IsGapHidden, worker.IsGapSuspected) = (0, false, false);
         }
         else if (Group.Members.Contains(worker.Id))
         {
@@ -92,7 +95,7 @@ internal sealed class World
         }
 
         worker.Id = Apply(TestCluster.Registration(worker.Number, "", Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : []))[0].Id;
-        (worker.IsUp, worker.NamedLeader) = (true, false);
+        (worker.IsUp, worker.NamedLeader, worker.LedWithoutIndex) = (true, false, false);
     }
 
     /// <summary>Lets one heartbeat interval pass: workers report and obey their lists, and the driver runs its tasks.</summary>
@@ -128,12 +131,14 @@ internal sealed class World
 
         Rules.CheckStops(this);
         Rules.CheckRoute(this);
+        Rules.CheckGaps(this);
     }
 
     /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
     public void Deliver(params ImmutableArray<ModelWorker> senders)
     {
         var before = Shard;
+        var wasLeaderWithoutIndex = Group.Find(Group.LeaderId) is { LedWithoutIndex: true };
         var heartbeats = ImmutableArray.CreateRange(senders, worker => worker.DelayedHeartbeat ?? Group.CreateHeartbeat(worker));
         Apply(heartbeats.CastArray<Command>());
         var after = Shard;
@@ -141,12 +146,25 @@ internal sealed class World
         {
             (worker.DelayedHeartbeat, worker.HeardUnixMs, worker.NamedLeader) = (null, UnixMs, heartbeat.Leaders is [{ LeaderId: not 0 }]);
             worker.HeardIndex = heartbeat.Progress is [{ AppliedIndex: > 0 } progress] ? progress.AppliedIndex : worker.HeardIndex;
+            worker.LedWithoutIndex = Group.ForgetsIndex
+                && heartbeat is { Leaders: [var claim], Progress: [{ AppliedIndex: 0 }] }
+                && claim.LeaderId == worker.Id;
+            if (worker is { IsGapSuspected: true, NamedLeader: true })
+            {
+                (worker.IsGapHidden, worker.IsGapSuspected) = (false, false);
+            }
 
             // Without this shard the list is empty, and workers ignore an empty list.
             if (State.Workers[worker.Id].Shards.Contains(after.Id))
             {
-                (worker.RunsShard, worker.Epoch) = (true, after.Epoch);
+                ReceiveList(worker, after);
             }
+        }
+
+        SuspectGaps();
+        if (wasLeaderWithoutIndex)
+        {
+            Rules.CheckChangeUnderLeaderWithoutIndex(before, after, Group);
         }
 
         Rules.CheckChange(before, after, Group);
@@ -157,5 +175,29 @@ internal sealed class World
         }
 
         Rules.CheckReplacement(after, Group);
+    }
+
+    private void ReceiveList(ModelWorker worker, Shard shard)
+    {
+        worker.Epoch = shard.Epoch;
+        if (!worker.RunsShard)
+        {
+            Group.StartReplica(worker);
+        }
+    }
+
+    // A gap shows when a member that was heard to lack a write names a leader that was heard to report 0.
+    private void SuspectGaps()
+    {
+        if (Group.Find(Group.LeaderId) is not { LedWithoutIndex: true })
+        {
+            return;
+        }
+
+        var highestIndex = Group.Workers.Max(worker => worker.HeardIndex);
+        foreach (var worker in Group.Workers.Where(worker => worker.NamedLeader && worker.HeardIndex < highestIndex))
+        {
+            worker.IsGapSuspected = worker.IsGapHidden;
+        }
     }
 }

@@ -19,6 +19,14 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
 
     public static WorldEvent HoldElections { get; } = new($"{Elections} elections", world => world.Group.HoldElections(Elections));
 
+    public static WorldEvent HoldElection { get; } =
+        new("an election", world => world.Group.HoldElections(1)) { IsAboutIndexes = true };
+
+    public static WorldEvent RestartAll { get; } = new("all workers restart", RestartHosts) { IsAboutIndexes = true };
+
+    /// <summary>Whether the event is tried only where it matters which index the leader reports.</summary>
+    public bool IsAboutIndexes { get; private init; }
+
     /// <summary>Whether the event changes who takes part in the group, or seems to, in a way that a plain stop does not.</summary>
     public bool IsAboutParticipation { get; private init; }
 
@@ -39,6 +47,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
         WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5), .. ScrubEvents.OfShard,
+        HoldElection, RestartAll,
         .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker))
             .SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker)).Concat(ScrubEvents.ListPossible(world, worker))),
     ];
@@ -134,6 +143,14 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         Stop(world, worker);
         Array.ForEach(missedEvents, missed => missed.Apply(world));
         world.Start(worker);
+    }
+
+    private static void RestartHosts(World world)
+    {
+        ModelWorker[] hosts = [.. world.Group.Workers.Where(worker => worker.IsUp && world.Shard.IsHost(worker.Id))];
+        Array.ForEach(hosts, worker => worker.Stop());
+        world.Group.Replicate();
+        Array.ForEach(hosts, world.Start);
     }
 
     private static void OpenSlowly(World world, ModelWorker worker)
