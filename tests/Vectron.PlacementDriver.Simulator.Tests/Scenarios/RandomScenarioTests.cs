@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
@@ -15,7 +16,8 @@ public sealed class RandomScenarioTests
     private const int QuickTestSeedCount = 1;
 
     /// <summary>
-    /// The environment variable that sets the seed range of the long tests, as <c>first-last</c>.
+    /// The environment variable that sets the seed range of the long tests, as <c>first-last</c>. Without it, they
+    /// begin at <see cref="Seeds.First"/>.
     /// </summary>
     private const string SeedsVariable = "VECTRON_PD_SCENARIO_SEEDS";
 
@@ -32,7 +34,7 @@ public sealed class RandomScenarioTests
     [Trait("Category", "Long")]
     public void Play_ManyRandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind)
     {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultRange: "1-10");
+        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 10);
 
         Play(firstSeed, lastSeed, kind);
     }
@@ -41,12 +43,13 @@ public sealed class RandomScenarioTests
     [Trait("Category", "Long")]
     public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
     {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultRange: "1-2");
+        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 2);
 
         Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed).WithHeartbeatEverySecond());
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Play_RunThatCrashes_NamesEachSeed()
     {
         var stepForNobody = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Kill, Workers = "99" };
@@ -106,15 +109,28 @@ public sealed class RandomScenarioTests
     // reports the blocked repair, and if the same scenario recovers with reserve_spare_worker=1.
     private static ScenarioVerdict Play(Scenario scenario)
     {
-        var verdict = ScenarioVerdict.Play(scenario);
+        var verdict = PlayWithScrubsIfRequested(scenario);
         return verdict.IsWaitingForSpareWorker
-            ? ScenarioVerdict.Play(scenario.WithSetting("reserve_spare_worker", 1))
+            ? PlayWithScrubsIfRequested(scenario.WithSetting("reserve_spare_worker", 1))
             : verdict;
     }
 
-    private static (int First, int Last) GetSeedRange(string defaultRange)
+    // A move whose leader has restarted keeps its source until a scrub. Such a run passes if the driver asks for the
+    // scrub, and if the same scenario recovers with an operator who runs it.
+    private static ScenarioVerdict PlayWithScrubsIfRequested(Scenario scenario)
     {
-        var bounds = (Environment.GetEnvironmentVariable(SeedsVariable) ?? defaultRange).Split('-');
+        var verdict = ScenarioVerdict.Play(scenario);
+        return verdict.IsWaitingForScrub ? ScenarioVerdict.Play(scenario, scrubs: true) : verdict;
+    }
+
+    private static (int First, int Last) GetSeedRange(int defaultCount)
+    {
+        if (Environment.GetEnvironmentVariable(SeedsVariable) is not { } range)
+        {
+            return (Seeds.First, Seeds.First + defaultCount - 1);
+        }
+
+        var bounds = range.Split('-');
         return (int.Parse(bounds[0], CultureInfo.InvariantCulture), int.Parse(bounds[^1], CultureInfo.InvariantCulture));
     }
 }

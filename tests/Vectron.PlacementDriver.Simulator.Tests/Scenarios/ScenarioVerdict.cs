@@ -41,12 +41,17 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         }
     }
 
-    public static ScenarioVerdict Play(Scenario scenario)
+    /// <summary>Whether the run lost nothing, but ended with a move for which the driver asks for a scrub.</summary>
+    public bool IsWaitingForScrub =>
+        !Report.IsPermanentFailure && Failures.Length > 0 && RequestedScrubs.FindShards(State).Any();
+
+    public static ScenarioVerdict Play(Scenario scenario, bool scrubs = false)
     {
         var state = PlacementSnapshot.Empty;
         var mustReachEnd = scenario.Kind is WorkerKind.FullSnapshots or WorkerKind.ForgetsIndex;
         var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
-        var report = VirtualScenario.Play(scenario with { End = end }, (_, latestState) => state = latestState);
+        var report = VirtualScenario.Play(
+            scenario with { End = end }, (_, latestState) => state = latestState, scrubs: scrubs);
         var failures = report.IsPermanentFailure || mustReachEnd ? report.MissedGoals : CheckLimitedWorkerRun(report, state);
         return new(report, [.. failures, .. CheckSearches(report)], state);
     }

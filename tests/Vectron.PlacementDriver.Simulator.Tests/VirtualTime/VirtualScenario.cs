@@ -46,15 +46,21 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <param name="upgradeAt">When to upgrade to the newest feature level, and to start confirming copies; null for never.</param>
     /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
+    /// <param name="scrubs">Whether an operator runs the scrubs that moves wait for.</param>
     public static ScenarioReport Play(
         Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null,
-        TimeSpan? firstRoutesWait = null)
+        TimeSpan? firstRoutesWait = null, bool scrubs = false)
     {
         using var instance = new VirtualScenario(scenario, featureLevel, firstRoutesWait);
         instance.StateChanged += onStateChanged;
         if (upgradeAt is { } delay)
         {
             instance.timeline.Schedule(delay, instance.Upgrade);
+        }
+
+        if (scrubs)
+        {
+            instance.timeline.Schedule(ScrubTime, instance.RunRequestedScrubs);
         }
 
         while (instance.run.Report is null && instance.timeline.RunNext())
@@ -138,6 +144,19 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         }
 
         timeline.Schedule(RetryDelay, ConfirmCopies);
+    }
+
+    private void RunRequestedScrubs()
+    {
+        foreach (var shard in RequestedScrubs.FindShards(driver.Current))
+        {
+            if (RequestedScrubs.Scrub(driver.Current, shard, run.Cluster.Groups) is { } scrub)
+            {
+                driver.Apply(scrub).IsAccepted.Should().BeTrue();
+            }
+        }
+
+        timeline.Schedule(ScrubTime, RunRequestedScrubs);
     }
 
     private void Tick()
