@@ -13,6 +13,9 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
     /// <summary>Whether the read did not get through to a worker.</summary>
     public bool IsUnreachable => Problem <= ProbeProblem.OtherProgram;
 
+    /// <summary>Whether the time ran out, while connecting or afterwards.</summary>
+    public bool HasTimedOut => Problem is ProbeProblem.ConnectTimeout or ProbeProblem.NoAnswer;
+
     /// <summary>Interprets the status of a read; null if it is what a working worker answers.</summary>
     /// <param name="read">The read.</param>
     /// <param name="error">How the read ended.</param>
@@ -24,7 +27,7 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
             return OfMissingConnection(read, error);
         }
 
-        if (error.StatusCode == StatusCode.DeadlineExceeded)
+        if (HasRunOutOfTime(error))
         {
             return new ProbeFailure(read, ProbeProblem.NoAnswer, Detail: "");
         }
@@ -64,7 +67,16 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
             return new ProbeFailure(read, ProbeProblem.ClosedPort, Detail: "");
         }
 
-        var detail = error.StatusCode == StatusCode.DeadlineExceeded ? "it timed out" : cause?.Message;
-        return new ProbeFailure(read, ProbeProblem.NoConnection, detail ?? error.Status.Detail);
+        if (HasRunOutOfTime(error))
+        {
+            return new ProbeFailure(read, ProbeProblem.ConnectTimeout, Detail: "");
+        }
+
+        return new ProbeFailure(read, ProbeProblem.NoConnection, cause?.Message ?? error.Status.Detail);
     }
+
+    // The handler's connect timeout may fire before the call's deadline.
+    private static bool HasRunOutOfTime(RpcException error) =>
+        error.StatusCode == StatusCode.DeadlineExceeded
+        || ConnectionErrors.GetCauses(error).Any(cause => cause is TimeoutException or OperationCanceledException);
 }

@@ -69,7 +69,8 @@ internal static class ProbeFindings
         {
             ProbeProblem.UnknownHost => "has a host name that cannot be resolved",
             ProbeProblem.ClosedPort => "refuses connections",
-            ProbeProblem.NoConnection => $"cannot be connected to ({failure.Detail})",
+            ProbeProblem.ConnectTimeout => "does not respond to attempts to connect",
+            ProbeProblem.NoConnection => $"cannot be reached ({failure.Detail})",
             ProbeProblem.BrokenConnection => $"accepts a connection, which then fails ({failure.Detail})",
             ProbeProblem.OtherProgram => $"is not the program that answers there ({failure.Detail})",
             ProbeProblem.RefusedEpoch => $"refuses epoch {route.Epoch} of {shard} ({failure.Detail})",
@@ -102,7 +103,7 @@ internal static class ProbeFindings
         return failure.Problem switch
         {
             ProbeProblem.UnknownHost => $"check DNS, and {CheckAddress}",
-            ProbeProblem.ClosedPort or ProbeProblem.NoConnection =>
+            ProbeProblem.ClosedPort or ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection =>
                 $"open or publish its gRPC port, and {CheckAddress}",
             ProbeProblem.BrokenConnection or ProbeProblem.OtherProgram =>
                 "check that this port leads to the worker's gRPC port, without TLS",

@@ -9,7 +9,10 @@ internal enum ProbeProblem
     /// <summary>The worker's host refuses the connection.</summary>
     ClosedPort,
 
-    /// <summary>No connection came about for another reason, such as a timeout.</summary>
+    /// <summary>The attempt to connect timed out.</summary>
+    ConnectTimeout,
+
+    /// <summary>No connection came about for another reason, such as a missing route.</summary>
     NoConnection,
 
     /// <summary>The connection was accepted, but it was closed or spoke another protocol.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client.Watching;
@@ -21,6 +20,7 @@ internal sealed class WorkerProbe(
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(2);
 
     private const int MaxConnections = 1_000;
+    private const int MaxRepeats = 5;
 
     // Workers learn epochs from the answers to their heartbeats, which they send every five seconds.
     private static readonly TimeSpan HeartbeatWait = TimeSpan.FromSeconds(6);
@@ -33,12 +33,20 @@ internal sealed class WorkerProbe(
         var reads = ProbeRead.Sample(await ListReadsAsync(cancellationToken));
         var workerCount = reads.DistinctBy(read => read.Worker.WorkerId).Count();
         var failures = await SendAllAsync(reads, cancellationToken);
-        if (failures.Length > 0)
+        for (var repeat = 0; repeat < MaxRepeats && failures.Length > 0; repeat++)
         {
+            var timeoutsBefore = failures.Count(failure => failure.HasTimedOut);
             failures = await RepeatAsync(failures, cancellationToken);
-            failures = await DropKnownOutagesAsync(failures, cancellationToken);
+
+            // If some timeouts have gone away, the rest may be due to the load on this machine too.
+            var timeouts = failures.Count(failure => failure.HasTimedOut);
+            if (timeouts == 0 || timeouts >= timeoutsBefore)
+            {
+                break;
+            }
         }
 
+        failures = await DropKnownOutagesAsync(failures, cancellationToken);
         return new ProbeResult(workerCount, [.. failures.OrderBy(failure => failure.Read.Key)]);
     }
 
@@ -93,22 +101,30 @@ internal sealed class WorkerProbe(
 
     private async Task<ProbeFailure[]> SendAllAsync(IEnumerable<ProbeRead> reads, CancellationToken cancellationToken)
     {
-        var failures = new ConcurrentQueue<ProbeFailure>();
-        var limit = new ParallelOptions
+        using var connections = new SemaphoreSlim(MaxConnections);
+        List<Task<ProbeFailure?[]>> calls = [];
+        foreach (var readsOfWorker in reads.GroupBy(read => read.Worker.WorkerId))
         {
-            MaxDegreeOfParallelism = MaxConnections,
-            CancellationToken = cancellationToken,
-        };
-        await Parallel.ForEachAsync(reads.GroupBy(read => read.Worker.WorkerId), limit, async (own, token) =>
+            // Let the answers so far be handled first. Otherwise reads would time out in this process's own queue.
+            await Task.Yield();
+            await connections.WaitAsync(cancellationToken);
+            calls.Add(AskAsync([.. readsOfWorker]));
+        }
+
+        return [.. (await Task.WhenAll(calls)).SelectMany(outcomes => outcomes).OfType<ProbeFailure>()];
+
+        async Task<ProbeFailure?[]> AskAsync(ProbeRead[] own)
         {
-            using var channel = new WorkerChannel(own.First().Worker.GrpcAddress, timeout);
-            var outcomes = await Task.WhenAll(own.Select(read => SendAsync(channel, read, token)));
-            foreach (var failure in outcomes.OfType<ProbeFailure>())
+            try
             {
-                failures.Enqueue(failure);
+                using var channel = new WorkerChannel(own[0].Worker.GrpcAddress, timeout);
+                return await Task.WhenAll(own.Select(read => SendAsync(channel, read, cancellationToken)));
             }
-        });
-        return [.. failures];
+            finally
+            {
+                connections.Release();
+            }
+        }
     }
 
     private async Task<ProbeFailure?> SendAsync(

@@ -120,6 +120,27 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public async Task Timeouts_AreRepeated_WhileTheyBecomeFewer()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        timeout = TimeSpan.FromSeconds(2);
+
+        // One more worker answers in each round.
+        var findings = await ProbeAsync(picture =>
+        {
+            foreach (var worker in picture.Workers.Values.Where(worker => (int)worker.WorkerId >= round))
+            {
+                worker.GrpcAddress = $"{listener.LocalEndpoint}";
+            }
+        });
+
+        findings.Should().BeEmpty();
+        round.Should().Be(4);
+    }
+
+    [Fact]
     public async Task ForwarderThatClosesConnections_IsUnreachable()
     {
         using var forwarder = new TcpListener(IPAddress.Loopback, 0);
