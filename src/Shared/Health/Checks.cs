@@ -9,7 +9,7 @@ internal static class Checks
     /// <summary>The name of <see cref="Limits"/>, which the public API has as a constant.</summary>
     public const string LimitsName = "limits";
 
-    private static readonly Dictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
+    private static readonly SortedDictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
 
     // Shards that lack replicas.
     public static readonly CheckDefinition ReplicationFactor = Add(new("replication-factor") { IsClusterWide = true });

@@ -72,7 +72,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
     private ImmutableArray<ulong> FindWorkersWithMissingReplica(List<ulong> shardIds)
     {
         var snapshot = planning.Snapshot;
-        HashSet<ulong> workerIds = [];
+        SortedSet<ulong> workerIds = [];
         foreach (var shardId in shardIds)
         {
             var shard = snapshot.Shards[shardId];
@@ -85,7 +85,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             }
         }
 
-        return [.. workerIds.Order()];
+        return [.. workerIds];
     }
 
     // The outlook for shards comes only from moves, so it is empty if no move can fix them.

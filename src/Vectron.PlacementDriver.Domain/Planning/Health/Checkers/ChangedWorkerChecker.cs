@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
 

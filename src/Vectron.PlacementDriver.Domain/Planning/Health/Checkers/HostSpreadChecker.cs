@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared.Health;
 

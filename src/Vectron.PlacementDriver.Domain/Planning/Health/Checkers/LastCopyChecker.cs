@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;

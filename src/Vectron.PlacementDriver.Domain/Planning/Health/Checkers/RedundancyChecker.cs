@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
