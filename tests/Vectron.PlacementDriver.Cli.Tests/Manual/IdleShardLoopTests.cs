@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Routing;
-using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
