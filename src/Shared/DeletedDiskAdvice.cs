@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class DeletedDiskAdvice
 {
-    /// <summary>For a drained worker, whose disk may still hold what a new replica lacks. Has no final period.</summary>
+    /// <summary>For a drained worker, whose disk may hold what a new replica lacks. Has no final period.</summary>
     public const string ScrubFirst = "Keep its disk until 'vectron-pd scrub --all' has found the new replicas complete";
 
     /// <summary>Returns the advice as a sentence without a final period.</summary>

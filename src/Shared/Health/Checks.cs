@@ -9,7 +9,7 @@ internal static class Checks
     /// <summary>The name of <see cref="Limits"/>, which the public API has as a constant.</summary>
     public const string LimitsName = "limits";
 
-    private static readonly SortedDictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
+    private static readonly OrderedDictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
 
     // Shards that lack replicas.
     public static readonly CheckDefinition ReplicationFactor = Add(new("replication-factor") { IsClusterWide = true });
@@ -202,7 +202,7 @@ internal static class Checks
     public static readonly CheckDefinition ProbeEpoch = Add(new("probe-epoch") { Precedence = 3 });
     public static readonly CheckDefinition ProbeRead = Add(new("probe-read") { Precedence = 3 });
 
-    /// <summary>All checks.</summary>
+    /// <summary>All checks, in the order of their declaration.</summary>
     public static IReadOnlyCollection<CheckDefinition> All => ByName.Values;
 
     /// <summary>Looks up a check. One that only a later release has explains nothing.</summary>

@@ -31,7 +31,8 @@ public sealed class IdleShardLoopTests
             .Replace("shards=16", $"shards={shardCount}", StringComparison.Ordinal);
         var script = $"curl() {{ echo \"${{@: -1}}\"; }}\n{loop}";
 
-        using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true })!;
+        var startInfo = new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true };
+        using var shell = Process.Start(startInfo)!;
         var output = await shell.StandardOutput.ReadToEndAsync();
         await shell.WaitForExitAsync();
 

@@ -35,7 +35,11 @@ public sealed class DryRunReportTests
         var response = new DryRunResponse
         {
             Plan = { $"Shards have too few replicas. Shard 1 is waiting. {Reason} 20 s.", $"The drain would have to wait. Shard 3 is waiting. {Reason} 20 s." },
-            Warnings = { $"Moves cannot fix this yet. Shard 3 is waiting. {Reason} 20 s.", "Shard 4 is waiting. Worker 5 is silent." },
+            Warnings =
+            {
+                $"Moves cannot fix this yet. Shard 3 is waiting. {Reason} 20 s.",
+                "Shard 4 is waiting. Worker 5 is silent.",
+            },
             WaitReasons = { $"{Reason} 20 s.", "Worker 5 is silent." },
         };
         using var writer = new StringWriter();

@@ -92,7 +92,7 @@ internal sealed class IdleShardFixture
         Shard.Move.Should().BeEquivalentTo(new { Phase = MovePhase.CatchingUp, TargetId = 4, SentVectors = true });
     }
 
-    /// <summary>Lets time pass, with heartbeats from all hosts but the dead ones, and with the leader's tasks.</summary>
+    /// <summary>Lets time pass, with heartbeats from all workers but a dead one, and with the leader's tasks.</summary>
     public void Run(int minutes, ulong index, ulong? targetIndex = null, ulong deadId = 0)
     {
         for (var beat = 0; beat < 3 * minutes; beat++)

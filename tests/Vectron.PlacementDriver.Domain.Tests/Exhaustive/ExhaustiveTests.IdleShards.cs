@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
-/// <content>Explores shards whose last write is in a snapshot, so that a restart can cost a replica its index.</content>
+/// <content>Explores shards whose last write is in a snapshot, so a restart can cost a replica its index.</content>
 public sealed partial class ExhaustiveTests
 {
     private const int Level9 = FeatureLevels.IndexedSnapshots - 1;

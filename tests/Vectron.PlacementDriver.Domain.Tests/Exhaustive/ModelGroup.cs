@@ -83,7 +83,7 @@ internal sealed record ModelGroup
         }
     }
 
-    /// <summary>Holds elections, unless the group has no majority. The next possible member wins the last one.</summary>
+    /// <summary>Holds elections, if the group has a majority. The next possible member wins the last one.</summary>
     public void HoldElections(ulong count)
     {
         if (LeaderId != 0)

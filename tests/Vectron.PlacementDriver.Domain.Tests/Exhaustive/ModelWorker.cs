@@ -47,7 +47,7 @@ internal sealed record ModelWorker
 
     public bool HasGap => SkippedBatches != 0;
 
-    /// <summary>Whether heartbeats gave the driver no reason to suspect the gap that an ignored snapshot left.</summary>
+    /// <summary>Whether heartbeats gave the driver no reason to suspect the gap from an ignored snapshot.</summary>
     public bool IsGapHidden { get; set; }
 
     /// <summary>Whether heartbeats suggest a hidden gap. The driver may wait for the worker's next one.</summary>

@@ -85,7 +85,7 @@ public sealed class SteadyHeartbeatShortcutTests
         {
             // The first heartbeat without the indexes is logged, because moves depend on that.
             situation.TryShortcut().Should().BeNull();
-            situation = ChangeWorker(SenderId, worker => worker with { UnreportedIndexes = worker.ShardIds })(situation);
+            situation = ChangeWorker(SenderId, own => own with { UnreportedIndexes = own.ShardIds })(situation);
         }
 
         var after = situation.TryShortcut();

@@ -52,7 +52,9 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
         var report = VirtualScenario.Play(
             scenario with { End = end }, (_, latestState) => state = latestState, scrubs: scrubs);
-        var failures = report.IsPermanentFailure || mustReachEnd ? report.MissedGoals : CheckLimitedWorkerRun(report, state);
+        var failures = report.IsPermanentFailure || mustReachEnd
+            ? report.MissedGoals
+            : CheckLimitedWorkerRun(report, state);
         return new(report, [.. failures, .. CheckSearches(report)], state);
     }
 

@@ -188,7 +188,8 @@ public static class SteadyHeartbeat
                 }
 
                 // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
-                var mayIgnoreSnapshot = sender.HasFullSnapshots && before.FeatureLevel >= FeatureLevels.IndexedSnapshots;
+                var mayIgnoreSnapshot =
+                    sender.HasFullSnapshots && before.FeatureLevel >= FeatureLevels.IndexedSnapshots;
                 if (mayIgnoreSnapshot && !LacksWrite(member) && LacksWrite(memberAfter))
                 {
                     return true;

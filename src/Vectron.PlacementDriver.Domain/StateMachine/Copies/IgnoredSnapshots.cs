@@ -28,7 +28,7 @@ internal static partial class IgnoredSnapshots
         return shard.WasRestoredOrImported || CopyProof.GetHighestAppliedIndex(state, shard) > 0;
     }
 
-    /// <summary>Whether a replica announces full snapshots, but is not known to report the index that they need.</summary>
+    /// <summary>Whether a replica announces full snapshots, but is not known to report an index.</summary>
     public static bool MayBeSentBy(in Replica sender) =>
         sender is { Worker.HasFullSnapshots: true, ReportsIndex: false } && IsIndexRequired(sender.State, sender.Shard);
 

@@ -260,7 +260,7 @@ public sealed partial record Shard
         init => Rare = Rare with { MembersLackingWrites = value };
     }
 
-    /// <summary>The index that the <see cref="MembersLackingWrites"/> had not reached; null if there are none.</summary>
+    /// <summary>The index that the <see cref="MembersLackingWrites"/> had not reached; null for none.</summary>
     [SinceLevel(FeatureLevels.IndexedSnapshots)]
     public ulong? LastWriteIndex { get => Rare.LastWriteIndex; init => Rare = Rare with { LastWriteIndex = value }; }
 
