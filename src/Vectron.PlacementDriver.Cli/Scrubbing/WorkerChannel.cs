@@ -30,7 +30,12 @@ internal sealed class WorkerChannel : IDisposable
         {
             HttpHandler = new SocketsHttpHandler
             {
-                ConnectCallback = DialAsync,
+                ConnectCallback = async (context, cancellationToken) =>
+                {
+                    var connection = await Dialer.DialAsync(context, cancellationToken);
+                    hasConnected = true;
+                    return connection;
+                },
                 ConnectTimeout = connectTimeout,
                 UseProxy = false,
             },
@@ -52,11 +57,4 @@ internal sealed class WorkerChannel : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => channel?.Dispose();
-
-    private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        var connection = await Dialer.DialAsync(context, cancellationToken);
-        hasConnected = true;
-        return connection;
-    }
 }

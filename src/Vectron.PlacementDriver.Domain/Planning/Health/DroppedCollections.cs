@@ -67,7 +67,7 @@ internal static class DroppedCollections
             }
 
             var runningCount = worker.Shards.Count - worker.StoppedShardCount;
-            var stoppedSinceUnixMs = worker.GetStoppedSinceUnixMs(replica.Shard.Id);
+            var stoppedSinceUnixMs = replica.StoppedSinceUnixMs;
             var hasNeverRun = stoppedSinceUnixMs >= restore.UnixMs && stoppedSinceUnixMs <= restore.ThawUnixMs;
             var mayAwaitItsList = worker.RegisteredUnixMs > restore.UnixMs && runningCount == 0;
 
