@@ -9,4 +9,7 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
 {
     /// <summary>The result if there was no worker to ask.</summary>
     public static ProbeResult None { get; } = new(WorkerCount: 0, Failures: []);
+
+    /// <summary>Whether failed reads were left out, because the driver reports their shards' outage by now.</summary>
+    public bool OmitsKnownOutage { get; init; }
 }

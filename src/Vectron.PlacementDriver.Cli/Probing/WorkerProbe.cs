@@ -46,8 +46,11 @@ internal sealed class WorkerProbe(
             }
         }
 
-        failures = await DropKnownOutagesAsync(failures, cancellationToken);
-        return new ProbeResult(workerCount, [.. failures.OrderBy(failure => failure.Read.Key)]);
+        var unexplained = await DropKnownOutagesAsync(failures, cancellationToken);
+        return new ProbeResult(workerCount, [.. unexplained.OrderBy(failure => failure.Read.Key)])
+        {
+            OmitsKnownOutage = unexplained.Length < failures.Length,
+        };
     }
 
     private async Task<IEnumerable<ProbeRead>> ListReadsAsync(CancellationToken cancellationToken)

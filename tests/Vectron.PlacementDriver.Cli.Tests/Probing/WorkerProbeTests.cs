@@ -86,7 +86,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         fixture.Workers[1].SetIsolated(true);
         await fixture.Workers.SendHeartbeatsAsync();
 
-        var findings = await ProbeAsync(picture =>
+        var result = await RunProbeAsync(picture =>
         {
             foreach (var shard in picture.Shards.Values)
             {
@@ -96,6 +96,8 @@ public sealed class WorkerProbeTests : IAsyncLifetime
             }
         });
 
+        result.OmitsKnownOutage.Should().Be(!hasLeader);
+        HealthFinding[] findings = [.. ProbeFindings.Of(result)];
         findings.Should().HaveCount(text is null ? 0 : 1);
         if (text is not null)
         {
@@ -189,10 +191,12 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         }
     }
 
-    private async Task<HealthFinding[]> ProbeAsync(Action<ClusterPicture> alter)
+    private async Task<HealthFinding[]> ProbeAsync(Action<ClusterPicture> alter) =>
+        [.. ProbeFindings.Of(await RunProbeAsync(alter))];
+
+    private Task<ProbeResult> RunProbeAsync(Action<ClusterPicture> alter)
     {
-        var result = await new WorkerProbe(ReadAsync, timeout, time).RunAsync(CancellationToken.None);
-        return [.. ProbeFindings.Of(result)];
+        return new WorkerProbe(ReadAsync, timeout, time).RunAsync(CancellationToken.None);
 
         async Task<ClusterPicture> ReadAsync(WatchRequest request, CancellationToken cancellationToken)
         {

@@ -32,6 +32,12 @@ internal static class DoctorCommand
             }
 
             var result = await ProbeAsync(session, status, cancellationToken);
+            if (result.OmitsKnownOutage)
+            {
+                // The driver may have noticed the outage only during the probe.
+                status = await FetchStatusWithHealthAsync(session, cancellationToken);
+            }
+
             status.Health.Findings.AddRange(ProbeFindings.Of(result));
             return CreateReport(session, status, session.Get(verbose)) with { ProbedWorkers = result.WorkerCount };
         });
