@@ -81,6 +81,12 @@ internal static class Causes
             return !symptom.Is(Checks.ReplicationFactor) && !symptom.Is(Checks.Room);
         }
 
+        // A disk that is merely above the high-water mark still takes the writes of Raft.
+        if (cause.Is(Checks.WorkerDiskFull))
+        {
+            return !cause.Degrades;
+        }
+
         // A client's certificate stops no node, and neither does one that is only about to expire.
         if (cause.Is(Checks.Certificate) && symptom.WorkerIds.Count == 0)
         {

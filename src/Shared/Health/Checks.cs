@@ -90,11 +90,15 @@ internal static class Checks
     public static readonly CheckDefinition WorkerSlow = Add(new("worker-slow"));
     public static readonly CheckDefinition WorkerChanged = Add(new("worker-changed"));
     public static readonly CheckDefinition WorkerCrowded = Add(new("worker-crowded"));
-    public static readonly CheckDefinition WorkerDiskFull = Add(new("worker-disk-full"));
     public static readonly CheckDefinition WorkerDraining = Add(new("worker-draining"));
     public static readonly CheckDefinition WorkerDrained = Add(new("worker-drained"));
     public static readonly CheckDefinition DeletedShardFolders = Add(new("deleted-shard-folders"));
     public static readonly CheckDefinition SearchOnly = Add(new("search-only"));
+
+    public static readonly CheckDefinition WorkerDiskFull = Add(new("worker-disk-full")
+    {
+        Explains = [ShardsLeaderless],
+    });
 
     // The shortage of workers is left out, because a worker that restarts still counts as healthy.
     private static readonly CheckDefinition[] RestartEffects =

@@ -135,6 +135,18 @@ public sealed class HealthSummaryTests
     public void AdviceOnTheSetup_WaitsUntilErrorsAreGone(string found, bool hasAdvice) =>
         Summarize(found)[^1].Notes.Contains("advice").Should().Be(hasAdvice);
 
+    [Theory]
+    [InlineData(true, "worker-disk-full?@1")]
+    [InlineData(false, "shards-leaderless$1~1 worker-disk-full?@1")]
+    public void FullDisk_ExplainsMissingLeaders_OnlyIfItIsCritical(bool isCritical, string expected)
+    {
+        var disk = new HealthFinding(Parse("worker-disk-full?@1")) { Degrades = isCritical };
+
+        var entries = Summarize(Parse("shards-leaderless$1~1"), disk);
+
+        string.Join(' ', entries.Select(entry => entry.Cause.Problem)).Should().Be(expected);
+    }
+
     [Fact]
     public void RiskOfTheSetup_BesideAnError_KeepsOnlyTheFactAndEssentialAdvice()
     {
