@@ -59,6 +59,18 @@ public sealed class OpeningReplicaTests
     }
 
     [Fact]
+    public void Doctor_IfAWorkerMayLackItsVolume_AdvisesWaitingOnlyWithTheVolume()
+    {
+        var cluster = Restart(replicas: 3, restarted: 2);
+        var workers = cluster.Current.Workers.SetItem(1, cluster.Worker(1) with { ReturnedWithoutData = true });
+        cluster.Machine.Restore(cluster.Current with { Workers = workers });
+
+        Report(cluster, 60, _ => 0);
+
+        cluster.Current.GetFinding("shards-leaderless")!.Advice.Should().StartWith("if its volume is mounted, wait");
+    }
+
+    [Fact]
     public void Doctor_AfterAnotherRestart_CountsTheTwoMinutesAgain()
     {
         var cluster = Restart(replicas: 3, restarted: 3);

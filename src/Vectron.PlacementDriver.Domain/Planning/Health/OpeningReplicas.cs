@@ -57,7 +57,12 @@ internal static class OpeningReplicas
         var ifIdle = shardIds.All(id => snapshot.Shards[id].Replicas.Length == 1)
             ? "read its log"
             : "check that it and the other workers reach each other at their raft addresses";
-        return $"{Wait}{AdviseLookingAtDisks(snapshot, shardIds)}If the worker's processor is idle, {ifIdle}";
+
+        // Such a worker is told to restart with its volume, which the advice to wait must not contradict.
+        var mayLackVolume = shardIds.Any(id => snapshot.GetReplicas(snapshot.Shards[id])
+            .Any(static replica => replica.Worker is { ReturnedWithoutData: true }));
+        var condition = mayLackVolume ? "if its volume is mounted, " : "";
+        return $"{condition}{Wait}{AdviseLookingAtDisks(snapshot, shardIds)}If the worker's processor is idle, {ifIdle}";
     }
 
     private static string AdviseLookingAtDisks(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
