@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+
 using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 
@@ -94,6 +96,18 @@ public sealed class IgnoredSnapshotsTests
         fixture.Report(index: 0, 2, 3);
 
         fixture.Reasons.Should().Equal(None, None, Gap);
+    }
+
+    [Fact]
+    public void Doctor_WhenTheCopyWithTheGapLeads_AsksForAScrubAndNotForOtherWorkers()
+    {
+        var fixture = MissWrites(10);
+        fixture.RestartAll(index: 0);
+        fixture.LeaderId = 3;
+
+        fixture.Report(index: 0, 1, 2, 3);
+
+        fixture.State.GetFindingsText("copies").Should().Contain("scrub --all").And.NotContain("full_snapshots");
     }
 
     [Fact]

@@ -38,10 +38,15 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
             + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
-        "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'")
+        GetAdvice(context.Snapshot, shardIds))
     {
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",
     };
+
+    private static string GetAdvice(PlacementSnapshot state, IReadOnlyList<ulong> shardIds) =>
+        shardIds.All(id => CopyProof.HaveAllFullSnapshots(state, state.Shards[id]))
+            ? "run 'vectron-pd scrub --all', because only a leader whose copy is proven can fill a new replica"
+            : "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'";
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.
     private static bool KeepsDeadReplica(PlacementSnapshot state, in ShardTally tally) =>
