@@ -44,6 +44,18 @@ public sealed class IgnoredSnapshotsTests
     }
 
     [Fact]
+    public void Member_ThatLacksWritesAndLeadsWithoutIndex_HasAGap()
+    {
+        var fixture = MissWrites(10);
+        fixture.Restart(1, 2, 3);
+        fixture.LeaderId = 3;
+
+        fixture.Run(minutes: 1, index: 0);
+
+        fixture.Reasons.Should().Equal(None, None, Gap);
+    }
+
+    [Fact]
     public void Member_WhoseFirstReportFollowsTheNextWrite_HasAGap()
     {
         var fixture = MissWrites(10);

@@ -268,6 +268,20 @@ public sealed class LeaderIndexRuleTests
         fixture.Shard.Replicas.Should().Equal(2, 3, 4);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(LastWrite, true)]
+    public void Move_WhoseFollowerRestarts_KeepsItsProofOnlyIfThatHadAnIndex(ulong index, bool keepsProof)
+    {
+        var fixture = new IdleShardFixture();
+        fixture.DrainUntilCatchingUp();
+        fixture.Report(index, 3);
+
+        fixture.Restart(3);
+
+        fixture.Shard.Move!.SentVectors.Should().Be(keepsProof);
+    }
+
     [Fact]
     public void Target_ThatLoadsItsSnapshotForLong_IsProvenByItsIndexAndNotByATimer()
     {

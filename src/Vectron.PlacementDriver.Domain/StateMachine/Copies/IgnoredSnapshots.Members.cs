@@ -12,7 +12,8 @@ internal static partial class IgnoredSnapshots
 {
     /// <summary>
     /// For a replica that claims the lead in this heartbeat: returns the shard with the members listed that would
-    /// ignore its snapshots. Returns the same instance if that changes nothing.
+    /// ignore its snapshots. The leader counts too, because it may have ignored one just before its election. Returns
+    /// the same instance if that changes nothing.
     /// </summary>
     public static Shard ListMembersLackingWrites(in Replica leader)
     {
@@ -26,7 +27,7 @@ internal static partial class IgnoredSnapshots
         var ids = ImmutableArray<ulong>.Empty;
         foreach (var member in leader.State.GetReplicas(shard))
         {
-            if (member.WorkerId != leader.WorkerId && LacksUnjudgedWrites(member, lastWriteIndex))
+            if (LacksUnjudgedWrites(member, lastWriteIndex))
             {
                 ids = ids.Add(member.WorkerId);
             }

@@ -168,6 +168,8 @@ public sealed record RegisterWorker(
             CopyEvidence.HandleGainOfFullSnapshots(draft, before);
         }
 
+        IgnoredSnapshots.HandleRestart(draft, before);
+
         // A restart may leave search-only copies incomplete.
         SearchCopies.HandleRestart(draft, before);
     }
