@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 
@@ -56,7 +57,10 @@ internal sealed record SafetyRules
 
         var route = ShardRouter.GetRoute(world.State, world.Shard).Targets.Select(worker => worker.Id).ToArray();
         var hasKnownGap = route.Any(id => group.Find(id) is { HasGap: true, IsGapHidden: false });
-        if (hasKnownGap && route.Any(group.HoldsAllVectors))
+
+        // If there is evidence against every copy that can serve, the driver has none to prefer.
+        var isLastResort = route.All(id => world.State.GetReplica(world.Shard, id).HasEvidence);
+        if (hasKnownGap && route.Any(group.HoldsAllVectors) && !isLastResort)
         {
             Violation ??= ViolationKind.IncompleteCopyRouted;
         }
