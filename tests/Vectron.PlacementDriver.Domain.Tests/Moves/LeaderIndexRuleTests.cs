@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -8,6 +9,7 @@ using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -92,6 +94,25 @@ public sealed class LeaderIndexRuleTests
         fixture.Schedule();
 
         fixture.Shard.Move.Should().NotBeNull();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Drain_WarnsOfAMissingIndex_ButNotOfAnUnknownOne(bool isKnown)
+    {
+        var fixture = new IdleShardFixture(featureLevel: FeatureLevels.IndexedSnapshots - 1);
+        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.IndexedSnapshots));
+        if (isKnown)
+        {
+            fixture.RestartAll(index: 0);
+        }
+
+        var (before, drain) = (fixture.State, new DrainWorker(1));
+        fixture.Cluster.Apply(drain);
+
+        ChangeWarnings.Of(drain, before, fixture.State)
+            .Any(warning => warning.StartsWith("Moves cannot fix", StringComparison.Ordinal)).Should().Be(isKnown);
     }
 
     [Fact]

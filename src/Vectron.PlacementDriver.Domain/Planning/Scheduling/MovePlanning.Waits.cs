@@ -72,7 +72,11 @@ internal sealed partial class MovePlanning
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
         }
 
-        if (LeaderIndexRule.FindObstacle(Snapshot, shard, hasTarget) is not null)
+        // A forecast looks past an index that is merely unknown, because the leader's next heartbeat ends that wait.
+        var indexObstacle = IsForecast
+            ? LeaderIndexRule.FindNeedForWrite(Snapshot, shard, hasTarget)
+            : LeaderIndexRule.FindObstacle(Snapshot, shard, hasTarget);
+        if (indexObstacle is not null)
         {
             return new Wait(WaitReason.LeaderIndex, shard, sourceId, kind);
         }
