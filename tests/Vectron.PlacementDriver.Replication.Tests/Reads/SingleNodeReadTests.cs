@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
@@ -14,11 +15,19 @@ public sealed class SingleNodeReadTests
         await TestWait.UntilAsync(() => node.Host.Role == RaftRole.Leader);
         var written = (await node.Host.ProposeAsync(new RemoveWorker(1), null, DateTime.MaxValue, CancellationToken.None)).Snapshot.AppliedIndex;
 
-        // The proposer hears of its outcome a moment before the log counts the entry as applied.
-        await TestWait.UntilAsync(() => node.Host.Status.AppliedIndex >= written);
-        var read = node.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None).AsTask();
+        // A new leader also writes entries in the background, such as the member list. A read rightly waits for those,
+        // so repeat the read until the log has no unapplied entry.
+        var read = await Eventually.ResultAsync(
+            async () =>
+            {
+                var appliedBefore = node.Host.Status.AppliedIndex;
+                var state = node.Host.ReadAsync(DateTime.MaxValue, CancellationToken.None);
+                var hasWaited = !state.IsCompleted;
+                return (State: await state, HasWaited: hasWaited, IsIdle: appliedBefore == node.Host.Status.LastIndex);
+            },
+            attempt => attempt.IsIdle);
 
-        read.IsCompleted.Should().BeTrue();
-        (await read).AppliedIndex.Should().BeGreaterThanOrEqualTo(written).And.BePositive();
+        read.HasWaited.Should().BeFalse();
+        read.State.AppliedIndex.Should().BeGreaterThanOrEqualTo(written).And.BePositive();
     }
 }
