@@ -29,7 +29,10 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
         console.WriteLine($"Point workers and gateways at the cluster. When 'vectron-pd scheduling' says \"{SchedulingReport.FreezeMayEnd}\", run 'vectron-pd freeze leave'.");
         console.WriteLine(
             "If most workers have restarted, the freeze needs --force: see docs/recovery.md#all-workers-are-down.");
-        console.WriteLine("Then run 'vectron-pd scrub --all': the backup does not know which copies were found incomplete after it was taken.");
+        console.WriteLine(
+            "Then run 'vectron-pd scrub --all': the backup does not know which copies were found incomplete after it "
+            + "was taken.");
+        console.WriteLine("Run 'vectron-pd doctor' before that scrub, which erases findings about older vectors.");
     }
 
     /// <summary>A summary of the cluster state after the restore.</summary>
