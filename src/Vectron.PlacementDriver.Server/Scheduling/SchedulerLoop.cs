@@ -100,11 +100,7 @@ internal sealed partial class SchedulerLoop(
     // Returns whether the command was accepted.
     private async Task<bool> ProposeAsync(Command command, CancellationToken stoppingToken)
     {
-        using var timeout = new CancellationTokenSource(ProposalTimeout, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
-        var (outcome, _) = await replication.ProposeAsync(
-            command, key: null, deadline: DateTime.MaxValue, linkedSource.Token);
-
+        var (outcome, _) = await CommitAsync(command, stoppingToken);
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
@@ -118,6 +114,23 @@ internal sealed partial class SchedulerLoop(
         }
 
         return true;
+    }
+
+    private async Task<CommittedCommand> CommitAsync(Command command, CancellationToken stoppingToken)
+    {
+        using var timeout = new CancellationTokenSource(ProposalTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
+        try
+        {
+            return await replication.ProposeAsync(command, key: null, deadline: DateTime.MaxValue, linkedSource.Token);
+        }
+        catch (OperationCanceledException)
+            when (timeout.IsCancellationRequested && !stoppingToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"{command.GetType().Name} was not applied within {ProposalTimeout.TotalSeconds} s. "
+                + "The nodes may be overloaded, or their disks or network may be slow.");
+        }
     }
 
     private void HandleFailure(TaskState taskState)

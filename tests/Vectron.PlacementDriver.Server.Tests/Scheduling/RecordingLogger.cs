@@ -7,6 +7,8 @@ internal sealed class RecordingLogger<T> : ILogger<T>
 {
     public List<(LogLevel Level, string Message)> Lines { get; } = [];
 
+    public Exception? LastException { get; private set; }
+
     /// <summary>A factory that returns this logger for every category.</summary>
     public ILoggerFactory Factory => new SingleLoggerFactory(this);
 
@@ -16,8 +18,15 @@ internal sealed class RecordingLogger<T> : ILogger<T>
     public bool IsEnabled(LogLevel logLevel) => true;
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        LastException = exception ?? LastException;
         Lines.Add((logLevel, formatter(state, exception)));
+    }
 
     private sealed class SingleLoggerFactory(ILogger logger) : ILoggerFactory
     {

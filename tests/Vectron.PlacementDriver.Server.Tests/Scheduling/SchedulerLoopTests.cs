@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Tests.Settings;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;
@@ -73,6 +74,28 @@ public sealed class SchedulerLoopTests
 
         var worker = replication.Current.Workers[1];
         (worker.Suspected == true, !worker.Healthy).Should().Be((isBlamed, isBlamed));
+    }
+
+    [Fact]
+    public async Task Run_ProposalTakesTooLong_LogsTheTimeoutAndTriesAgain()
+    {
+        var clock = new FakeTimeProvider();
+        var replication = new InMemoryReplicationHost(clock);
+        var logger = new RecordingLogger<SchedulerLoop>();
+        var initialization = new ClusterInitialization(replication, TestSettingsReader.Read().Options);
+        using var loop = new SchedulerLoop([initialization], replication, clock, logger);
+        replication.Pause();
+
+        var slowRun = loop.RunTasksAsync(CancellationToken.None);
+        clock.Advance(TimeSpan.FromSeconds(5));
+        await slowRun.WaitAsync(Eventually.Limit);
+        replication.Resume();
+        clock.Advance(TimeSpan.FromSeconds(1));
+        await loop.RunTasksAsync(CancellationToken.None);
+
+        logger.LastException.Should().BeOfType<TimeoutException>()
+            .Which.Message.Should().StartWith("InitializeCluster was not applied within 5 s");
+        replication.Current.Identity.Should().NotBeNull();
     }
 
     [Fact]
