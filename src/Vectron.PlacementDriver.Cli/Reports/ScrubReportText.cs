@@ -204,7 +204,8 @@ internal sealed class ScrubReportText(ScrubReport report)
             yield break;
         }
 
-        yield return $"Every copy is empty in {report.DescribeEmptyShards()}. That is normal after deletes. "
+        yield return $"Every copy is empty in {report.DescribeEmptyShards()}. "
+            + "That is normal if the vectors were deleted or never written. "
             + "If there should be vectors, every replica has lost them or its index.";
 
         // The copies of an empty shard are either ok or unchecked.
