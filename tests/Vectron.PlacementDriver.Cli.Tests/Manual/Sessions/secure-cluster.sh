@@ -203,6 +203,10 @@ for host in "${nodes[@]}"; do on "$host" example secure-cluster.md 'enable --now
 await_nodes
 example secure-cluster.md 'export VECTRON_PD_ADDRESS'
 await prints '^3$' count_announced_nodes
+
+# A restore runs in another folder, with the same variables.
+(cd edge && vectron-pd members >/dev/null)
+
 write_proxy_files
 set_up_proxies
 for host in "${workers[@]}"; do on "$host" example secure-cluster.md 'bin/worker'; done
