@@ -11,7 +11,7 @@ public sealed class StateComparisonCancellationTests
     [Fact]
     public async Task RunAsync_CancelledWhileWaitingForAMemberToRespond_CompletesWithoutAnError()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var requestReceived = new TaskCompletionSource();
         foreach (var follower in cluster.Followers)
         {

@@ -17,25 +17,11 @@ namespace Vectron.PlacementDriver.Replication.Tests.Integrity;
 public sealed class StateComparisonTests : IAsyncLifetime
 {
     private readonly string folder = Directory.CreateTempSubdirectory("vectron-replication-").FullName;
-    private ImmutableArray<HostNode> nodes;
+    private ImmutableArray<HostNode> nodes = [];
 
     private HostNode Leader => nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
 
-    public async Task InitializeAsync()
-    {
-        nodes = await HostNode.StartThreeAsync(folder);
-        await TestWait.UntilAsync(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
-        var identity = new ClusterIdentity(7, new string('a', 32));
-        _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
-        await WaitUntilInSyncAsync();
-
-        // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
-        await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
-
-        // Once this state is hashed, a test's damage is noticed only after the next write, and cannot interrupt it.
-        await TestWait.UntilAsync(() => nodes.Any(node =>
-            node.Log.HasLineContaining("Debug 2403 ", $"entry {node.Host.Current.AppliedIndex} ", "equal on 3")));
-    }
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
@@ -50,6 +36,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Fact]
     public async Task EqualStates_AreComparedAndAllNodesKeepServing()
     {
+        await StartAsync();
         var index = Leader.Host.Current.AppliedIndex;
 
         // Log event 2403 says "States after log entry N are equal on 3 nodes".
@@ -63,6 +50,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task EqualStates_AfterAnElection_AreComparedAtTheLastWrite()
     {
+        await StartAsync();
         var leader = await ElectNextLeaderAsync();
 
         await TestWait.UntilAsync(() => leader.Log.HasLineContaining("Debug 2403 ", $"entry {leader.Host.Current.AppliedIndex} ", "equal on 3"));
@@ -77,6 +65,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Node_WithAWriteThatTheOthersLack_IsStoppedWithoutAFurtherWrite(int offset, bool isLeader)
     {
+        await StartAsync();
         var leader = await ElectNextLeaderAsync();
         var divergedNode = isLeader ? leader : nodes.First(node => node != leader);
 
@@ -90,6 +79,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task DifferentEventHistory_AtFeatureLevel2_IsNotAMismatch()
     {
+        await StartAsync();
         await RaiseToFeatureLevel2Async();
         ChangeState(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
 
@@ -104,6 +94,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [InlineData(2)]
     public async Task Follower_WithADivergedState_IsReportedAndStoppedAndCannotRestart(int featureLevel)
     {
+        await StartAsync();
         if (featureLevel > 1)
         {
             await RaiseToFeatureLevel2Async();
@@ -135,6 +126,8 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Leader_WithADivergedState_StepsDownAndTheOtherNodesContinue()
     {
+        // The other nodes need their election timers.
+        await StartAsync(TestCluster.Timings);
         var divergedNode = Leader;
         CorruptState(divergedNode);
         _ = await ProposeAsync(CreateRegistration(1));
@@ -151,6 +144,7 @@ public sealed class StateComparisonTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task TwoDifferentStates_WithoutAMajority_AreReportedButNoNodeStopsServing()
     {
+        await StartAsync();
         var leader = Leader;
         var stoppedNode = nodes.First(node => node != leader);
         await stoppedNode.DisposeAsync();
@@ -177,6 +171,22 @@ public sealed class StateComparisonTests : IAsyncLifetime
         SnapshotCodec.Write(change(state), bytes);
         bytes.Position = 0;
         node.Host.Placement.Restore(bytes, state.AppliedIndex, 1);
+    }
+
+    private async Task StartAsync(RaftTimings? timings = null)
+    {
+        nodes = await HostNode.StartThreeAsync(folder, timings);
+        await TestWait.UntilAsync(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
+        var identity = new ClusterIdentity(7, new string('a', 32));
+        _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
+        await WaitUntilInSyncAsync();
+
+        // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
+        await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
+
+        // Once this state is hashed, a test's damage is noticed only after the next write, and cannot interrupt it.
+        await TestWait.UntilAsync(() => nodes.Any(node =>
+            node.Log.HasLineContaining("Debug 2403 ", $"entry {node.Host.Current.AppliedIndex} ", "equal on 3")));
     }
 
     private async Task RaiseToFeatureLevel2Async()

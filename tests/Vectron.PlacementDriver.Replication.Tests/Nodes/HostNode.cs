@@ -51,10 +51,10 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates and starts three nodes.</summary>
-    public static async Task<ImmutableArray<HostNode>> StartThreeAsync(string folder)
+    /// <summary>Creates and starts three nodes, by default with <see cref="TestCluster.SteadyTimings"/>.</summary>
+    public static async Task<ImmutableArray<HostNode>> StartThreeAsync(string folder, RaftTimings? timings = null)
     {
-        var nodes = CreateThree(folder);
+        var nodes = CreateThree(folder, options => options with { Timings = timings ?? TestCluster.SteadyTimings });
         await Task.WhenAll(nodes.Select(node => node.StartAsync()));
         return nodes;
     }

@@ -18,6 +18,17 @@ internal sealed class TestCluster : IAsyncDisposable
         ControlCallTimeout = TimeSpan.FromSeconds(5),
     };
 
+    /// <summary>Timings under which a busy machine neither changes the leader nor makes a call time out.</summary>
+    /// <remarks>A new cluster's first election and a transfer wait for no timer, so they stay quick.</remarks>
+    public static readonly RaftTimings SteadyTimings = Timings with
+    {
+        ElectionTimeoutMin = TimeSpan.FromSeconds(30),
+        ElectionTimeoutMax = TimeSpan.FromSeconds(40),
+        HeartbeatInterval = TimeSpan.FromMilliseconds(100),
+        ControlCallTimeout = TestWait.Timeout,
+        KeepAlivePingInterval = TestWait.Timeout,
+    };
+
     private readonly TestFolder folder = new();
 
     public TestCluster(int nodeCount, Func<ReplicationOptions, ReplicationOptions>? configure = null)
@@ -47,6 +58,10 @@ internal sealed class TestCluster : IAsyncDisposable
         await cluster.WaitForLeaderAsync();
         return cluster;
     }
+
+    /// <summary>Starts a cluster with <see cref="SteadyTimings"/>.</summary>
+    public static Task<TestCluster> StartSteadyAsync(int nodeCount) =>
+        StartAsync(nodeCount, options => options with { Timings = SteadyTimings });
 
     /// <summary>
     /// Waits until all running nodes agree on one leader and have the initial member list from the log.

@@ -55,7 +55,7 @@ public sealed class ClusterLifecycleTests
     [Fact]
     public async Task Put_OnThreeNodes_ReachesAllNodes()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
 
         await cluster.PutKeysAsync(50);
         await cluster.WaitUntilInSyncAsync();
@@ -84,7 +84,7 @@ public sealed class ClusterLifecycleTests
     [Fact]
     public async Task Replicate_OnAFollower_AppendsNothing()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.WaitUntilInSyncAsync();
         var follower = cluster.Followers.First();
         var lastIndex = follower.Raft.LastIndex;
@@ -98,7 +98,7 @@ public sealed class ClusterLifecycleTests
     [Fact]
     public async Task TransferBeforeShutdown_OnTheLeader_MakesAnotherNodeLeader()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.PutKeysAsync(5);
         var oldLeader = cluster.Leader;
 

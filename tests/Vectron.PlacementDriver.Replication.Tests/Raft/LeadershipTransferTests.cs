@@ -240,7 +240,7 @@ public sealed class LeadershipTransferTests
     [Fact]
     public async Task Quarantine_ThatCannotBePersisted_StillEndsLeadership()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var leader = cluster.Leader;
         // The node saves its quarantine in the file verdict.json. A directory with that name makes the write fail.
         _ = Directory.CreateDirectory(Path.Combine(leader.Folder, "verdict.json", "blocks-the-file"));

@@ -31,7 +31,7 @@ public sealed class MemberChangeRouterTests
     [Fact]
     public async Task ForwardedChange_ThatReachesAFollower_IsNotForwardedAgain()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.WaitUntilInSyncAsync();
         cluster.Leader.Raft.PeerHandlers.ChangeMembers = (_, _) => Task.FromResult(new ChangeMembersResponse { Outcome = nameof(MemberChangeOutcome.Done) });
         var router = new MemberChangeRouter(cluster.Followers.First().Raft, administration: null!);

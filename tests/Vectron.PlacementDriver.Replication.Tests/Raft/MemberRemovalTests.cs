@@ -9,7 +9,7 @@ public sealed class MemberRemovalTests
     [Fact]
     public async Task RemoveMember_OfAFollower_IsNoticedByThatFollower()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.PutKeysAsync(3);
         await cluster.WaitUntilInSyncAsync();
         var removed = cluster.Followers.First();

@@ -93,7 +93,7 @@ public sealed class MembershipTests
     [Fact]
     public async Task ProveLeadership_OnEachNode_ReturnsAnIndexOnlyOnTheLeader()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.PutKeysAsync(3);
 
         var readIndex = await cluster.Leader.Raft.ProveLeadershipAsync(witness: default, CancellationToken.None);
@@ -150,7 +150,7 @@ public sealed class MembershipTests
     [Fact]
     public async Task ProveLeadership_WhenAFollowerConfirmedTheCurrentTerm_ContactsNoOtherMember()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var leader = cluster.Leader.Raft;
         var follower = cluster.Followers.First();
         foreach (var node in cluster.Followers)
@@ -199,7 +199,7 @@ public sealed class MembershipTests
     [Fact]
     public async Task Call_ToAStoppedMember_ThrowsTheExceptionsThatDotNextExpects()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var stopped = cluster.Followers.First();
         var leader = cluster.Leader;
         await stopped.StopAsync();

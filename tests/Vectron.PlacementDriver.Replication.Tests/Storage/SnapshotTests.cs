@@ -148,7 +148,8 @@ public sealed class SnapshotTests
     [Fact]
     public async Task LaggingFollower_AfterCompaction_CatchesUpFromASnapshot()
     {
-        await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 50 });
+        await using var cluster = await TestCluster.StartAsync(
+            3, options => options with { SnapshotInterval = 50, Timings = TestCluster.SteadyTimings });
         var lagging = cluster.Followers.First();
         await lagging.StopAsync();
         await cluster.PutKeysAsync(300);

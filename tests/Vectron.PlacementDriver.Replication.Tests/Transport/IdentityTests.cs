@@ -79,7 +79,7 @@ public sealed class IdentityTests
     [Fact]
     public async Task ReadIndexAndPropose_WithoutHandlers_AreUnavailable()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var (receiver, sender) = (cluster.Nodes[0], cluster.Nodes[1]);
 
         var read = () => receiver.CreatePeerClient().ReadIndexAsync(new ReadIndexRequest(), receiver.CreateHeadersFrom(sender)).ResponseAsync;

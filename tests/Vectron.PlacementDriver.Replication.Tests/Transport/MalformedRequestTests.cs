@@ -96,7 +96,7 @@ public sealed class MalformedRequestTests
     [Fact]
     public async Task Vote_Malformed_NamesTheField()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var (receiver, sender) = (cluster.Nodes[0], cluster.Nodes[1]);
         var term = receiver.Raft.Term;
 

@@ -13,7 +13,7 @@ public sealed class StaleAddressTests
     [Fact]
     public async Task Calls_ThatReachedTheWrongNode_SucceedOnceTheNameIsRight()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartSteadyAsync(3);
         var (caller, wanted, wrong) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
         var resolvedPort = wrong.Options.Address.Port;
         using var channel = PeerConnection.Open(wanted.Options.NodeId, wanted.Options.Address, TestCluster.Timings, configureTls: null, async (_, cancellationToken) =>
