@@ -183,17 +183,19 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
         // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
         await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
-
-        // Once this state is hashed, a test's damage is noticed only after the next write, and cannot interrupt it.
-        await TestWait.UntilAsync(() => nodes.Any(node =>
-            node.Log.HasLineContaining("Debug 2403 ", $"entry {node.Host.Current.AppliedIndex} ", "equal on 3")));
+        await WaitUntilHashedAsync();
     }
 
     private async Task RaiseToFeatureLevel2Async()
     {
         _ = await ProposeAsync(new RaiseFeatureLevel(2));
         await WaitUntilInSyncAsync();
+        await WaitUntilHashedAsync();
     }
+
+    // Once this state is hashed, a test's damage is noticed only after the next write, and cannot interrupt it.
+    private Task WaitUntilHashedAsync() => TestWait.UntilAsync(() => nodes.Any(node =>
+        node.Log.HasLineContaining("Debug 2403 ", $"entry {node.Host.Current.AppliedIndex} ", "equal on 3")));
 
     private async Task<CommittedCommand> ProposeAsync(Command command)
     {
