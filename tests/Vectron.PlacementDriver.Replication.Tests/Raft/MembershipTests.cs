@@ -153,13 +153,17 @@ public sealed class MembershipTests
         await using var cluster = await TestCluster.StartSteadyAsync(3);
         var leader = cluster.Leader.Raft;
         var follower = cluster.Followers.First();
+
+        // The calls are held, not dropped, because a failed heartbeat would end the leadership.
+        var calls = new Stall();
         foreach (var node in cluster.Followers)
         {
-            node.Faults.ShouldDropAllCalls = true;
+            node.Faults.BeforeCall = _ => calls.WaitAsync();
         }
 
         var readIndex = await leader.ProveLeadershipAsync(
             new TermWitness(follower.Options.NodeId, leader.LeadershipTerm), CancellationToken.None);
+        calls.Release();
 
         readIndex.Should().Be(leader.CommitIndex);
     }
