@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Reads;
 
@@ -20,7 +21,10 @@ public sealed class RemovedNodeTests
             var removed = nodes.First(node => node != leader);
             using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
-            var change = await leader.Host.Members.RemoveAsync(removed.NodeId, dryRun: false, timeout.Token);
+            // The leader refuses if the other follower takes more than a second to report that it serves.
+            var change = await Eventually.ResultAsync(
+                () => leader.Host.Members.RemoveAsync(removed.NodeId, dryRun: false, timeout.Token),
+                result => result.Outcome != MemberChangeOutcome.Refused);
             change.Outcome.Should().Be(MemberChangeOutcome.Done, change.Message);
             await TestWait.UntilAsync(() => removed.Host.Status.WaitingFor.Contains("removed", StringComparison.Ordinal));
 
