@@ -12,7 +12,10 @@ namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 /// <summary>Runs only the second node of a three-node cluster. The test acts as its leader.</summary>
 internal sealed class StandaloneFollower : IAsyncDisposable
 {
-    private readonly TestCluster cluster = new(3);
+    // A ping that a busy machine answers late would close the test's connection.
+    private readonly TestCluster cluster = new(
+        3, options => options with { Timings = options.Timings with { KeepAlivePingInterval = TestWait.Timeout } });
+
     private readonly Guid leaderIncarnation = Guid.NewGuid();
     private long sequence;
 

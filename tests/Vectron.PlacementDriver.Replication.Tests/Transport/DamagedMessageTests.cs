@@ -64,10 +64,10 @@ public sealed class DamagedMessageTests
     public async Task OtherMessages_FailTheirCalls()
     {
         // The node calls itself, so that there are no other calls.
-        await using var cluster = await TestCluster.StartAsync(1);
+        await using var cluster = await TestCluster.StartSteadyAsync(1);
         var node = cluster.Leader;
         var self = node.Raft.Local.Identity;
-        using var peer = new PeerChannel(self, node.Raft.Local, TestCluster.Timings, TimeProvider.System);
+        using var peer = new PeerChannel(self, node.Raft.Local, TestCluster.SteadyTimings, TimeProvider.System);
         var (timeout, token) = (TestWait.Timeout, CancellationToken.None);
         node.Raft.PeerHandlers.ReadIndex = (_, _) => Task.FromResult(new ReadIndexResponse());
         node.Raft.PeerHandlers.CompareState = (_, _) => Task.FromResult(new CompareStateResponse());

@@ -119,7 +119,8 @@ public sealed class PeerConnectionTests
         await using var follower = await StandaloneFollower.StartAsync();
         await using var leaderCluster = await TestCluster.StartAsync(1);
         var identity = follower.Node.Raft.Local.Identity;
-        using var channel = new PeerChannel(identity, leaderCluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
+        using var channel = new PeerChannel(
+            identity, leaderCluster.Leader.Raft.Local, TestCluster.SteadyTimings, TimeProvider.System);
         var sender = new AppendSender(identity, channel, new TracedEntries(), () => 1);
         var bytes = Encoding.UTF8.GetBytes("key=value");
 

@@ -163,7 +163,11 @@ public sealed class SnapshotTransferTests
     {
         await using var follower = await StandaloneFollower.StartAsync(node => node.Options = node.Options with { MaxSnapshotBytes = long.MaxValue });
         await using var leaderCluster = await TestCluster.StartAsync(1);
-        using var channel = new PeerChannel(follower.Node.Raft.Local.Identity, leaderCluster.Leader.Raft.Local, TestCluster.Timings, TimeProvider.System);
+        using var channel = new PeerChannel(
+            follower.Node.Raft.Local.Identity,
+            leaderCluster.Leader.Raft.Local,
+            TestCluster.SteadyTimings,
+            TimeProvider.System);
         using var content = new MemoryStream(new byte[20 * PeerChannel.ChunkSize]);
 
         var install = () => channel.InstallSnapshotAsync(follower.CreateSnapshotHeader(1, 5, 1, 1L << 50), content, CancellationToken.None);
