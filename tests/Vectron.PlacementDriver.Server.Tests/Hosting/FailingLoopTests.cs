@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -42,7 +43,7 @@ public sealed class FailingLoopTests
                 BackupDirectory = "unused",
                 StaleRoutes = TimeSpan.FromMinutes(1),
             },
-            services => CaptureLogs(services));
+            services => CaptureLogs(services).PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
 
         // Five loops have a periodic timer. StaleReads and WorkerHealthMonitor read at once, BackupSchedule at a tick.
         await Eventually.TrueAsync(() => time.FailingTimerCount == 5);
@@ -77,6 +78,10 @@ public sealed class FailingLoopTests
         await run.Should().ThrowAsync<InvalidOperationException>().WithMessage("TestLoop failed before*");
         server.Services.GetRequiredService<CallGate>().IsClosed.Should().BeTrue();
     }
+
+    // The periodic health check reads too, and would be counted in place of a loop that has not read yet.
+    private static void DisablePeriodicChecks(HealthCheckPublisherOptions options) =>
+        (options.Delay, options.Period) = (TimeSpan.FromDays(1), TimeSpan.FromDays(1));
 
     // Also keeps the injected failures off the console.
     private IServiceCollection CaptureLogs(IServiceCollection services) => services
