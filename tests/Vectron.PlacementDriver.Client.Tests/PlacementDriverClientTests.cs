@@ -179,11 +179,9 @@ public sealed class PlacementDriverClientTests
     {
         await using var hangingNode = await FakeDriverNode.StartAsync(HangAsync);
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [hangingNode.Address, healthyNode.Address],
-            AttemptTimeout = TimeSpan.FromMilliseconds(200),
-        });
+        var options = PatientClient.CreateOptions(hangingNode.Address, healthyNode.Address);
+        await using var client = new PlacementDriverClient(
+            options with { AttemptTimeout = TimeSpan.FromMilliseconds(200) });
 
         var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -274,11 +272,8 @@ public sealed class PlacementDriverClientTests
             await Task.Delay(TimeSpan.FromSeconds(1), context.CancellationToken);
             return new ListCollectionsResponse();
         });
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [node.Address],
-            AttemptTimeout = TimeSpan.FromMilliseconds(100),
-        });
+        await using var client = new PlacementDriverClient(
+            PatientClient.CreateOptions(node.Address) with { AttemptTimeout = TimeSpan.FromMilliseconds(100) });
 
         var result = await client.ListCollectionsAsync(
             new ListCollectionsRequest(), new PlacementCallOptions { AttemptTimeout = TimeSpan.FromSeconds(30), Timeout = TimeSpan.FromSeconds(30) });

@@ -71,8 +71,7 @@ public sealed class RefusedWatchTests
     {
         var clock = new ObservingClock();
         await using var node = await StartNodeAsync();
-        var options = new PlacementDriverClientOptions { Addresses = [node.Address] };
-        await using var client = new PlacementDriverClient(options, clock);
+        await using var client = new PlacementDriverClient(PatientClient.CreateOptions(node.Address), clock);
         await using var cache = new RouteCache(client);
         var observed = new ConcurrentQueue<TimeSpan?>();
         clock.OnReading = () => observed.Enqueue(cache.Staleness);

@@ -57,6 +57,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Addresses = [server.Server.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromMinutes(1),
             Security = new ClientSecurity { CaFile = otherAuthority.CertificatePath },
         });
 
@@ -76,6 +77,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Addresses = [plainTextServer.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromMinutes(1),
             Security = new ClientSecurity { CaFile = server.Authority.CertificatePath },
         });
 
@@ -94,6 +96,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Addresses = [server.Server.Grpc.Authority],
             CallTimeout = TimeSpan.FromMinutes(5),
             AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromMinutes(1),
         });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -110,6 +113,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
         {
             Addresses = [server.Server.Grpc.Authority],
             AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromMinutes(1),
         });
         await using var watch = client.WatchAsync(new()).GetAsyncEnumerator();
 
@@ -157,6 +161,9 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     private PlacementDriverClient CreateClient(ClientSecurity security) => new(new PlacementDriverClientOptions
     {
         Addresses = [server.Server.Grpc.Authority],
+        CallTimeout = TimeSpan.FromMinutes(5),
+        AttemptTimeout = TimeSpan.FromMinutes(1),
+        ConnectTimeout = TimeSpan.FromMinutes(1),
         Security = security,
     });
 }
