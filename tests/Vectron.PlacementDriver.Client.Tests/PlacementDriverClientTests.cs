@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;
@@ -207,13 +209,21 @@ public sealed class PlacementDriverClientTests
     [Fact]
     public async Task Call_TheOnlyNodeHangs_ThrowsDeadlineExceeded()
     {
-        await using var node = await FakeDriverNode.StartAsync(HangAsync);
-        await using var client = PatientClient.Create(node.Address);
+        var requestArrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var node = await FakeDriverNode.StartAsync((request, context) =>
+        {
+            requestArrived.TrySetResult();
+            return HangAsync(request, context);
+        });
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var client = new PlacementDriverClient(PatientClient.CreateOptions(node.Address), time);
+        var timeout = Eventually.Limit / 2;
 
-        var call = () => client.CreateCollectionAsync(
-            CreateRequest, new PlacementCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
+        var call = client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { Timeout = timeout });
+        await requestArrived.Task.WaitAsync(Eventually.Limit);
+        time.Advance(timeout);
 
-        var failure = (await call.Should().ThrowAsync<PlacementDriverException>()).Which;
+        var failure = await Assert.ThrowsAsync<PlacementDriverException>(() => call.WaitAsync(Eventually.Limit));
         failure.StatusCode.Should().Be(StatusCode.DeadlineExceeded);
         failure.MayHaveHappened.Should().BeTrue();
     }
