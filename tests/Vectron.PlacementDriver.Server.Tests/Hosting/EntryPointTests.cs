@@ -1,6 +1,5 @@
-using System.Net;
-using System.Net.Sockets;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
@@ -71,10 +70,7 @@ public sealed class EntryPointTests
     [Fact]
     public async Task HealthCheck_WithNoServerListening_Fails()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        listener.Stop();
+        var port = FreePorts.Take();
 
         var (exitCode, _, error) = await RunAsync("healthcheck", $"-http-addr=127.0.0.1:{port}");
 

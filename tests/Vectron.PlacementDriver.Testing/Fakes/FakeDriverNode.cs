@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
@@ -51,12 +50,7 @@ public sealed class FakeDriverNode : IAsyncDisposable
         StartAsync((_, _) => throw new RpcException(new Status(status, detail)));
 
     /// <summary>Returns a loopback address that nothing listens on.</summary>
-    public static string GetUnusedAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
-    }
+    public static string GetUnusedAddress() => $"127.0.0.1:{FreePorts.Take()}";
 
     public async ValueTask DisposeAsync() => await app.DisposeAsync();
 }
