@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 
@@ -15,7 +16,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
     [Fact]
     public async Task Members_AsJson_ShowsAddressRoleAndDiskSizeOfEachNode()
     {
-        var run = await cluster.RunAsync("members", "-o", "json");
+        var run = await RunAsync("members", "-o", "json");
 
         using var json = JsonDocument.Parse(run.Output);
         var nodes = json.RootElement.GetProperty("nodes").EnumerateArray().ToList();
@@ -29,7 +30,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
     [Fact]
     public async Task Members_AsTable_HasOneRowPerNode()
     {
-        var run = await cluster.RunAsync("members");
+        var run = await RunAsync("members");
 
         // Any node may win the election, so give all nodes the same role before the comparison.
         run = run with { Output = run.Output.Replace("follower", "leader  ", StringComparison.Ordinal) };
@@ -39,7 +40,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
     [Fact]
     public async Task Verify_OfAHealthyCluster_FindsNoProblemOnAnyNode()
     {
-        var run = await cluster.RunAsync("verify", "-o", "json");
+        var run = await RunAsync("verify", "-o", "json");
 
         run.ExitCode.Should().Be(0, run.ToString());
         using var json = JsonDocument.Parse(run.Output);
@@ -47,7 +48,7 @@ public sealed class OverviewTests(ClusterFixture cluster)
         json.RootElement.GetProperty("nodes").EnumerateArray().Select(node => node.GetInt32()).Should().Equal(1, 2, 3);
         json.RootElement.GetProperty("shards").GetInt32().Should().BeGreaterThan(0);
         json.RootElement.GetProperty("findings").GetArrayLength().Should().Be(0);
-        (await cluster.RunAsync("verify")).Output.Should().Contain("nodes 1, 2, 3 compared").And.EndWith("sound\n");
+        (await RunAsync("verify")).Output.Should().Contain("nodes 1, 2, 3 compared").And.EndWith("sound\n");
     }
 
     [Fact]
@@ -82,5 +83,10 @@ public sealed class OverviewTests(ClusterFixture cluster)
     public async Task Doctor_OfATestCluster_ReportsNoError() => await AssertMatchesGoldenFileAsync("doctor", maskNumbers: false, "doctor");
 
     private async Task AssertMatchesGoldenFileAsync(string goldenFileName, bool maskNumbers, params string[] arguments) =>
-        GoldenOutput.ShouldEqual(goldenFileName, await cluster.RunAsync(arguments), cluster, maskNumbers);
+        GoldenOutput.ShouldEqual(goldenFileName, await RunAsync(arguments), cluster, maskNumbers);
+
+    // A node gives the others one second to describe themselves, which a busy machine may miss.
+    private Task<CliRun> RunAsync(params string[] arguments) => Eventually.ResultAsync(
+        () => cluster.RunAsync([.. arguments, "--timeout", "50s"]),
+        run => !run.Output.Contains("does not answer: the call timed out", StringComparison.Ordinal));
 }

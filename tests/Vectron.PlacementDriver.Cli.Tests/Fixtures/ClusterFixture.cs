@@ -29,9 +29,10 @@ public sealed class ClusterFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        // With the default election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.
+        // With short election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.
         cluster = await ProcessCluster.StartLightweightAsync(
-            3, "-unhealthy-after", "1h", "-shards-per-collection", "4", "-election-timeout-min", "2s", "-election-timeout-max", "3s");
+            3, "-unhealthy-after", "1h", "-shards-per-collection", "4",
+            "-election-timeout-min", "30s", "-election-timeout-max", "40s");
         for (var i = 1; i <= WorkerCount; i++)
         {
             await Nodes[0].Client.RegisterWorkerAsync(new RegisterWorkerRequest
