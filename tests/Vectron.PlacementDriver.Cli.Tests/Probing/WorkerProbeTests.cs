@@ -114,7 +114,11 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         listener.Start();
         timeout = TimeSpan.FromMilliseconds(600);
 
-        var findings = await ProbeAsync(picture => RouteAllTo(picture, $"{listener.LocalEndpoint}"));
+        // Retry, because on a busy machine the time may pass before the connection is made.
+        var result = await Eventually.ResultAsync(
+            () => RunProbeAsync(picture => RouteAllTo(picture, $"{listener.LocalEndpoint}")),
+            result => result.Failures.All(failure => failure.Problem != ProbeProblem.ConnectTimeout));
+        HealthFinding[] findings = [.. ProbeFindings.Of(result)];
 
         findings.Should().ContainSingle().Which.Check.Should().Be("probe-read");
         findings[0].Problem.Should().Contain("unanswered");

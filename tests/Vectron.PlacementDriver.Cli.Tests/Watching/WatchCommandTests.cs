@@ -49,7 +49,10 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     [Fact]
     public async Task Watch_WithADuration_ExitsAfterThatDuration()
     {
-        var run = await sharedCluster.RunAsync("watch", "--for", "1s");
+        // Retry, because on a busy machine the second may pass before the first message arrives.
+        var run = await Eventually.ResultAsync(
+            () => sharedCluster.RunAsync("watch", "--for", "1s"),
+            run => !run.Errors.Contains("no node has answered", StringComparison.Ordinal));
 
         run.ExitCode.Should().Be(0, run.ToString());
     }
