@@ -182,7 +182,8 @@ public sealed class StateComparisonTests : IAsyncLifetime
         await WaitUntilInSyncAsync();
 
         // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
-        await TestWait.UntilAsync(() => nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
+        await TestWait.UntilAsync(() =>
+            nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
         await WaitUntilHashedAsync();
     }
 
