@@ -23,6 +23,10 @@ internal sealed class FaultInterceptor : Interceptor
     /// <summary>Calls from the node with this id are dropped; 0 for none.</summary>
     public ulong BlockedCallerId { get; set; }
 
+    /// <summary>Drops pre-vote requests to this node, so that it helps no other node to become the leader.</summary>
+    public void DropPreVotes() => BeforeCall = method =>
+        method == "PreVote" ? Task.FromException(new IOException("dropped by the test")) : Task.CompletedTask;
+
     /// <summary>Changes the next message of a type that this node receives or answers with.</summary>
     public void DamageNext<T>(Action<T> damage) => damages[typeof(T)] = message => damage((T)message);
 

@@ -64,6 +64,13 @@ internal sealed class TestCluster : IAsyncDisposable
         StartAsync(nodeCount, options => options with { Timings = SteadyTimings });
 
     /// <summary>
+    /// Gives <see cref="SteadyTimings"/> to all nodes but the third, which a test will remove. A node that misses the
+    /// commit of its removal asks about it only after its election timeout.
+    /// </summary>
+    public static ReplicationOptions SteadyExceptThird(ReplicationOptions options) =>
+        options with { Timings = options.NodeId == 3 ? Timings : SteadyTimings };
+
+    /// <summary>
     /// Waits until all running nodes agree on one leader and have the initial member list from the log.
     /// </summary>
     public async Task WaitForLeaderAsync() => await TestWait.UntilAsync(() =>

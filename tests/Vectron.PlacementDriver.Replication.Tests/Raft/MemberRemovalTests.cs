@@ -9,10 +9,14 @@ public sealed class MemberRemovalTests
     [Fact]
     public async Task RemoveMember_OfAFollower_IsNoticedByThatFollower()
     {
-        await using var cluster = await TestCluster.StartSteadyAsync(3);
+        await using var cluster = new TestCluster(3, TestCluster.SteadyExceptThird);
+        cluster.Nodes[0].Faults.DropPreVotes();
+        cluster.Nodes[1].Faults.DropPreVotes();
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
+        await cluster.WaitForLeaderAsync();
         await cluster.PutKeysAsync(3);
         await cluster.WaitUntilInSyncAsync();
-        var removed = cluster.Followers.First();
+        var removed = cluster.Nodes[2];
 
         using var timeout = new CancellationTokenSource(TestWait.Timeout);
         (await cluster.Leader.Raft.Membership.RemoveAsync(removed.Options.NodeId, timeout.Token)).Should().Be(MemberChangeOutcome.Done);

@@ -11,14 +11,18 @@ public sealed class RemovedNodeTests
     public async Task Calls_ToARemovedNode_AreRefusedWithoutWaitingForALeader()
     {
         using var folder = new TestFolder();
-        var nodes = await HostNode.StartThreeAsync(folder.Path);
+        var nodes = HostNode.CreateThree(folder.Path, TestCluster.SteadyExceptThird);
+        nodes[0].Faults.DropPreVotes();
+        nodes[1].Faults.DropPreVotes();
         try
         {
+            await Task.WhenAll(nodes.Select(node => node.StartAsync()));
+
             // A member can be removed only while enough of the others are serving.
             await TestWait.UntilAsync(() => nodes.All(node => node.Host.Status.WaitingFor.Length == 0)
                 && nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
             var leader = nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
-            var removed = nodes.First(node => node != leader);
+            var removed = nodes[2];
             using var timeout = new CancellationTokenSource(TestWait.Timeout);
 
             // The leader refuses if the other follower takes more than a second to report that it serves.
