@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -24,6 +25,25 @@ public sealed class DiskTests
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(6);
         fleet.Workers.AddedReplicaCount.Should().Be(2);
         fleet.State.GetFinding("worker-disk-full").Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public void FullDisk_WhoseMoveHasLostItsMajority_LosesAnotherReplica(int featureLevel, bool staysFull)
+    {
+        // One of the worker's eight replicas has to go.
+        var fleet = new Fleet("a a a a a a a a a", featureLevel);
+        fleet.CreateCollection().CreateCollection("more").CreateCollection("most");
+        fleet.Workers.DiskUsageProvider = (id, replicas) => id == 1 ? 1_000 + (replicas * 11_000) : 10_000;
+        fleet.Workers.RunUntil(() => fleet.Shards.Any(shard => shard.Move?.Phase == MovePhase.CatchingUp));
+        var stuck = fleet.Shards.Single(shard => shard.IsMoving);
+
+        fleet.StopWorkers([.. stuck.Replicas.Except([1UL, stuck.Move!.TargetId])]);
+        fleet.RunMinutes(10);
+
+        fleet.Cluster.Worker(1).Shards.Should().Contain(stuck.Id).And.HaveCount(staysFull ? 8 : 7);
+        (fleet.State.GetFinding("worker-disk-full") is not null).Should().Be(staysFull);
     }
 
     [Fact]

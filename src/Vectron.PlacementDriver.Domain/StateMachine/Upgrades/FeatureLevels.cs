@@ -251,6 +251,9 @@ public static class FeatureLevels
     /// <summary>Workers with hung replicas get a new shard if it would otherwise have too few replicas.</summary>
     internal const int ImpairedFallbacks = 10;
 
+    /// <summary>A move that waits for its shard's majority is not expected to free space on a full disk.</summary>
+    internal const int StuckDiskMoves = 10;
+
     /// <summary>
     /// A used disk at a known address is a sign of a lost state, and so are two unknown workers on the first day. The
     /// cluster's own retired disk is none. Old workers neither disturb new ones with their ids, nor get a high epoch.

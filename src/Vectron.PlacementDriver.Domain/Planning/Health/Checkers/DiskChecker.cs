@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
@@ -79,9 +80,10 @@ internal sealed class DiskChecker : WorkerChecker
     private static IEnumerable<Shard> TakeUntilDiskHasRoom(
         MovePlanning planning, Worker worker, IEnumerable<Shard> shards)
     {
+        var stuckCount = CountStuckMovesFrom(planning.Snapshot, worker);
         foreach (var shard in shards)
         {
-            if (!WillStayAboveHighWaterMark(planning, worker))
+            if (!WillStayAboveHighWaterMark(planning, worker, stuckCount))
             {
                 yield break;
             }
@@ -91,10 +93,26 @@ internal sealed class DiskChecker : WorkerChecker
         }
     }
 
-    // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
-    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker)
+    // These moves free no space until their shards have a majority again, which may never happen.
+    private static int CountStuckMovesFrom(PlacementSnapshot snapshot, Worker worker)
     {
-        long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker);
+        if (snapshot.FeatureLevel < FeatureLevels.StuckDiskMoves)
+        {
+            return 0;
+        }
+
+        return snapshot.MovingShards.Select(id => snapshot.Shards[id]).Count(shard =>
+            shard.Move is { } move
+            && move.SourceId == worker.Id
+            && shard.IsHost(worker.Id)
+            && StalledMoves.IsStalled(snapshot, move)
+            && ShardTally.Of(snapshot, shard).Health is ShardHealth.NoMajority or ShardHealth.None);
+    }
+
+    // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
+    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker, int stuckCount)
+    {
+        long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker) + stuckCount;
 
         // The reported usage may still include recently removed replicas.
         long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
