@@ -77,8 +77,12 @@ internal static class RandomScenario
             WorkerKind.Specification when HasWipeWhileTwoOtherWorkersAreOffline(scenario.Steps) =>
                 scenario with { Steps = [.. scenario.Steps.Select(step => step.Do == StepKind.Wipe ? step with { Do = StepKind.Restart } : step)] },
 
-            // Workers forget their index only in idle shards.
-            WorkerKind.ForgetsIndex => WithoutWritesDuringFaults(scenario),
+            // Workers forget their index only in idle shards. A leader without an index cannot fill a wiped worker,
+            // and without disk ids the wipe looks like a restart. See WipedWorkerTests.
+            WorkerKind.ForgetsIndex => WithoutWritesDuringFaults(scenario) with
+            {
+                ReportsDiskIds = scenario.ReportsDiskIds || scenario.Steps.Any(step => step.Do == StepKind.Wipe),
+            },
             _ => scenario,
         };
     }

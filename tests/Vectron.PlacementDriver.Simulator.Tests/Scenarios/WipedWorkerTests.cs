@@ -53,6 +53,39 @@ public sealed class WipedWorkerTests
         report.InvalidInstructions.Should().BeEmpty();
     }
 
+    /// <summary>
+    /// Another documented limitation: a wiped worker ignores the snapshot of a leader that reports index 0. Without
+    /// disk ids, its heartbeats are those of a worker that has merely restarted and forgotten its index.
+    /// </summary>
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [Trait("Category", "Long")]
+    public void Play_WipeWhileTheLeadersReportZero_MissesVectorsOnlyWithoutDiskIds(bool reportsDiskIds, bool misses)
+    {
+        var scenario = new Scenario
+        {
+            Workers = 3,
+            Vectors = RandomScenario.VectorsUpToFirstSnapshot,
+            Idle = true,
+            ForgetsIndex = true,
+            ReportsDiskIds = reportsDiskIds,
+            Steps =
+            [
+                new() { At = TimeSpan.FromSeconds(15), Do = StepKind.Restart, Workers = "all" },
+                new() { At = TimeSpan.FromMinutes(3), Do = StepKind.Wipe, Workers = "1" },
+                new() { At = TimeSpan.FromMinutes(5), Do = StepKind.Pause, Workers = "2-3" },
+            ],
+            End = new() { Within = TimeSpan.FromMinutes(5) },
+        };
+
+        var report = VirtualScenario.Play(scenario);
+
+        report.IsPermanentFailure.Should().Be(misses, "{0}", ScenarioReportFormatter.FormatDiagnostics(report));
+        report.MissedGoals.Any(goal => goal.Contains("vector", StringComparison.Ordinal)).Should().Be(misses);
+        report.InvalidInstructions.Should().BeEmpty();
+    }
+
     // Worker 3 is down from the start, so only workers 1 and 2 get the first two minutes of writes. Then worker 2 stops
     // and worker 1 is wiped. Workers 1 and 3 come back before worker 2.
     private static Scenario CreateWipeDuringOutageScenario() => new()
