@@ -36,7 +36,7 @@ internal static class OpeningReplicas
     {
         var tally = ShardTally.Of(snapshot, shard);
         var openCount = tally.LiveCount - snapshot.GetReplicas(shard).Count(Include);
-        return tally.LiveCount >= tally.Majority && openCount < tally.Majority;
+        return tally.HasLiveMajority && openCount < tally.Majority;
     }
 
     /// <summary>Says which workers are opening the shards, each of which must have an opening replica.</summary>

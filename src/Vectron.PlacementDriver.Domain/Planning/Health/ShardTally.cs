@@ -40,7 +40,7 @@ public readonly record struct ShardTally(
                 return ShardHealth.None;
             }
 
-            if (LiveCount < Majority)
+            if (!HasLiveMajority)
             {
                 return ShardHealth.NoMajority;
             }
@@ -51,6 +51,9 @@ public readonly record struct ShardTally(
 
     /// <summary>The number of live replicas that the Raft group needs in order to commit an entry.</summary>
     public int Majority => (VoterCount / 2) + 1;
+
+    /// <summary>Whether enough replicas are live to commit an entry.</summary>
+    internal bool HasLiveMajority => LiveCount >= Majority;
 
     // A pending member is a worker that a move is adding. It is not counted until the shard's leader reports it as a
     // member, because the old members alone must commit the membership change.

@@ -106,7 +106,7 @@ internal sealed class DiskChecker : WorkerChecker
             && move.SourceId == worker.Id
             && shard.IsHost(worker.Id)
             && StalledMoves.IsStalled(snapshot, move)
-            && ShardTally.Of(snapshot, shard).Health is ShardHealth.NoMajority or ShardHealth.None);
+            && !ShardTally.Of(snapshot, shard).HasLiveMajority);
     }
 
     // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.

@@ -85,7 +85,7 @@ internal sealed class LeaderChecker : ShardChecker
 
         // A missing worker does not explain why a live majority elects no leader.
         var tallies = shardIds.Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]));
-        return tallies.Any(tally => tally.LiveCount >= tally.Majority)
+        return tallies.Any(tally => tally.HasLiveMajority)
             ? "if this lasts, check that the live workers reach each other at their raft addresses"
             : "";
     }

@@ -12,8 +12,7 @@ internal sealed class MajorityChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Health is ShardHealth.NoMajority or ShardHealth.None;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLiveMajority;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.LiveCount == 0 ? "no live replica" : "no live majority";
