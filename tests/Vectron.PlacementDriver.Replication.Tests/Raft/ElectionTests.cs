@@ -146,8 +146,7 @@ public sealed class ElectionTests
         // The first node stands at once in a new cluster, so the others must not answer it.
         foreach (var node in cluster.Nodes.Skip(1))
         {
-            node.Faults.BeforeCall = method =>
-                method == "PreVote" ? Task.FromException(new IOException("dropped by the test")) : Task.CompletedTask;
+            node.Faults.DropPreVotes();
         }
 
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));

@@ -52,14 +52,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     public async Task Call_ToADriverWithAnUntrustedCertificate_FailsWithoutRetrying()
     {
         await using var otherAuthority = TestAuthority.Create();
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [server.Server.Grpc.Authority],
-            CallTimeout = TimeSpan.FromMinutes(5),
-            AttemptTimeout = TimeSpan.FromMinutes(1),
-            ConnectTimeout = TimeSpan.FromMinutes(1),
-            Security = new ClientSecurity { CaFile = otherAuthority.CertificatePath },
-        });
+        await using var client = CreateClient(new ClientSecurity { CaFile = otherAuthority.CertificatePath });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -72,14 +65,8 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     public async Task Call_WithTlsToAPlainTextDriver_ReportsTheMismatchWithoutRetrying()
     {
         await using var plainTextServer = await RunningServer.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [plainTextServer.Grpc.Authority],
-            CallTimeout = TimeSpan.FromMinutes(5),
-            AttemptTimeout = TimeSpan.FromMinutes(1),
-            ConnectTimeout = TimeSpan.FromMinutes(1),
-            Security = new ClientSecurity { CaFile = server.Authority.CertificatePath },
-        });
+        await using var client = CreateClient(
+            plainTextServer, new ClientSecurity { CaFile = server.Authority.CertificatePath });
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -91,13 +78,7 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     [Fact]
     public async Task Call_InPlainTextToATlsDriver_ReportsTheMismatchWithoutRetrying()
     {
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [server.Server.Grpc.Authority],
-            CallTimeout = TimeSpan.FromMinutes(5),
-            AttemptTimeout = TimeSpan.FromMinutes(1),
-            ConnectTimeout = TimeSpan.FromMinutes(1),
-        });
+        await using var client = CreateClient(security: null);
 
         var call = () => client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -158,12 +139,15 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
             Security = new ClientSecurity { CaFile = server.Authority.CertificatePath },
         })).Should().Throw<ArgumentException>().WithMessage("*'http://localhost:6001' without TLS, but Security is set*");
 
-    private PlacementDriverClient CreateClient(ClientSecurity security) => new(new PlacementDriverClientOptions
-    {
-        Addresses = [server.Server.Grpc.Authority],
-        CallTimeout = TimeSpan.FromMinutes(5),
-        AttemptTimeout = TimeSpan.FromMinutes(1),
-        ConnectTimeout = TimeSpan.FromMinutes(1),
-        Security = security,
-    });
+    private PlacementDriverClient CreateClient(ClientSecurity? security) => CreateClient(server.Server, security);
+
+    private static PlacementDriverClient CreateClient(RunningServer driver, ClientSecurity? security) => new(
+        new PlacementDriverClientOptions
+        {
+            Addresses = [driver.Grpc.Authority],
+            CallTimeout = TimeSpan.FromMinutes(5),
+            AttemptTimeout = TimeSpan.FromMinutes(1),
+            ConnectTimeout = TimeSpan.FromMinutes(1),
+            Security = security,
+        });
 }
