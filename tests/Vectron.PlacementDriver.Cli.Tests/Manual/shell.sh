@@ -62,7 +62,7 @@ await_ready() {
   for address; do await curl --silent --fail "$address/readyz"; done
 }
 
-await_newest_level() { await prints 'feature level 10' vectron-pd status; }
+await_newest_level() { await prints 'feature level 11' vectron-pd status; }
 
 # send SIGNAL NAME
 send() { kill "-$1" "$(cat "$2.pid")"; }

@@ -260,6 +260,9 @@ public static class FeatureLevels
     /// </summary>
     internal const int RefinedLostStates = 10;
 
+    /// <summary>A worker that runs this cluster's shards stays alive, even if it also runs a lost state's.</summary>
+    internal const int KnownWorkersStay = 11;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = IndexedSnapshots;
+    public const int Newest = KnownWorkersStay;
 }
