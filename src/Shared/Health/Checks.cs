@@ -65,6 +65,8 @@ internal static class Checks
 
     // Workers.
 
+    private static readonly CheckDefinition[] RepairEffects = [.. MissingReplicas, ShardsNeedWrite];
+
     public static readonly CheckDefinition WorkerSuspect = Add(new("worker-suspect")
     {
         IsUrgent = true,
@@ -73,12 +75,12 @@ internal static class Checks
 
     public static readonly CheckDefinition CommonCause = Add(new("common-cause")
     {
-        Explains = MissingReplicas,
+        Explains = RepairEffects,
         IsUrgent = true,
     });
 
-    public static readonly CheckDefinition WorkerDown = Add(new("worker-down") { Explains = MissingReplicas });
-    public static readonly CheckDefinition WorkerRetired = Add(new("worker-retired") { Explains = MissingReplicas });
+    public static readonly CheckDefinition WorkerDown = Add(new("worker-down") { Explains = RepairEffects });
+    public static readonly CheckDefinition WorkerRetired = Add(new("worker-retired") { Explains = RepairEffects });
     public static readonly CheckDefinition WorkerJoining = Add(new("worker-joining") { Explains = MissingReplicas });
     public static readonly CheckDefinition WorkerLater = Add(new("worker-later") { Explains = MissingReplicas });
     public static readonly CheckDefinition WorkerDisk = Add(new("worker-disk") { Explains = MissingReplicas });
