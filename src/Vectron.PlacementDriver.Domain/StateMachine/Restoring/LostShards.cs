@@ -17,11 +17,14 @@ internal readonly record struct LostShards(ulong NextId, ImmutableArray<IdRange>
 
     public static LostShards Of(PlacementSnapshot state) => new(state.NextShardId, state.SkippedShardIds);
 
+    /// <summary>The shards that the sender runs. A basic worker lists them only in its reports of leaders.</summary>
+    public static IEnumerable<ulong> ListReportedIds(RecordHeartbeat heartbeat) =>
+        heartbeat.RunningShards.Concat(heartbeat.Leaders.Select(report => report.ShardId));
+
     /// <summary>Returns a shard in the heartbeat that the cluster never created; null if there is none.</summary>
     public ulong? FindIn(RecordHeartbeat heartbeat)
     {
-        // A basic worker lists its shards only in its reports of leaders.
-        foreach (var id in heartbeat.RunningShards.Concat(heartbeat.Leaders.Select(report => report.ShardId)))
+        foreach (var id in ListReportedIds(heartbeat))
         {
             if (id >= NextId || IdRange.Contains(SkippedIds, id))
             {

@@ -53,6 +53,12 @@ internal static class LostStateEvidence
         }
 
         RecordOldWorker(draft, heartbeat);
+        if (draft.FeatureLevel >= FeatureLevels.KnownWorkersStay && MayComeFromOwnWorker(draft, heartbeat))
+        {
+            // The server still answers without a list or an epoch, so the worker keeps the lost state's shards.
+            return null;
+        }
+
         return CommandOutcome.Rejected(RejectionReason.NotFound, MessageCode.HeartbeatOfLostState.With(id, shardId));
     }
 
@@ -132,6 +138,23 @@ internal static class LostStateEvidence
 
     private static bool MayBeOwnRetiredDisk(PlacementDraft draft, string raftAddress) =>
         IsRefined(draft) && LostShards.Of(draft).HasHadShard && draft.HasRetiredWorkerAt(raftAddress);
+
+    // If the nodes have returned with an older copy, the cluster's own workers run both its shards and later ones.
+    private static bool MayComeFromOwnWorker(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var runsShardOfThisCluster = LostShards.ListReportedIds(heartbeat).Any(id => draft.FindShard(id) is not null);
+        return runsShardOfThisCluster && !IsIdUsedByAnotherProcess(draft, heartbeat.WorkerId);
+    }
+
+    // Before a late skip, both states gave out the same shard ids, so an old worker may seem to run this cluster's
+    // shards too. It must not overwrite the reports of a live worker that has the same id and runs no lost shard.
+    private static bool IsIdUsedByAnotherProcess(PlacementDraft draft, ulong workerId)
+    {
+        // The record of a search-only worker does not show whether it runs a skipped shard.
+        var worker = draft.FindWorker(workerId);
+        return worker is { IsServing: true, IsSuspect: false, IsSearchOnly: false, StrangeShardId: 0 }
+            && worker.LastHeartbeatUnixMs > draft.LostStateSigns!.LateSkipUnixMs;
+    }
 
     private static void RecordUnknownWorker(PlacementDraft draft, RecordHeartbeat heartbeat)
     {

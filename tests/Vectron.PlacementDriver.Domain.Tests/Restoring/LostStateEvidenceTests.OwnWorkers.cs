@@ -1,0 +1,166 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
+
+/// <content>What a late skip means for the cluster's own workers.</content>
+public sealed partial class LostStateEvidenceTests
+{
+    private const int Narrowed = FeatureLevels.KnownWorkersStay;
+    private const ulong OwnShard = 1;
+    private const ulong LostShard = 2;
+
+    private static readonly ulong[] KnownWorkers = [1, 2, 3];
+
+    [Theory]
+    [InlineData(Narrowed, false, true)]
+    [InlineData(Narrowed, true, true)]
+    [InlineData(Narrowed - 1, false, false)]
+    [InlineData(Narrowed - 1, true, false)]
+    public void KnownWorkers_AfterAResetToOlderData_StayInTheRoutes(int level, bool laterWorkersAreFirst, bool stay)
+    {
+        StartFirstDay(level);
+        if (!laterWorkersAreFirst)
+        {
+            Array.ForEach(KnownWorkers, id => cluster.Apply(Running(id, OwnShard, LostShard)));
+        }
+
+        SkipLate();
+        for (var round = 0; round < 10; round++)
+        {
+            PassHeartbeatInterval();
+            foreach (var heartbeat in KnownWorkers.Select(id => Running(id, OwnShard, LostShard)))
+            {
+                cluster.Apply(heartbeat).IsAccepted.Should().Be(stay);
+                LostState.ExplainRefusal(cluster.Current, heartbeat).Should().Contain($"runs shard {LostShard}");
+            }
+        }
+
+        (cluster.Current.Freeze is null).Should().Be(laterWorkersAreFirst);
+        cluster.Current.Workers.Values.Should().OnlyContain(worker => worker.IsServing == stay);
+        var route = ShardRouter.Find(cluster.Current, cluster.Current.Collections["docs"], "a");
+        (route.Worker is not null).Should().Be(stay);
+        Loss!.Severity.Should().Be(Severity.Error);
+    }
+
+    [Fact]
+    public void KnownBasicWorker_WithALostShard_IsRecordedButGetsNoList()
+    {
+        cluster = TestCluster.WithOneShard();
+        SkipLate();
+
+        cluster.SendHeartbeat(1, (OwnShard, 1), (LostShard, 1)).IsAccepted.Should().BeTrue();
+
+        cluster.Worker(1).AreAssignmentsWithheld.Should().BeTrue();
+    }
+
+    [Fact]
+    public void KnownSearchOnlyWorker_WithALostShard_StaysAlive()
+    {
+        StartFirstDay(Narrowed);
+        var heartbeat = Running(cluster.Register(4, "", WorkerCapability.SearchOnly).Id, OwnShard, LostShard);
+        SkipLate();
+
+        for (var round = 0; round < 2; round++)
+        {
+            PassHeartbeatInterval();
+            cluster.Apply(heartbeat).IsAccepted.Should().BeTrue();
+        }
+
+        LostState.ExplainRefusal(cluster.Current, heartbeat).Should().NotBeNull();
+    }
+
+    [Theory]
+    [InlineData(Narrowed)]
+    [InlineData(Narrowed - 1)]
+    public void OldWorker_WithNoShardOfThisCluster_DoesNotReviveTheOwnerOfItsId(int level)
+    {
+        StartFirstDay(level);
+        SkipLate();
+        cluster.MarkUnhealthy(1);
+        var owner = cluster.Worker(1);
+
+        cluster.Apply(Running(1, LostShard)).IsAccepted.Should().BeFalse();
+
+        cluster.Worker(1).Should().Be(owner);
+    }
+
+    [Theory]
+    [InlineData(Narrowed)]
+    [InlineData(Narrowed - 1)]
+    public void OldWorker_WhoseShardIdsCoincide_DoesNotDisturbTheLiveOwnerOfItsId(int level)
+    {
+        StartFirstDay(level);
+        SkipLate();
+        cluster.Apply(Running(1, OwnShard, LostShard));
+
+        for (var round = 0; round < 10; round++)
+        {
+            PassHeartbeatInterval();
+            cluster.Apply(Running(1, OwnShard)).IsAccepted.Should().BeTrue();
+            var owner = cluster.Worker(1);
+
+            cluster.Apply(Running(1, OwnShard, LostShard)).IsAccepted.Should().BeFalse();
+
+            cluster.Worker(1).Should().Be(owner);
+            owner.AreAssignmentsWithheld.Should().BeFalse();
+        }
+    }
+
+    [Fact]
+    public void KnownWorker_WhoseHeartbeatFromBeforeTheLostShardArrivesLate_IsNotCalledSilent()
+    {
+        StartFirstDay(Narrowed);
+        SkipLate();
+        PassHeartbeatInterval();
+        cluster.Apply(Running(1, OwnShard));
+
+        for (var round = 0; round < 10; round++)
+        {
+            PassHeartbeatInterval();
+            cluster.Worker(1).IsServing.Should().BeTrue();
+            cluster.Apply(Running(1, OwnShard, LostShard));
+        }
+
+        cluster.Worker(1).LastHeartbeatUnixMs.Should().Be(cluster.UnixMs);
+    }
+
+    private static RecordHeartbeat Running(ulong workerId, params ulong[] shardIds) =>
+        TestCluster.Heartbeat(workerId) with
+        {
+            RunningShards = [.. shardIds],
+            Leaders = [.. shardIds.Select(id => new ShardLeaderReport(id, 1))],
+        };
+
+    private void StartFirstDay(int level)
+    {
+        cluster = TestCluster.WithOneShard(featureLevel: level);
+        cluster.ReportLeaders();
+    }
+
+    private void SkipLate()
+    {
+        cluster.Apply(Running(7, LostShard));
+        cluster.Apply(Running(8, LostShard));
+        cluster.Current.LostStateSigns!.LateSkipUnixMs.Should().NotBeNull();
+    }
+
+    // Marks the workers that the leader would find overdue.
+    private void PassHeartbeatInterval()
+    {
+        cluster.UnixMs += 5 * TimeSpan.MillisecondsPerSecond;
+        if (LivenessCheck.FindSuspect(cluster.Current, cluster.UnixMs, 0) is { IsEmpty: false } suspects)
+        {
+            cluster.Apply(new MarkWorkersSuspect(suspects));
+        }
+
+        if (LivenessCheck.FindSilent(cluster.Current, cluster.UnixMs, 0) is { IsEmpty: false } silent)
+        {
+            cluster.Apply(new MarkWorkersUnhealthy(silent));
+        }
+    }
+}
