@@ -129,6 +129,42 @@ public sealed partial class LostStateEvidenceTests
         cluster.Worker(1).LastHeartbeatUnixMs.Should().Be(cluster.UnixMs);
     }
 
+    [Theory]
+    [InlineData(Narrowed)]
+    [InlineData(Narrowed - 1)]
+    public void OwnWorkers_RefusedUnderOtherAddresses_AreNoReasonToEmptyTheNodes(int level)
+    {
+        StartFirstDay(level);
+
+        Call("disk7 disk8 disk9");
+
+        Loss!.Severity.Should().Be(Severity.Error);
+        Loss.Advice.Should().Match("first compare*Raft addresses*recovery.md*before you use the collection 'docs'");
+
+        Wait(cluster.Current.Settings.UnhealthyAfterMs);
+        RegisterUsedDisk(1).Id.Should().Be(1);
+
+        Loss!.Severity.Should().Be(Severity.Warning);
+        Loss.Advice.Should().Match("if*own workers*nothing is lost*recovery.md*before you use the collection 'docs'");
+        (Loss.Problem + Loss.Advice).Should().NotContainAny("foreign vectors", "empty the nodes");
+
+        cluster.DeleteCollection("docs");
+        Loss!.Advice.Should().EndWith("Otherwise, read docs/recovery.md#a-lost-state");
+
+        Wait(TimeSpan.MillisecondsPerDay);
+        Loss.Should().BeNull();
+    }
+
+    [Fact]
+    public void RefusedDisks_AfterAnOldWorkerHasReportedAgain_KeepTheFullAdvice()
+    {
+        StartFirstDay(Narrowed);
+
+        Call("disk7 disk8 runs9");
+
+        Loss!.Problem.Should().Contain("The collection 'docs' may hold foreign vectors");
+    }
+
     private static RecordHeartbeat Running(ulong workerId, params ulong[] shardIds) =>
         TestCluster.Heartbeat(workerId) with
         {

@@ -154,7 +154,7 @@ public sealed partial class LostStateEvidenceTests
         CreateFirstShard();
         Call("runs7 runs8");
         var nextShardId = cluster.Current.NextShardId;
-        Call("runs7 disk9");
+        Call("disk9 runs7");
         cluster.Current.NextShardId.Should().Be(nextShardId);
         Wait(cluster.Current.Settings.UnhealthyAfterMs);
         cluster.CreateCollection("later").IsAccepted.Should().BeTrue();

@@ -23,6 +23,13 @@ internal sealed class LostStateChecker : ClusterChecker
         }
 
         var sign = state.LostStateSigns!.LastSign;
+
+        // The cluster's own workers leave this sign too, if they call under other Raft addresses.
+        if (state.LostStateSigns is { LastSign.Code: MessageCode.OldDiskSeen, LateSkipUnixMs: not null })
+        {
+            return DescribeRefusedDisks(state, sign, severity);
+        }
+
         var problem = MessageCode.StateSeemsLost.With(sign).ToString();
         var recovery = RestoreRule.IsUnused(state) ? LostState.Advice : AdviseUsedCluster(state);
         if (DescribeEarlyCollections(state) is not { } early)
@@ -32,7 +39,7 @@ internal sealed class LostStateChecker : ClusterChecker
 
         return new Violation(
             severity,
-            $"{problem}. {early} may hold foreign vectors, because the old shard ids were skipped too late",
+            $"{problem}. The {early} may hold foreign vectors, because the old shard ids were skipped too late",
             $"{recovery}. If you do not need the old ones, delete what was created too early, and create it again. "
                 + AdviseIfNothingIsLost(sign, Severity.Error));
     }
@@ -51,7 +58,29 @@ internal sealed class LostStateChecker : ClusterChecker
         return hasOldWorkers ? Severity.Error : Severity.Warning;
     }
 
-    // Names the collections that were created before the ids were skipped; null if there are none.
+    private static Violation DescribeRefusedDisks(PlacementSnapshot state, CodedMessage sign, Severity severity)
+    {
+        const string Guide = "docs/recovery.md#a-lost-state";
+        var early = DescribeEarlyCollections(state);
+        var readGuide = early is null ? $"read {Guide}" : $"read {Guide} before you use the {early}";
+        if (severity == Severity.Error)
+        {
+            return new Violation(
+                severity,
+                "refused workers either have new Raft addresses, or belong to a state that these nodes lack: " + sign,
+                "first compare the refused workers' Raft addresses with those in 'vectron-pd workers --wide'. "
+                    + "If these are this cluster's own workers, start them with their former addresses. "
+                    + $"Otherwise, {readGuide}");
+        }
+
+        return new Violation(
+            severity,
+            $"workers were refused within the last day, and may belong to a state that these nodes lack: {sign}",
+            "if these were this cluster's own workers under other addresses, nothing is lost, and this warning ends "
+                + $"a day after the last refusal. Otherwise, {readGuide}");
+    }
+
+    // Names the collections that were created before the ids were skipped, without an article; null if there are none.
     private static string? DescribeEarlyCollections(PlacementSnapshot state)
     {
         if (state.LostStateSigns!.LateSkipUnixMs is not { } skipUnixMs)
@@ -63,8 +92,8 @@ internal sealed class LostStateChecker : ClusterChecker
         return early.Length switch
         {
             0 => null,
-            1 => $"The collection {QuotedText.Of(early[0].Name)}",
-            _ => InvariantText.Of($"The {early.Length} collections that existed at {Wording.FormatTime(skipUnixMs)}"),
+            1 => $"collection {QuotedText.Of(early[0].Name)}",
+            _ => InvariantText.Of($"{early.Length} collections that existed at {Wording.FormatTime(skipUnixMs)}"),
         };
     }
 
