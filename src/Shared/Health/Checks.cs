@@ -185,6 +185,8 @@ internal static class Checks
     public static readonly CheckDefinition Clock = Add(new("clock"));
     public static readonly CheckDefinition Noticed = Add(new("noticed"));
     public static readonly CheckDefinition Advertised = Add(new("advertised"));
+    public static readonly CheckDefinition NodeSettings = Add(new("node-settings"));
+    public static readonly CheckDefinition BackupFolder = Add(new("backup-folder"));
     public static readonly CheckDefinition Version = Add(new("version"));
     public static readonly CheckDefinition FeatureLevel = Add(new("feature-level"));
     public static readonly CheckDefinition HealthUnknown = Add(new("health-unknown"));
