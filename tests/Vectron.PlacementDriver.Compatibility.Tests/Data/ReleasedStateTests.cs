@@ -34,7 +34,7 @@ public sealed class ReleasedStateTests
     /// <summary>The sources in which a collection was created with an idempotency key.</summary>
     public static IEnumerable<object[]> DataSourcesWithACreation => DataSources
         .Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"])
-        .Where(row => row is not ["68308c95" or "45e87240", _]);
+        .Where(row => row is not ["68308c95" or "45e87240" or "5a21e5f1", _]);
 
     public static IEnumerable<object[]> NewestSources =>
         DataSources.Where(row => row[0].Equals(Release.Newest.Commit));
