@@ -7,6 +7,7 @@ public sealed class CodeBlockTests
     {
         ["needs Docker; .ci/compose starts and upgrades this cluster"] =
         [
+            ("README.md", "docker compose --profile demo up"),
             ("getting-started.md", "docker compose --profile demo up"),
             ("upgrading.md", "docker compose build"),
         ],
