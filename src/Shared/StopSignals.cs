@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 
-namespace Vectron.PlacementDriver.Demo;
+namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Turns Ctrl-C, a termination or a closed terminal into a cancellation, so that the demo cleans up.</summary>
+/// <summary>Turns Ctrl-C, a termination or a closed terminal into a cancellation, for an orderly exit.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private static readonly PosixSignal[] Signals =
