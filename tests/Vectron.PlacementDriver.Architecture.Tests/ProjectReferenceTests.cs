@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Vectron.PlacementDriver.Testing;
 
@@ -19,6 +20,7 @@ public sealed class ProjectReferenceTests
         ["Cli"] = ["Client"],
         ["Samples"] = ["Client"],
         ["Demo"] = ["Cli", "Server", "Simulator"],
+        ["WorkerCheck"] = ["Protocol"],
     };
 
     // Packages that only certain projects may use, by name prefix.
@@ -77,6 +79,13 @@ public sealed class ProjectReferenceTests
 
         offenders.Should().BeEmpty();
     }
+
+    [Fact]
+    public void CallsThatWriteToAWorker_AreDeclaredOnlyInTheWorkerCheck() =>
+        Repository.GetFiles("protos", "*.proto").Concat(Repository.GetFiles("src", "*.proto"))
+            .Where(path => Regex.IsMatch(File.ReadAllText(path), @"\brpc (Store|BatchStore|Delete)Vector\b"))
+            .Select(Path.GetFileName)
+            .Should().Equal("worker_calls.proto");
 
     [Fact]
     public void TestProjects_ShareCodeOnlyThroughTheTestKit() =>

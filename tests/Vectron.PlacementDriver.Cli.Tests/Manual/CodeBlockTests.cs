@@ -43,6 +43,7 @@ public sealed class CodeBlockTests
             ("first-vector.md", "bin/worker"),
             ("first-vector.md", "bin/apigateway"),
             ("first-vector.md", "/v1/collections"),
+            ("worker-changes.md", "PlacementDriver.WorkerCheck"),
         ],
         ["is run by .ci/packages"] =
             [("api.md", "dotnet add"), ("api.md", "nuget.config"), ("installation.md", "dotnet tool install")],

@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Lab;
+
+/// <summary>
+/// What the lab's driver knows about one worker: its list, and what it has reported since its last start. The recipe
+/// changes the list while the driver's threads read it, so the list is replaced as a whole.
+/// </summary>
+internal sealed class DriverRecord(int id, string grpcAddress, string raftAddress)
+{
+    private readonly ConcurrentQueue<(long ArrivedAt, HeartbeatRequest Request)> heartbeats = new();
+    private volatile IReadOnlyList<string>? capabilities;
+
+    private volatile ImmutableSortedDictionary<ulong, ListedShard> shards =
+        ImmutableSortedDictionary<ulong, ListedShard>.Empty;
+
+    public int Id => id;
+
+    public string GrpcAddress => grpcAddress;
+
+    public string RaftAddress => raftAddress;
+
+    /// <summary>What the worker announced, or null if it has not registered since its last start.</summary>
+    public IReadOnlyList<string>? Capabilities => capabilities;
+
+    /// <summary>The list, in the order of the shards' ids.</summary>
+    public IReadOnlyDictionary<ulong, ListedShard> Shards => shards;
+
+    /// <summary>Adds or replaces an entry. A running worker gets it with its next heartbeat, within 5 s.</summary>
+    public void List(ListedShard shard) => shards = shards.SetItem(shard.Id, shard);
+
+    public void ClearList() => shards = shards.Clear();
+
+    public string FormatList() => new JsonArray([.. shards.Values.Select(shard => shard.ToJson())]).ToJsonString();
+
+    public void Register(IEnumerable<string> announced) => capabilities = [.. announced];
+
+    public void AddHeartbeat(HeartbeatRequest request) => heartbeats.Enqueue((Stopwatch.GetTimestamp(), request));
+
+    /// <summary>
+    /// Returns the first heartbeat that arrived more than a delay after a timestamp, if there is one.
+    /// </summary>
+    public HeartbeatRequest? FindHeartbeat(long timestamp, TimeSpan delay) => heartbeats
+        .Where(heartbeat => Stopwatch.GetElapsedTime(timestamp, heartbeat.ArrivedAt) > delay)
+        .Select(heartbeat => heartbeat.Request)
+        .FirstOrDefault();
+
+    public void ForgetReports()
+    {
+        capabilities = null;
+        heartbeats.Clear();
+    }
+}

@@ -1,0 +1,71 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Lab;
+
+/// <summary>Plays the driver on a loopback port. It decides nothing: the recipes write the workers' lists.</summary>
+internal sealed class LabDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
+{
+    private readonly ConcurrentQueue<DriverRecord> records = new();
+    private readonly WebApplication app;
+
+    private LabDriver()
+    {
+        // An empty builder reads no variables and no files of settings.
+        var options = new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory };
+        var builder = WebApplication.CreateEmptyBuilder(options);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(
+            kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.Protocols = HttpProtocols.Http2));
+        builder.Services.AddSingleton(this).AddGrpc();
+        app = builder.Build();
+        app.Use(next => context => CallDeadline.InvokeAsync(context, next));
+        app.MapGrpcService<LabDriver>();
+    }
+
+    /// <summary>The listening address, as host:port.</summary>
+    public string Address => new Uri(app.Urls.Single()).Authority;
+
+    public static async Task<LabDriver> StartAsync(CancellationToken cancellationToken)
+    {
+        var driver = new LabDriver();
+        await driver.app.StartAsync(cancellationToken);
+        return driver;
+    }
+
+    public void Add(DriverRecord record) => records.Enqueue(record);
+
+    // A starting worker makes one of the next two calls, and ignores the answer.
+    public override Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context) =>
+        Task.FromResult(new ListWorkersResponse());
+
+    public override Task<GetLeaderResponse> GetLeader(GetLeaderRequest request, ServerCallContext context) =>
+        Task.FromResult(new GetLeaderResponse());
+
+    public override Task<RegisterWorkerResponse> RegisterWorker(
+        RegisterWorkerRequest request, ServerCallContext context)
+    {
+        var record = Find(record => record.RaftAddress == request.RaftAddress);
+        record.Register(request.Capabilities);
+        return Task.FromResult(new RegisterWorkerResponse { Success = true, WorkerId = $"{record.Id}" });
+    }
+
+    public override Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
+    {
+        var record = Find(record => $"{record.Id}" == request.WorkerId);
+        record.AddHeartbeat(request);
+        return Task.FromResult(
+            new HeartbeatResponse { Ok = true, AssignmentsEpoch = 1, Message = record.FormatList() });
+    }
+
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    private DriverRecord Find(Func<DriverRecord, bool> matches) => records.FirstOrDefault(matches)
+        ?? throw new RpcException(new Status(StatusCode.NotFound, "vectron-worker-check did not start this worker"));
+}

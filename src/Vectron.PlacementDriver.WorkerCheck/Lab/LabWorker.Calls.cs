@@ -1,0 +1,138 @@
+using System.Diagnostics;
+using Grpc.Core;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Lab;
+
+// The calls to the worker. Each has a deadline, because the worker refuses a read without one.
+internal sealed partial class LabWorker
+{
+    private const ulong Epoch = ListedShard.Epoch;
+
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
+
+    // A crash breaks the connection a moment before the exit can be seen.
+    private static readonly TimeSpan ExitDelay = TimeSpan.FromSeconds(1);
+
+    // While a shard is expected to be unavailable, a failed call does not wait for an exit.
+    private volatile bool isAwaitingShard;
+
+    private WorkerService.WorkerServiceClient Client =>
+        new(channel ?? throw new InvalidOperationException($"worker {Id} is stopped"));
+
+    public Task WriteAsync(ulong shard, Point point) => WriteAsync("a write", shard, options =>
+        Client.StoreVectorAsync(new StoreRequest { ShardId = shard, ShardEpoch = Epoch, Vector = point }, options));
+
+    /// <summary>Writes points in one batch, which is one log entry.</summary>
+    public Task WriteAllAsync(ulong shard, IEnumerable<Point> points)
+    {
+        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = Epoch, Vectors = { points } };
+        return WriteAsync("a batch", shard, options => Client.BatchStoreVectorAsync(request, options));
+    }
+
+    public Task DeleteAsync(ulong shard, string id) => WriteAsync("a delete", shard, options =>
+        Client.DeleteVectorAsync(new IdRequest { ShardId = shard, ShardEpoch = Epoch, Id = id }, options));
+
+    /// <summary>Returns how many of the ids the shard's store holds.</summary>
+    public async Task<int> CountStoredAsync(ulong shard, IEnumerable<string> ids)
+    {
+        var count = 0;
+        foreach (var id in ids)
+        {
+            count += await GetAsync(shard, id) is null ? 0 : 1;
+        }
+
+        return count;
+    }
+
+    /// <summary>
+    /// Searches linearizably. It repeats the call until it succeeds, because an election may be running.
+    /// </summary>
+    public async Task<SearchResponse> SearchAsync(ulong shard, float[] vector, int k = 100)
+    {
+        SearchResponse? hits = null;
+        await lab.WaitUntilAsync($"worker {Id} answers a search of shard {shard}", async () =>
+        {
+            (hits, _) = await CallSearchAsync(shard, vector, k, linearizable: true, SearchTimeout);
+            return hits is not null;
+        });
+        return hits!;
+    }
+
+    /// <summary>Sends one search, which the worker may refuse but must answer. Returns null for a refusal.</summary>
+    public async Task<SearchResponse?> TrySearchAsync(ulong shard, float[] vector, int k, bool linearizable)
+    {
+        var stopwatch = Stopwatch.StartNew();
+        var (hits, status) = await CallSearchAsync(shard, vector, k, linearizable, SearchTimeout);
+
+        // The worker may notice the deadline first, and report it as another error.
+        var hasFailedLate = hits is null && stopwatch.Elapsed >= SearchTimeout - ExitDelay;
+        return status.StatusCode == StatusCode.DeadlineExceeded || hasFailedLate
+            ? throw new UntestedException($"worker {Id} left a search of shard {shard} unanswered")
+            : hits;
+    }
+
+    // The call is repeated, because an election may follow a join.
+    private async Task<Point?> GetAsync(ulong shard, string id)
+    {
+        var request = new IdRequest { ShardId = shard, ShardEpoch = Epoch, Id = id };
+        GetResponse? response = null;
+        await lab.WaitUntilAsync($"worker {Id} answers a get of shard {shard}", async () =>
+        {
+            (response, var status) = await CallAsync(options => Client.GetVectorAsync(request, options), ProbeTimeout);
+            return status.StatusCode is StatusCode.OK or StatusCode.NotFound;
+        });
+        return response?.Vector;
+    }
+
+    private async Task WriteAsync(string kind, ulong shard, Func<CallOptions, AsyncUnaryCall<EmptyResponse>> start)
+    {
+        var (_, status) = await CallAsync(start, WriteTimeout);
+        if (status.StatusCode != StatusCode.OK)
+        {
+            throw new UntestedException(
+                $"{kind} in shard {shard} of worker {Id} ended with {status.StatusCode} {status.Detail}".TrimEnd());
+        }
+    }
+
+    private Task<(SearchResponse? Response, Status Status)> CallSearchAsync(
+        ulong shard, float[] vector, int k, bool linearizable, TimeSpan timeout)
+    {
+        var request = new SearchRequest
+        {
+            ShardId = shard,
+            ShardEpoch = Epoch,
+            Vector = { vector },
+            K = k,
+            Linearizable = linearizable,
+        };
+        return CallAsync(options => Client.SearchAsync(request, options), timeout);
+    }
+
+    private async Task<(T? Response, Status Status)> CallAsync<T>(
+        Func<CallOptions, AsyncUnaryCall<T>> start, TimeSpan timeout)
+        where T : class
+    {
+        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + timeout;
+        try
+        {
+            using var call = start(new CallOptions(deadline: deadline, cancellationToken: lab.Closing));
+            return (await call, Status.DefaultSuccess);
+        }
+        catch (RpcException failure)
+        {
+            lab.Closing.ThrowIfCancellationRequested();
+
+            // The library reports some broken connections as INTERNAL, with their cause attached.
+            var isBroken = failure is { StatusCode: StatusCode.Internal, Status.DebugException: not null };
+            if (failure.StatusCode == StatusCode.Unavailable || isBroken)
+            {
+                await WaitForExitAsync(isAwaitingShard ? TimeSpan.Zero : ExitDelay);
+                ThrowIfExited();
+            }
+
+            return (null, failure.Status);
+        }
+    }
+}

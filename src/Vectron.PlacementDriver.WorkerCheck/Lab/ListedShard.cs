@@ -1,0 +1,33 @@
+using System.Text.Json.Nodes;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Lab;
+
+/// <summary>An entry of a worker's list of shards.</summary>
+/// <param name="Id">The shard's id.</param>
+/// <param name="Distance">The collection's measure of distance.</param>
+/// <param name="Members">The group's members. A worker that is yet to join is not among them.</param>
+/// <param name="Bootstrap">Whether the worker founds the group.</param>
+internal sealed record ListedShard(ulong Id, string Distance, IReadOnlyList<DriverRecord> Members, bool Bootstrap)
+{
+    public const string Euclidean = "euclidean";
+    public const string Cosine = "cosine";
+    public const int Dimension = 8;
+    public const ulong Epoch = 1;
+
+    /// <summary>Returns the entry as a worker expects it in the answer to a heartbeat.</summary>
+    public JsonNode ToJson() => new JsonObject
+    {
+        ["shard_info"] = new JsonObject
+        {
+            ["shard_id"] = Id,
+            ["collection"] = $"c{Id}",
+            ["replicas"] = new JsonArray([.. Members.Select(member => JsonValue.Create(member.Id))]),
+            ["epoch"] = Epoch,
+            ["dimension"] = Dimension,
+            ["distance"] = Distance,
+        },
+        ["initial_members"] = new JsonObject(
+            Members.Select(member => KeyValuePair.Create($"{member.Id}", (JsonNode?)member.RaftAddress))),
+        ["bootstrap"] = Bootstrap,
+    };
+}

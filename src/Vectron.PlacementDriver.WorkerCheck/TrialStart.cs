@@ -1,0 +1,59 @@
+using Vectron.PlacementDriver.WorkerCheck.Lab;
+
+namespace Vectron.PlacementDriver.WorkerCheck;
+
+/// <summary>
+/// Starts the program once, so that one which is no worker gets one message instead of many timeouts.
+/// </summary>
+internal static class TrialStart
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
+
+    /// <summary>Returns the capabilities that the program announces.</summary>
+    /// <exception cref="UnusableProgramException">The program does not behave like a worker.</exception>
+    public static async Task<IReadOnlyList<string>> RunAsync(string program, KeptLogs logs, CancellationToken stop)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            await using var lab = await WorkerLab.OpenAsync(program, stop);
+            var worker = lab.AddWorker();
+            var problem = await FindProblemAsync(worker);
+            await lab.StopWorkersAsync();
+            stop.ThrowIfCancellationRequested();
+            if (problem is null)
+            {
+                return worker.Record.Capabilities!;
+            }
+
+            if (attempt < WorkerLab.MaxAttempts && lab.HasLostPort())
+            {
+                continue;
+            }
+
+            // The message quotes one line of the log.
+            if (File.ReadLines(worker.Home.LogPath).Skip(1).Any())
+            {
+                logs.Keep(lab, "trial");
+            }
+
+            throw new UnusableProgramException($"{program} {problem}{worker.Home.QuoteLog()}");
+        }
+    }
+
+    private static async Task<string?> FindProblemAsync(LabWorker worker)
+    {
+        try
+        {
+            await worker.StartAsync(limit: Limit);
+        }
+        catch (Exception e) when (e is UntestedException or WorkerCrashException)
+        {
+            return worker.Process.ExitCode is { } code
+                ? $"exited with {code} instead of running as a worker"
+                : $"did not register as a worker within {Limit.TotalSeconds} s";
+        }
+
+        // The recipes would measure and signal the wrapper instead of the worker.
+        return worker.Process.HasChild() ? "starts the worker as a child process, but a wrapper must use exec" : null;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.WorkerCheck.Lab;
+using Vectron.PlacementDriver.WorkerCheck.Recipes;
+using Vectron.PlacementDriver.WorkerCheck.Verdicts;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Tests;
+
+/// <summary>The recipes cover the manual's changes, and keep the inputs with which they were tried.</summary>
+public sealed class CatalogueTests
+{
+    [Fact]
+    public void Changes_AreThoseOfTheManual_InTheSameSections()
+    {
+        var page = File.ReadAllText(Path.Combine(Repository.Root, RecommendedChange.Page));
+        var listed = page.Split("\n### ").SelectMany(section => Regex
+            .Matches(section, @"^\| (\d+) \| `", RegexOptions.Multiline)
+            .Select(row => $"{row.Groups[1]} {section.Split('\n')[0].ToLowerInvariant().Replace(' ', '-')}"));
+
+        RecommendedChange.All.Select(change => $"{change.Number} {change.Section}").Should().BeEquivalentTo(listed);
+    }
+
+    [Fact]
+    public void EveryChange_HasARecipe() =>
+        Recipe.CreateAll().SelectMany(recipe => recipe.Changes).Distinct().Order()
+            .Should().Equal(RecommendedChange.All.Select(change => change.Number));
+
+    // The C++ standard requires this value of std::minstd_rand ([rand.predef]).
+    [Fact]
+    public void RandomPoints_AreThoseOfMinstd()
+    {
+        var random = new RandomPoints();
+
+        var numbers = Enumerable.Range(0, 10_000).Select(_ => random.Next()).ToArray();
+
+        numbers[^1].Should().Be(399_268_537.0 / int.MaxValue);
+    }
+
+    [Fact]
+    public void List_HasTheWorkersFormat()
+    {
+        var record = new DriverRecord(2, "grpc-2", "raft-2");
+        var leader = new DriverRecord(1, "grpc-1", "raft-1");
+        record.List(new ListedShard(4, ListedShard.Cosine, [leader, record], Bootstrap: false));
+
+        record.FormatList().Should().Be("""
+            [{"shard_info":{"shard_id":4,"collection":"c4","replicas":[1,2],"epoch":1,"dimension":8,
+            "distance":"cosine"},"initial_members":{"1":"raft-1","2":"raft-2"},"bootstrap":false}]
+            """.ReplaceLineEndings(""));
+    }
+}

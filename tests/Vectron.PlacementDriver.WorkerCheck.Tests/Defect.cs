@@ -1,0 +1,13 @@
+namespace Vectron.PlacementDriver.WorkerCheck.Tests;
+
+/// <summary>How a <see cref="StandInWorker"/> differs from a worker with all changes.</summary>
+public enum Defect
+{
+    None,
+    NeverAnnouncesData,
+    RunsCleanup,
+    FindsNothing,
+    PanicsAtNegativeK,
+    ExitsAtNegativeK,
+    HangsAtNegativeK,
+}

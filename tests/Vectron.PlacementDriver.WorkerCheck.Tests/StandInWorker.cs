@@ -1,0 +1,119 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.WorkerCheck.Lab;
+
+namespace Vectron.PlacementDriver.WorkerCheck.Tests;
+
+/// <summary>
+/// Just enough of a worker for the recipes of changes 5, 10, 12 and 14. Its flags, status codes, exit codes and log
+/// lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
+/// </summary>
+internal sealed class StandInWorker(Defect defect, string store) : WorkerService.WorkerServiceBase
+{
+    /// <summary>The file that a hanging stand-in creates in its working folder.</summary>
+    public const string HangMarker = "hanging";
+
+    private readonly List<string> ids = [];
+
+    // The first argument is the defect, and the others are the worker's flags.
+    public static async Task Main(string[] args)
+    {
+        string Flag(string name) => args[Array.IndexOf(args, name) + 1];
+        var defect = Enum.Parse<Defect>(args[0]);
+        var worker = new StandInWorker(defect, Path.Combine(Flag("-data-dir"), "shared-pebble"));
+
+        using var channel = GrpcChannel.ForAddress($"http://{Flag("-pd-addrs")}");
+        var driver = new PlacementService.PlacementServiceClient(channel);
+        await driver.ListWorkersAsync(new ListWorkersRequest());
+        await driver.RegisterWorkerAsync(new RegisterWorkerRequest
+        {
+            RaftAddress = Flag("-raft-addr"),
+            Capabilities = { worker.GetCapabilities() },
+        });
+
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(
+            IPEndPoint.Parse(Flag("-grpc-addr")), listener => listener.Protocols = HttpProtocols.Http2));
+        builder.Services.AddSingleton(worker).AddGrpc();
+        await using var app = builder.Build();
+        app.MapGrpcService<StandInWorker>();
+        using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, _ => worker.DumpGoroutines());
+        await app.StartAsync();
+        await new TaskCompletionSource().Task;
+    }
+
+    public override Task<EmptyResponse> BatchStoreVector(BatchStoreRequest request, ServerCallContext context)
+    {
+        ids.AddRange(request.Vectors.Select(point => point.Id));
+        return Task.FromResult(new EmptyResponse());
+    }
+
+    // Every recipe that lists a shard begins with a get, so the stand-in opens its store here.
+    public override Task<GetResponse> GetVector(IdRequest request, ServerCallContext context)
+    {
+        Directory.CreateDirectory(store);
+        throw new RpcException(new Status(StatusCode.NotFound, $"vector with id {request.Id} not found"));
+    }
+
+    public override async Task<SearchResponse> Search(SearchRequest request, ServerCallContext context)
+    {
+        if (request.K < 0)
+        {
+            await MishandleNegativeKAsync();
+        }
+
+        if (request.K < 1 || request.Vector.Count != ListedShard.Dimension)
+        {
+            throw new RpcException(new Status(StatusCode.Unknown, "invalid query"));
+        }
+
+        return new SearchResponse { Ids = { defect == Defect.FindsNothing ? [] : ids } };
+    }
+
+    private static void Exit(int code, string log)
+    {
+        Console.Error.WriteLine(log);
+        Environment.Exit(code);
+    }
+
+    private string[] GetCapabilities()
+    {
+        if (Environment.GetEnvironmentVariable("VECTRON_SEARCH_ONLY") == "1")
+        {
+            return ["search_only"];
+        }
+
+        var hasData = Directory.Exists(store) && defect != Defect.NeverAnnouncesData;
+        return hasData ? ["write", "full_snapshots", "has_data"] : ["write", "full_snapshots"];
+    }
+
+    private async Task MishandleNegativeKAsync()
+    {
+        switch (defect)
+        {
+            case Defect.PanicsAtNegativeK:
+                Exit(2, "panic: runtime error: makeslice: len out of range\n\ngoroutine 1 [running]:");
+                break;
+            case Defect.ExitsAtNegativeK:
+                Exit(1, "failed to serve gRPC: too many open files");
+                break;
+            case Defect.HangsAtNegativeK:
+                await File.WriteAllTextAsync(HangMarker, "");
+                await new TaskCompletionSource().Task;
+                break;
+        }
+    }
+
+    private void DumpGoroutines()
+    {
+        var cleanup = defect == Defect.RunsCleanup ? "idxhnsw.(*HNSW).StartCleanup.func1()" : "";
+        Exit(2, $"SIGQUIT: quit\nstorage.(*PebbleDB).backgroundSyncLoop()\n{cleanup}");
+    }
+}
