@@ -11,7 +11,7 @@ ARG SourceRevisionId
 # Optional: "true" makes warnings fail the build, as in CI.
 ARG TreatWarningsAsErrors
 # The lock files decide which packages are used; anything else fails the build. The simulator brings its own .NET runtime.
-RUN NativeDebugSymbols=false bash .ci/native /native \
+RUN NATIVE_PROGRAMS="Server Cli" NativeDebugSymbols=false bash .ci/native /native \
     && mv /native/server /app \
     && mv /native/cli /app/cli \
     && dotnet restore src/Vectron.PlacementDriver.Simulator --locked-mode \

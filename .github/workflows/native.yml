@@ -49,6 +49,12 @@ jobs:
         run: |
           dotnet test tests/Vectron.PlacementDriver.Cluster.Tests --filter Cluster.Tests \
             --blame-hang-timeout 30m --blame-hang-dump-type none
+      - name: Run the tests of vectron-worker-check against the native program
+        env:
+          VECTRON_BIN: ${{ github.workspace }}/artifacts/native
+        run: |
+          dotnet test tests/Vectron.PlacementDriver.WorkerCheck.Tests --filter WorkerCheck.Tests \
+            --blame-hang-timeout 30m --blame-hang-dump-type none
       - if: failure()
         run: .ci/failures artifacts/test-results
       - if: failure() || cancelled()

@@ -77,8 +77,9 @@ jobs:
           tar -xzf "$archive" -C artifacts
           artifacts/vectron-placementdriver/vectron-placementdriver -version
           artifacts/vectron-placementdriver/vectron-pd --version
+          artifacts/vectron-placementdriver/vectron-worker-check --version
           tar -czf "${archive%.tar.gz}-symbols.tar.gz" -C artifacts/native/server vectron-placementdriver.dbg \
-            -C ../cli vectron-pd.dbg
+            -C ../cli vectron-pd.dbg -C ../workercheck vectron-worker-check.dbg
       - uses: actions/upload-artifact@v6.0.0
         with:
           name: release-${{ matrix.runtime }}
