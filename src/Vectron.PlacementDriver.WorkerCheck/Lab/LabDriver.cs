@@ -13,6 +13,8 @@ namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 /// <summary>Plays the driver on a loopback port. It decides nothing: the recipes write the workers' lists.</summary>
 internal sealed class LabDriver : PlacementService.PlacementServiceBase, IAsyncDisposable
 {
+    private static readonly TimeSpan WarmUpTimeout = TimeSpan.FromSeconds(60);
+
     private readonly ConcurrentQueue<DriverRecord> records = new();
     private readonly WebApplication app;
 
@@ -35,8 +37,17 @@ internal sealed class LabDriver : PlacementService.PlacementServiceBase, IAsyncD
     public static async Task<LabDriver> StartAsync(CancellationToken cancellationToken)
     {
         var driver = new LabDriver();
-        await driver.app.StartAsync(cancellationToken);
-        return driver;
+        try
+        {
+            await driver.app.StartAsync(cancellationToken);
+            await driver.WarmUpAsync(cancellationToken);
+            return driver;
+        }
+        catch
+        {
+            await driver.DisposeAsync();
+            throw;
+        }
     }
 
     public void Add(DriverRecord record) => records.Enqueue(record);
@@ -65,6 +76,23 @@ internal sealed class LabDriver : PlacementService.PlacementServiceBase, IAsyncD
     }
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    // A worker exits if its first call takes a few seconds, which the JIT compiler can need on a busy machine.
+    private async Task WarmUpAsync(CancellationToken cancellationToken)
+    {
+        using var channel = LabChannel.Open(Address);
+        var deadline = TimeProvider.System.GetUtcNow().UtcDateTime + WarmUpTimeout;
+        try
+        {
+            await new PlacementService.PlacementServiceClient(channel)
+                .ListWorkersAsync(new ListWorkersRequest(), deadline: deadline, cancellationToken: cancellationToken);
+        }
+        catch (RpcException failure)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new IOException($"cannot reach the check's own driver at {Address}: {failure.StatusCode}", failure);
+        }
+    }
 
     private DriverRecord Find(Func<DriverRecord, bool> matches) => records.FirstOrDefault(matches)
         ?? throw new RpcException(new Status(StatusCode.NotFound, "vectron-worker-check did not start this worker"));

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 
@@ -64,11 +63,7 @@ internal sealed partial class LabWorker(
         ];
         record.ForgetReports();
         process = new LabProcess(lab.Program, flags, [.. CommonVariables, .. variables, .. extraVariables], home);
-        channel = GrpcChannel.ForAddress($"http://{record.GrpcAddress}", new GrpcChannelOptions
-        {
-            HttpHandler = new SocketsHttpHandler { ConnectCallback = Dialer.DialAsync, UseProxy = false },
-            DisposeHttpClient = true,
-        });
+        channel = LabChannel.Open(record.GrpcAddress);
         await lab.WaitUntilAsync(
             $"worker {Id} registers", () => Task.FromResult(record.Capabilities is not null), limit);
     }
