@@ -54,6 +54,23 @@ public sealed class SilentWorkerTests
         finding.Advice.Should().Match("if it runs, check its proxy*many shards*If it has stopped, start it again*");
     }
 
+    [Theory]
+    [InlineData(FleetKind.Today, "worker-down", true)]
+    [InlineData(FleetKind.Today, "common-cause", true)]
+    [InlineData(FleetKind.FullSnapshots, "worker-down", false)]
+    [InlineData(FleetKind.FullSnapshots, "common-cause", false)]
+    public void StepThatOffersDiskLost_SaysIfTheReplacementsStartEmpty(FleetKind kind, string check, bool startEmpty)
+    {
+        var fleet = new Fleet("a a b b c c", kind: kind).CreateCollection();
+
+        fleet.StopWorkers(1, 2);
+        fleet.Workers.RunFor(UntilSilentMs);
+
+        var finding = HealthReport.Of(fleet.State).Findings.First(each => each.CheckName == check);
+        string[] steps = check == "worker-down" ? [finding.NextStep, finding.GroupStep] : [finding.NextStep];
+        steps.Should().OnlyContain(step => step.Contains("disk-lost") && step.Contains("start empty") == startEmpty);
+    }
+
     [Fact]
     public void StoppedMajority_FailsWrites()
     {

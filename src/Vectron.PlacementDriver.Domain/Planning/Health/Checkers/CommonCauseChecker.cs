@@ -12,10 +12,12 @@ internal sealed class CommonCauseChecker : ClusterChecker
     public override bool DegradesCluster => true;
 
     public override IEnumerable<Violation> Check(HealthContext context) =>
-        context.SilentGroups.All.Select(group => Describe(context.Snapshot, group));
+        context.SilentGroups.All.Select(group => Describe(context, group));
 
-    private static Violation Describe(PlacementSnapshot snapshot, SilentGroups.Group group)
+    private static Violation Describe(HealthContext context, SilentGroups.Group group)
     {
+        var snapshot = context.Snapshot;
+
         // The severity is that of the workers' own findings, so this check never changes an exit code.
         var severity = group.Workers.All(worker => worker.Shards.IsEmpty) ? Severity.Warning : Severity.Error;
         var problem = group.Problem;
@@ -47,7 +49,7 @@ internal sealed class CommonCauseChecker : ClusterChecker
 
         // If all workers are silent, none is left to repair anything from.
         var mayNeedRepair = runningIds.Length < workerIds.Length && snapshot.Workers.Values.Any(each => each.Healthy);
-        var ifDiskIsGone = mayNeedRepair ? ". Only if a disk is gone, run 'vectron-pd worker disk-lost ID'" : "";
+        var ifDiskIsGone = mayNeedRepair ? $". {AdviseIfDiskIsGone(context, group)}" : "";
         return new Violation(severity, problem, advice)
         {
             WorkerIds = [.. workerIds],
@@ -56,4 +58,9 @@ internal sealed class CommonCauseChecker : ClusterChecker
             Essential = "restart none that runs",
         };
     }
+
+    private static string AdviseIfDiskIsGone(HealthContext context, SilentGroups.Group group) =>
+        context.Advice.AppendObstacle(
+            group.Workers.SelectMany(worker => worker.Shards),
+            "Only if a disk is gone, run 'vectron-pd worker disk-lost ID'");
 }

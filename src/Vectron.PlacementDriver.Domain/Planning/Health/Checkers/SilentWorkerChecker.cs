@@ -68,14 +68,14 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             $"if it runs, check {Connection} before any restart: {SilenceAdvice.RestartRisk}. "
                 + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}")
         {
-            NextStep = GetNextStep(worker, InvariantText.Of($"{worker.Id}")),
-            GroupStep = GetNextStep(worker, AnyId),
+            NextStep = GetNextStep(context, worker, InvariantText.Of($"{worker.Id}")),
+            GroupStep = GetNextStep(context, worker, AnyId),
         };
     }
 
-    private static string GetNextStep(Worker worker, string id) =>
+    private static string GetNextStep(HealthContext context, Worker worker, string id) =>
         $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}. "
-        + $"Only if its disk is gone, run 'vectron-pd worker disk-lost {id}'";
+        + context.Advice.AdviseIfDiskIsGone(worker, id);
 
     private static string AdviseIfRunning(Worker worker) => SilenceAdvice.HadManyShardsToStart(worker)
         ? "give it two minutes to start its shards, then check its proxy, but do not restart it"
