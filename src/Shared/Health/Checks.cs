@@ -208,7 +208,13 @@ internal static class Checks
     // What 'doctor --probe' finds. It comes first, because these calls have really failed.
     public static readonly CheckDefinition ProbeUnreachable = Add(new("probe-unreachable") { Precedence = 3 });
     public static readonly CheckDefinition ProbeEpoch = Add(new("probe-epoch") { Precedence = 3 });
-    public static readonly CheckDefinition ProbeRead = Add(new("probe-read") { Precedence = 3 });
+    public static readonly CheckDefinition ProbeClock = Add(new("probe-clock") { Precedence = 3 });
+
+    public static readonly CheckDefinition ProbeRead = Add(new("probe-read")
+    {
+        Explains = [WorkerHung, .. SilentWorkers],
+        Precedence = 3,
+    });
 
     /// <summary>All checks, in the order of their declaration.</summary>
     public static IReadOnlyCollection<CheckDefinition> All => ByName.Values;

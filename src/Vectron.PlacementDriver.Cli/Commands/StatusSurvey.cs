@@ -30,25 +30,22 @@ internal sealed class StatusSurvey(Session session, TimeSpan commandTimeout)
         return StatusRank.ChooseBest(await Task.WhenAll(reads));
     }
 
-    /// <summary>Returns the local status of every node that answers, in the order of the addresses.</summary>
-    public async Task<Answer[]> CollectAsync(IEnumerable<string> addresses, CancellationToken cancellationToken)
+    /// <summary>Returns the status of the node at one address.</summary>
+    /// <exception cref="PlacementDriverException">The node refused the call, or did not answer in time.</exception>
+    public async Task<GetClusterStatusResponse> AskAsync(
+        string address, Consistency consistency, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(addresses.Select(async address =>
-        {
-            var status = await TryAskAsync(address, Consistency.Local, cancellationToken);
-            return status is null ? null : new Answer(address, status);
-        }));
-        return [.. answers.OfType<Answer>()];
+        var call = new PlacementCallOptions { Consistency = consistency, Timeout = Timeout, AttemptTimeout = Timeout };
+        await using var client = session.CreateNodeClient(address);
+        return (await client.Admin.GetClusterStatusAsync(call, cancellationToken)).Value;
     }
 
     private async Task<GetClusterStatusResponse?> TryAskAsync(
         string address, Consistency consistency, CancellationToken cancellationToken)
     {
-        var call = new PlacementCallOptions { Consistency = consistency, Timeout = Timeout, AttemptTimeout = Timeout };
-        await using var client = session.CreateNodeClient(address);
         try
         {
-            return (await client.Admin.GetClusterStatusAsync(call, cancellationToken)).Value;
+            return await AskAsync(address, consistency, cancellationToken);
         }
         catch (PlacementDriverException)
         {

@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -45,7 +46,9 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
     {
         try
         {
-            return await DoctorCommand.FetchStatusWithHealthAsync(session, cancellationToken);
+            var status = await new DoctorStatusReader(session).ReadAsync(cancellationToken);
+            await GivenAddressCheck.RunAsync(session, status, cancellationToken);
+            return status;
         }
         catch (Exception failure) when (failure is PlacementDriverException or OperationCanceledException)
         {

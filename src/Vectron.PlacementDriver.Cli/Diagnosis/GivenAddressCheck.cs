@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
-/// <summary>Checks that all addresses on the command line lead to the same cluster.</summary>
+/// <summary>Compares the status with what the addresses on the command line answer.</summary>
 internal static class GivenAddressCheck
 {
     private const string Advice =
@@ -18,17 +18,21 @@ internal static class GivenAddressCheck
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
         var addresses = GlobalOptions.GetAddresses(session.ParseResult);
-        var isAlreadyReported = status.Health.NodeFindings.Any(finding => finding.Is(Checks.SecondCluster));
-        if (addresses.Length == 1 || isAlreadyReported)
+        if (addresses.Length == 1 || IsAlreadyReported(status))
         {
             return;
         }
 
         // These members have a finding of their own, and waiting for them would only delay the report.
         var unreachable = status.GetMembers().Where(IsUnreachable).Select(member => member.GrpcAddress);
-        var survey = new StatusSurvey(session, session.Timeout);
-        var answers = await survey.CollectAsync(addresses.Except(unreachable), cancellationToken);
-        if (FindDifference(answers) is not { } finding)
+        AddFinding(status, await AddressSurvey.RunAsync(session, addresses.Except(unreachable), cancellationToken));
+    }
+
+    /// <summary>Adds a finding to the status if the answers come from different clusters.</summary>
+    public static void AddFinding(GetClusterStatusResponse status, AddressSurvey survey)
+    {
+        StatusSurvey.Answer[] answers = [.. survey.Answers];
+        if (IsAlreadyReported(status) || FindDifference(answers) is not { } finding)
         {
             return;
         }
@@ -50,6 +54,39 @@ internal static class GivenAddressCheck
             status.Health.Status = ClusterVerdict.Degraded;
         }
     }
+
+    /// <summary>Says in the findings about unreachable members which of them answer at a given address.</summary>
+    public static void NameRunningNodes(GetClusterStatusResponse status, AddressSurvey survey)
+    {
+        var answers = survey.Answers.Where(answer => answer.Status.ClusterUid == status.ClusterUid).ToArray();
+
+        // A node may have started since the status was read, so the newer view must miss it too.
+        var view = answers.Select(answer => answer.Status)
+            .FirstOrDefault(each => each.AnsweringNodeId == status.AnsweringNodeId, status);
+
+        // The finding about an overloaded node already says why it answers late.
+        foreach (var member in view.GetMembers().Where(member => IsUnreachable(member) && member.Overload is null))
+        {
+            var answer = answers.FirstOrDefault(each => each.Status.AnsweringNodeId == member.NodeId);
+            var finding = status.Health.NodeFindings.FirstOrDefault(
+                each => each.Is(Checks.NodeDown) && each.NodeIds.Contains(member.NodeId));
+            if (answer is null || finding is null)
+            {
+                continue;
+            }
+
+            finding.Problem = $"{member.Describe()}: {member.Problem}. But it runs, and answers at {answer.Address}";
+            finding.Advice = AdviseOnRaftPort($"its Raft port, {member.RaftAddress}");
+            finding.Summary?.GroupStep = AdviseOnRaftPort("the Raft port named above");
+            finding.Summary?.Essential = "";
+        }
+    }
+
+    private static string AdviseOnRaftPort(string port) =>
+        $"check that the firewall lets the other nodes reach {port}, and that its -raft-addr listens there";
+
+    private static bool IsAlreadyReported(GetClusterStatusResponse status) =>
+        status.Health.NodeFindings.Any(finding => finding.Is(Checks.SecondCluster));
 
     private static bool IsUnreachable(NodeStatus member) =>
         member.CallFailure is NodeCallFailure.ConnectionRefused or NodeCallFailure.NoRoute or NodeCallFailure.TimedOut;

@@ -14,7 +14,17 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
     public bool IsUnreachable => Problem <= ProbeProblem.OtherProgram;
 
     /// <summary>Whether the time ran out, while connecting or afterwards.</summary>
-    public bool HasTimedOut => Problem is ProbeProblem.ConnectTimeout or ProbeProblem.NoAnswer;
+    public bool HasTimedOut => Problem is ProbeProblem.ConnectTimeout or ProbeProblem.Hang or ProbeProblem.NoAnswer;
+
+    /// <summary>Whether the shard has no leader or no majority, which the driver reports with the cause.</summary>
+    public bool IsKnownOutage { get; init; }
+
+    /// <summary>
+    /// Whether the failure needs a finding of its own. The driver already reports a worker that has left the routes,
+    /// but it cannot see a frozen process or a wrong clock.
+    /// </summary>
+    public bool NeedsFinding =>
+        !IsKnownOutage && (Read.IsRouted || Problem is ProbeProblem.Hang or ProbeProblem.ExpiredLease);
 
     /// <summary>Interprets the status of a read; null if it is what a working worker answers.</summary>
     /// <param name="read">The read.</param>
@@ -39,20 +49,41 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
             return new ProbeFailure(read, ProbeProblem.BrokenConnection, detail);
         }
 
-        // A search-only worker refuses every GetVector.
-        if (error.StatusCode == StatusCode.NotFound || read.Worker.SearchOnly)
+        return OfAnswer(read, error.Status);
+    }
+
+    /// <summary>Interprets the status that a server sent; null if it is what a working worker answers.</summary>
+    public static ProbeFailure? OfAnswer(ProbeRead read, Status status) => FindProblem(read, status) is { } problem
+        ? new ProbeFailure(read, problem, $"{status.StatusCode}: {status.Detail}".TrimEnd(':', ' '))
+        : null;
+
+    private static ProbeProblem? FindProblem(ProbeRead read, Status status)
+    {
+        var isFromSearchOnlyWorker = IsRefusal(status, "get not supported on search-only worker");
+        if (read.Worker.SearchOnly)
         {
-            return null;
+            return status.StatusCode switch
+            {
+                _ when isFromSearchOnlyWorker => null,
+                StatusCode.Unavailable => ProbeProblem.FailedRead,
+                _ => ProbeProblem.OtherProgram,
+            };
         }
 
-        var problem = error.StatusCode switch
+        return status.StatusCode switch
         {
+            StatusCode.OK or StatusCode.NotFound => null,
             StatusCode.Unimplemented => ProbeProblem.OtherProgram,
+            _ when isFromSearchOnlyWorker => ProbeProblem.OtherProgram,
+            _ when IsRefusal(status, "shard lease expired") => ProbeProblem.ExpiredLease,
             StatusCode.FailedPrecondition => ProbeProblem.RefusedEpoch,
             _ => ProbeProblem.FailedRead,
         };
-        return new ProbeFailure(read, problem, $"{error.StatusCode}: {error.Status.Detail}".TrimEnd(':', ' '));
     }
+
+    // A worker's refusals share one status code, so only the text tells them apart.
+    private static bool IsRefusal(Status status, string text) =>
+        status.StatusCode == StatusCode.FailedPrecondition && status.Detail.Contains(text, StringComparison.Ordinal);
 
     private static ProbeFailure OfMissingConnection(ProbeRead read, RpcException error)
     {

@@ -6,7 +6,6 @@ namespace Vectron.PlacementDriver.Cli.Probing;
 /// <summary>Describes the failures of <c>doctor --probe</c>. Workers that fail alike share a finding.</summary>
 internal static class ProbeFindings
 {
-    private const int MaxNamedWorkers = 10;
     private const int MaxListedIds = 100;
 
     private const string CheckAddress = "check that the worker announces an address that gateways can reach";
@@ -15,13 +14,10 @@ internal static class ProbeFindings
     /// <summary>Returns the findings, likely causes first.</summary>
     public static IEnumerable<HealthFinding> Of(ProbeResult result)
     {
-        var failureOfEachWorker = result.Failures
-            .GroupBy(failure => failure.Read.Worker.WorkerId)
-            .Select(own => own.MinBy(failure => failure.Problem)!)
-            .ToArray();
-        var reachedNoWorker = failureOfEachWorker.Count(failure => failure.IsUnreachable) == result.WorkerCount;
-        var groups = failureOfEachWorker
-            .GroupBy(failure => (failure.Problem, IsSilent(failure.Read.Worker)))
+        var allCauses = result.FindAllCauses();
+        var reachedNoWorker = allCauses.Count(failure => failure.IsUnreachable) == result.WorkerCount;
+        var groups = result.FindCauses()
+            .GroupBy(failure => (failure.Problem, failure.Read.IsToSilentWorker))
             .OrderBy(alike => alike.Key);
         foreach (var (position, alike) in groups.Index())
         {
@@ -30,6 +26,13 @@ internal static class ProbeFindings
             {
                 finding.Advice = "no worker was reached, so this machine may be the cause: "
                     + $"run the probe on a gateway's machine. If it fails there too, {finding.Advice}";
+            }
+
+            if (alike.Key.Problem == ProbeProblem.ExpiredLease && !result.WasLeaseAccepted)
+            {
+                finding.Problem = "this machine's clock may be behind, because no worker accepts its lease: "
+                    + finding.Problem;
+                finding.Advice = $"check this machine's clock first. If it is right, {finding.Advice}";
             }
 
             yield return finding;
@@ -57,6 +60,7 @@ internal static class ProbeFindings
     private static CheckDefinition GetCheck(ProbeFailure failure) => failure switch
     {
         { IsUnreachable: true } => Checks.ProbeUnreachable,
+        { Problem: ProbeProblem.ExpiredLease } => Checks.ProbeClock,
         { Problem: ProbeProblem.RefusedEpoch } => Checks.ProbeEpoch,
         _ => Checks.ProbeRead,
     };
@@ -73,35 +77,37 @@ internal static class ProbeFindings
             ProbeProblem.NoConnection => $"cannot be reached ({failure.Detail})",
             ProbeProblem.BrokenConnection => $"accepts a connection, which then fails ({failure.Detail})",
             ProbeProblem.OtherProgram => $"is not the program that answers there ({failure.Detail})",
+            ProbeProblem.ExpiredLease =>
+                $"refuses reads ({failure.Detail}), so its clock is over "
+                + $"{WorkerProbe.LeaseDuration.TotalSeconds} s ahead of this machine's",
+            ProbeProblem.Hang => $"may hang: it leaves a read of {shard} unanswered, while other replicas answer",
             ProbeProblem.RefusedEpoch => $"refuses epoch {route.Epoch} of {shard} ({failure.Detail})",
             ProbeProblem.NoAnswer => $"accepts a connection and leaves a read of {shard} unanswered",
             _ => $"fails a read of {shard} ({failure.Detail})",
         };
-        return IsSilent(failure.Read.Worker)
-            ? $"{problem}, and its heartbeats have stopped"
-            : $"{problem}, but is in the routes";
+        if (failure.Read.IsToSilentWorker)
+        {
+            return $"{problem}, and its heartbeats have stopped";
+        }
+
+        var saysEnough = failure.Problem is ProbeProblem.Hang or ProbeProblem.ExpiredLease;
+        return saysEnough ? problem : $"{problem}, but is in the routes";
     }
 
-    private static string NameOthers(ulong[] ids)
+    private static string NameOthers(ulong[] ids) => ids switch
     {
-        var unnamed = ids.Length > MaxNamedWorkers ? $" and {ids.Length - MaxNamedWorkers} more" : "";
-        return ids switch
-        {
-            [] => "",
-            [var id] => $". Worker {id} has the same problem",
-            _ => $". Workers {string.Join(", ", ids.Take(MaxNamedWorkers))}{unnamed} have the same problem",
-        };
-    }
+        [] => "",
+        [var id] => $". Worker {id} has the same problem",
+        _ => $". Workers {WorkerNames.List(ids)} have the same problem",
+    };
 
     private static string Advise(ProbeFailure failure)
     {
-        if (IsSilent(failure.Read.Worker))
-        {
-            return "check the worker's process, machine and network";
-        }
-
         return failure.Problem switch
         {
+            ProbeProblem.Hang => ProbeAdvice.ForHang,
+            ProbeProblem.ExpiredLease => "set the worker's clock, and keep the clocks of all machines synchronized",
+            _ when failure.Read.IsToSilentWorker => "check the worker's process, machine and network",
             ProbeProblem.UnknownHost => $"check DNS, and {CheckAddress}",
             ProbeProblem.ClosedPort or ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection =>
                 $"open or publish its gRPC port, and {CheckAddress}",
@@ -112,6 +118,4 @@ internal static class ProbeFindings
             _ => $"look at the worker's log and load, and at its Raft connections to the others. {KeepRunning}",
         };
     }
-
-    private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
 }

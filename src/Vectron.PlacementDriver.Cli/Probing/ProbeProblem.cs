@@ -18,11 +18,17 @@ internal enum ProbeProblem
     /// <summary>The connection was accepted, but it was closed or spoke another protocol.</summary>
     BrokenConnection,
 
-    /// <summary>A server answered that it does not have the worker's service.</summary>
+    /// <summary>A server answered in a way that this worker never does.</summary>
     OtherProgram,
+
+    /// <summary>The lease has run out on the worker's clock.</summary>
+    ExpiredLease,
 
     /// <summary>The worker does not know the shard at the route's epoch.</summary>
     RefusedEpoch,
+
+    /// <summary>Like <see cref="NoAnswer"/>, but another replica of the shard answered.</summary>
+    Hang,
 
     /// <summary>The connection was accepted, but the read timed out.</summary>
     NoAnswer,

@@ -1,9 +1,10 @@
+using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 
-/// <summary>A read that a gateway could send now: one worker in the route of one shard.</summary>
+/// <summary>A read of one shard from one worker, as a gateway would send it.</summary>
 /// <param name="Worker">The worker, as operators see it.</param>
 /// <param name="Route">The shard, as gateways see it.</param>
 internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
@@ -15,19 +16,36 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
     /// <summary>Identifies the read across changes of the routes.</summary>
     public (ulong WorkerId, ulong ShardId) Key => (Worker.WorkerId, Route.ShardId);
 
-    /// <summary>Lists the reads of all routes, except those of starting shards and of workers in maintenance.</summary>
+    /// <summary>Whether the route names the worker, so that a gateway could send this read now.</summary>
+    public bool IsRouted => GetRoutedIds(Route).Contains(Worker.WorkerId);
+
+    /// <summary>Whether the worker's heartbeats have stopped, or seem to have.</summary>
+    public bool IsToSilentWorker => IsSilent(Worker);
+
+    /// <summary>
+    /// Lists the reads of all routes, and of the silent workers and hung replicas that have left them. It leaves out
+    /// starting shards, and workers that are retired or in maintenance.
+    /// </summary>
     public static IEnumerable<ProbeRead> ListAll(ClusterPicture routes, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
+        var silentSearcherIds = workers.Values.Where(worker => worker.SearchOnly && IsSilent(worker))
+            .Select(worker => worker.WorkerId)
+            .ToArray();
+
         // A route names no leader until its shard has had one.
         foreach (var route in routes.Shards.Values.Where(route => route.LeaderId != 0))
         {
-            // Older nodes list only the replicas.
-            var workerIds = route.RouteWorkerIds.Count > 0 ? route.RouteWorkerIds : route.Replicas;
-            foreach (var id in workerIds)
+            foreach (var id in GetRoutedIds(route).Union(route.Replicas).Union(silentSearcherIds))
             {
-                if (workers.TryGetValue(id, out var worker) && !IsInMaintenance(worker))
+                if (!workers.TryGetValue(id, out var worker) || IsOutOfService(worker))
                 {
-                    yield return new ProbeRead(worker, route);
+                    continue;
+                }
+
+                var read = new ProbeRead(worker, route);
+                if (read.IsRouted || IsSilent(worker) || worker.HungShards.Contains(route.ShardId))
+                {
+                    yield return read;
                 }
             }
         }
@@ -39,10 +57,21 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
         var readsByWorker = reads.ToLookup(read => read.Worker.WorkerId);
         var perWorker = Math.Clamp(ReadsInAll / Math.Max(1, readsByWorker.Count), 1, MaxReadsPerWorker);
 
-        // A worker with an outdated list most likely lacks the newest shards.
-        return [.. readsByWorker.SelectMany(own => own.OrderBy(read => read.Route.ShardId).TakeLast(perWorker))];
+        // Clients depend on the routed reads. A worker with an outdated list most likely lacks the newest shards.
+        return
+        [
+            .. readsByWorker.SelectMany(
+                own => own.OrderBy(read => (read.IsRouted, read.Route.ShardId)).TakeLast(perWorker)),
+        ];
     }
 
-    // Older nodes report maintenance only in State.
-    private static bool IsInMaintenance(WorkerView worker) => worker.InMaintenance || worker.State == "in maintenance";
+    // Older nodes list only the replicas.
+    private static RepeatedField<ulong> GetRoutedIds(ShardView route) =>
+        route.RouteWorkerIds.Count > 0 ? route.RouteWorkerIds : route.Replicas;
+
+    private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
+
+    // Older nodes report maintenance only in State. Another worker may run at the address of a retired one.
+    private static bool IsOutOfService(WorkerView worker) =>
+        worker.InMaintenance || worker.State is "in maintenance" or "retired";
 }

@@ -2,14 +2,35 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 
-/// <summary>What <c>doctor --probe</c> found.</summary>
+/// <summary>What the reads of <c>doctor --probe</c> found.</summary>
 /// <param name="WorkerCount">How many workers were asked.</param>
-/// <param name="Failures">The reads that failed twice.</param>
+/// <param name="Failures">The reads that failed. Those that could be reported have failed twice.</param>
 internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure> Failures)
 {
     /// <summary>The result if there was no worker to ask.</summary>
     public static ProbeResult None { get; } = new(WorkerCount: 0, Failures: []);
 
-    /// <summary>Whether failed reads were left out, because the driver reports their shards' outage by now.</summary>
-    public bool OmitsKnownOutage { get; init; }
+    /// <summary>The workers that answered at least one read.</summary>
+    public ImmutableHashSet<ulong> AnsweringIds { get; init; } = [];
+
+    /// <summary>Whether a worker that looks at leases answered a read.</summary>
+    public bool WasLeaseAccepted { get; init; }
+
+    /// <summary>The workers with replicas that neither answered nor failed, such as those in no route.</summary>
+    public ImmutableArray<ulong> UncheckedIds { get; init; } = [];
+
+    /// <summary>Whether reads failed on shards whose outage the driver reports by now.</summary>
+    public bool HasKnownOutage => Failures.Any(failure => failure.IsKnownOutage);
+
+    /// <summary>For each worker that needs a finding of the probe, the failure that may cause its others.</summary>
+    public ProbeFailure[] FindCauses() => PickCauses(Failures.Where(failure => failure.NeedsFinding));
+
+    /// <summary>Like <see cref="FindCauses"/>, but also for the workers that the driver's findings cover.</summary>
+    public ProbeFailure[] FindAllCauses() => PickCauses(Failures);
+
+    private static ProbeFailure[] PickCauses(IEnumerable<ProbeFailure> failures) =>
+    [
+        .. failures.GroupBy(failure => failure.Read.Worker.WorkerId)
+            .Select(own => own.MinBy(failure => failure.Problem)!),
+    ];
 }

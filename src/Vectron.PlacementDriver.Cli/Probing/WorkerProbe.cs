@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client.Watching;
@@ -7,7 +9,7 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 namespace Vectron.PlacementDriver.Cli.Probing;
 
 /// <summary>
-/// Does what a gateway does: gets a vector from the workers in the routes, with the routes' epochs. It never searches,
+/// Does what a gateway does: gets a vector from the workers, with the routes' epochs and a lease. It never searches,
 /// because a search can crash a worker. A read counts as failed only if it fails again with fresh routes.
 /// </summary>
 /// <param name="readPicture">Reads the state from the driver.</param>
@@ -19,6 +21,9 @@ internal sealed class WorkerProbe(
     /// <summary>A worker that hangs is asked twice, so it takes twice as long to find.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How far a gateway's lease reaches beyond its own time.</summary>
+    public static readonly TimeSpan LeaseDuration = TimeSpan.FromSeconds(20);
+
     private const int MaxConnections = 1_000;
     private const int MaxRepeats = 5;
 
@@ -27,11 +32,14 @@ internal sealed class WorkerProbe(
 
     private readonly string missingVectorId = $"vectron-pd-probe-{Guid.NewGuid():N}";
 
-    /// <summary>Asks the workers.</summary>
+    // The reads that got the answer of a working worker, in any round.
+    private readonly ConcurrentBag<ProbeRead> answered = [];
+
+    /// <summary>Asks the workers. Call it only once.</summary>
     public async Task<ProbeResult> RunAsync(CancellationToken cancellationToken)
     {
-        var reads = ProbeRead.Sample(await ListReadsAsync(cancellationToken));
-        var workerCount = reads.DistinctBy(read => read.Worker.WorkerId).Count();
+        var (allReads, workers) = await ListReadsAsync(cancellationToken);
+        var reads = ProbeRead.Sample(allReads);
         var failures = await SendAllAsync(reads, cancellationToken);
         for (var repeat = 0; repeat < MaxRepeats && failures.Length > 0; repeat++)
         {
@@ -46,45 +54,75 @@ internal sealed class WorkerProbe(
             }
         }
 
-        var unexplained = await DropKnownOutagesAsync(failures, cancellationToken);
-        return new ProbeResult(workerCount, [.. unexplained.OrderBy(failure => failure.Read.Key)])
+        failures = await MarkKnownOutagesAsync(failures, cancellationToken);
+        var answeringIds = answered.Select(read => read.Worker.WorkerId).ToImmutableHashSet();
+        var checkedIds = answeringIds.Union(failures.Select(failure => failure.Read.Worker.WorkerId));
+        var holders = workers.Where(worker => worker.Replicas > worker.RetiringReplicas && worker.State != "retired");
+        return new ProbeResult(
+            reads.DistinctBy(read => read.Worker.WorkerId).Count(), [.. failures.OrderBy(failure => failure.Read.Key)])
         {
-            OmitsKnownOutage = unexplained.Length < failures.Length,
+            AnsweringIds = answeringIds,
+            WasLeaseAccepted = answered.Any(read => !read.Worker.SearchOnly),
+            UncheckedIds = [.. holders.Select(worker => worker.WorkerId).Except(checkedIds)],
         };
     }
 
-    private async Task<IEnumerable<ProbeRead>> ListReadsAsync(CancellationToken cancellationToken)
+    private async Task<(ProbeRead[] Reads, WorkerView[] Workers)> ListReadsAsync(CancellationToken cancellationToken)
     {
         var routes = await readPicture(new WatchRequest { Kind = WatchKind.Routes }, cancellationToken);
         if (routes.Collections.Keys.FirstOrDefault() is not { } anyCollection)
         {
-            return [];
+            return ([], []);
         }
 
         // Routes do not show maintenance. The filter keeps all workers, and spares reading all shards again.
         var picture = await readPicture(new WatchRequest { Collection = anyCollection }, cancellationToken);
-        return ProbeRead.ListAll(routes, picture.Workers);
+        return ([.. ProbeRead.ListAll(routes, picture.Workers)], [.. picture.Workers.Values]);
     }
 
     private async Task<ProbeFailure[]> RepeatAsync(ProbeFailure[] failures, CancellationToken cancellationToken)
     {
         // A new epoch or an election makes a sound worker refuse reads for a moment.
-        if (failures.Any(failure => failure.Problem is ProbeProblem.RefusedEpoch or ProbeProblem.FailedRead))
+        if (failures.Any(MayPassSoon))
         {
             await Task.Delay(HeartbeatWait, time, cancellationToken);
         }
 
-        var firstProblems = failures.ToDictionary(failure => failure.Read.Key, failure => failure.Problem);
-        var freshReads = (await ListReadsAsync(cancellationToken)).Where(read => firstProblems.ContainsKey(read.Key));
-        return Array.FindAll(await SendAllAsync(freshReads, cancellationToken), IsConfirmed);
+        var earlier = failures.ToDictionary(failure => failure.Read.Key);
+        var unansweredShardIds = failures.Where(IsUnanswered).Select(failure => failure.Read.Route.ShardId).ToHashSet();
+        var (freshReads, _) = await ListReadsAsync(cancellationToken);
 
-        // A worker that has just started knows no epoch until its first heartbeat is answered.
+        // The other replicas of a shard show whether the worker or the whole shard does not answer.
+        var witnesses = freshReads
+            .Where(read => unansweredShardIds.Contains(read.Route.ShardId) && !read.Worker.SearchOnly)
+            .ToArray();
+        var repeats = freshReads.Where(read => earlier.ContainsKey(read.Key));
+        var again = await SendAllAsync(repeats.UnionBy(witnesses, read => read.Key), cancellationToken);
+        var workingShardIds = witnesses.ExceptBy(again.Select(failure => failure.Read.Key), read => read.Key)
+            .Select(read => read.Route.ShardId)
+            .ToHashSet();
+        return [.. again.Where(IsConfirmed).Select(MarkHang)];
+
+        static bool MayPassSoon(ProbeFailure failure) =>
+            failure is { Read.IsRouted: true, Problem: ProbeProblem.RefusedEpoch or ProbeProblem.FailedRead };
+
+        static bool IsUnanswered(ProbeFailure failure) => failure.Problem is ProbeProblem.NoAnswer or ProbeProblem.Hang;
+
+        // A worker that has just started knows no epoch until its first heartbeat is answered, and one that has just
+        // returned to the routes has had no time to learn it.
         bool IsConfirmed(ProbeFailure second) =>
-            second.Problem != ProbeProblem.RefusedEpoch || firstProblems[second.Read.Key] == ProbeProblem.RefusedEpoch;
+            earlier.TryGetValue(second.Read.Key, out var first)
+            && (second.Problem != ProbeProblem.RefusedEpoch || first.Problem == ProbeProblem.RefusedEpoch)
+            && (!MayPassSoon(second) || first.Read.IsRouted);
+
+        ProbeFailure MarkHang(ProbeFailure failure) =>
+            IsUnanswered(failure) && workingShardIds.Contains(failure.Read.Route.ShardId)
+                ? failure with { Problem = ProbeProblem.Hang }
+                : failure;
     }
 
     // No worker can read a shard that has no leader. The driver reports such a shard together with the cause.
-    private async Task<ProbeFailure[]> DropKnownOutagesAsync(
+    private async Task<ProbeFailure[]> MarkKnownOutagesAsync(
         ProbeFailure[] failures, CancellationToken cancellationToken)
     {
         if (!failures.Any(MayNeedLeader))
@@ -93,12 +131,13 @@ internal sealed class WorkerProbe(
         }
 
         var picture = await readPicture(new WatchRequest { ShardHealth = true }, cancellationToken);
-        return Array.FindAll(failures, failure => !MayNeedLeader(failure) || !IsKnownOutage(failure.Read.Route));
+        return Array.ConvertAll(
+            failures, failure => failure with { IsKnownOutage = MayNeedLeader(failure) && IsOut(failure.Read.Route) });
 
         static bool MayNeedLeader(ProbeFailure failure) =>
             failure is { Problem: ProbeProblem.NoAnswer or ProbeProblem.FailedRead, Read.Worker.SearchOnly: false };
 
-        bool IsKnownOutage(ShardView route) => picture.Shards.GetValueOrDefault(route.ShardId)?.Health
+        bool IsOut(ShardView route) => picture.Shards.GetValueOrDefault(route.ShardId)?.Health
             is { HasLeader: false } or { Status: "no majority" or "none" };
     }
 
@@ -121,7 +160,16 @@ internal sealed class WorkerProbe(
             try
             {
                 using var channel = new WorkerChannel(own[0].Worker.GrpcAddress, timeout);
-                return await Task.WhenAll(own.Select(read => SendAsync(channel, read, cancellationToken)));
+                return await Task.WhenAll(own.Select(async read =>
+                {
+                    var failure = await SendAsync(channel, read, cancellationToken);
+                    if (failure is null)
+                    {
+                        answered.Add(read);
+                    }
+
+                    return failure;
+                }));
             }
             finally
             {
@@ -138,13 +186,14 @@ internal sealed class WorkerProbe(
             ShardId = read.Route.ShardId,
             ShardEpoch = read.Route.Epoch,
             Id = missingVectorId,
+            LeaseExpiryUnixMs = (time.GetUtcNow() + LeaseDuration).ToUnixTimeMilliseconds(),
         };
         try
         {
             var deadline = (time.GetUtcNow() + timeout).UtcDateTime;
             using var call = channel.GetClient().GetVectorAsync(request, null, deadline, cancellationToken);
             await call.ResponseAsync;
-            return null;
+            return ProbeFailure.OfAnswer(read, Status.DefaultSuccess);
         }
         catch (RpcException error)
         {

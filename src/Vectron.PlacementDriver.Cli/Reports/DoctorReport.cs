@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
@@ -20,6 +21,10 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ProbedWorkers { get; init; }
 
+    /// <summary>The steps of a client's call, as <c>--probe</c> saw them; null without that option.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PathStep>? Path { get; init; }
+
     private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     // What the text shows in place of the findings; null to show them all.
@@ -35,12 +40,40 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        if (Summary is not null)
+        if (Path is not null && CallPath.DoReadsWork(Path) && Findings.All(finding => finding.IsRisk))
         {
-            RenderSummary(console, Summary);
-            return;
+            console.WriteLine("Reads work from here. If clients fail, check the gateway and its proxy.");
         }
 
+        if (Summary is null)
+        {
+            RenderFindings(console);
+        }
+        else
+        {
+            RenderSummary(console, Summary);
+        }
+
+        if (Path is not null)
+        {
+            RenderPath(console, Path);
+        }
+    }
+
+    private static void RenderPath(IAnsiConsole console, IEnumerable<PathStep> path)
+    {
+        var table = new TextTable("step", "result");
+        foreach (var step in path)
+        {
+            string[] lines = step.Result == PathStep.Failed ? [.. step.Details] : [step.Result, .. step.Details];
+            table.AddTextRow(step.What, string.Join('\n', lines));
+        }
+
+        Display.WriteTable(console, table);
+    }
+
+    private void RenderFindings(IAnsiConsole console)
+    {
         foreach (var finding in Findings)
         {
             finding.Render(console);

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <param name="worker">The worker.</param>
 /// <param name="gate">The lock that protects the worker.</param>
 /// <param name="groups">The simulated Raft groups of the shards.</param>
-/// <param name="time">The clock that determines when cached results expire.</param>
+/// <param name="time">The clock that determines when leases and cached results expire.</param>
 internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGroups groups, TimeProvider time) : WorkerService.WorkerServiceBase
 {
     private const int DefaultResultCount = 10;
@@ -77,10 +77,15 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             BeginCall();
             if (worker.Profile.IsSearchOnly)
             {
-                throw Error(StatusCode.FailedPrecondition, "a search-only worker cannot get a vector");
+                throw Error(StatusCode.FailedPrecondition, "get not supported on search-only worker");
             }
 
             RequireEpoch(shardId, request.ShardEpoch);
+            if (request.LeaseExpiryUnixMs > 0 && time.GetUtcNow().ToUnixTimeMilliseconds() > request.LeaseExpiryUnixMs)
+            {
+                throw Error(StatusCode.FailedPrecondition, "shard lease expired");
+            }
+
             var isReady = RunsShard(shardId) && KnowsLeader(shardId);
             if (!isReady)
             {

@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
+using Google.Protobuf;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Probing;
 
@@ -33,8 +36,70 @@ public sealed class DoctorProbeTests
         var run = await fixture.RunAsync("doctor", "--probe");
 
         run.ExitCode.Should().Be(0, run.ToString());
-        run.Output.TrimEnd().Should().EndWith("; asked 3 workers");
+        run.Output.Should().StartWith("Reads work from here. If clients fail, check the gateway and its proxy.")
+            .And.Contain("; asked 3 workers");
+        run.Output.TrimEnd().Should().MatchRegex("gateways, their proxies, writes and searches +not checked$");
         fixture.Workers.All.Should().OnlyContain(worker => worker.CallCount == 2 && worker.IsRunning);
+    }
+
+    [Fact]
+    public async Task SoundCluster_HasFiveStepsOk_InAtMost60MoreWords()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+
+        var plain = await fixture.RunAsync("doctor");
+        var probed = await fixture.RunAsync("doctor", "--probe");
+        var json = await fixture.RunAsync("doctor", "--probe", "-o", "json");
+
+        (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 60);
+        json.Output.Should().NotContain("Reads work");
+        json.GetPath().Should().Equal(
+            "nodes ok", "leader ok", "heartbeats ok", "shards ok", "reads ok", "gateways not checked");
+
+        static int CountWords(CliRun run) =>
+            run.Output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length;
+    }
+
+    [Fact]
+    public async Task ProblemBesideWorkingReads_ComesFirst()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await fixture.RunAsync("settings", "set", "replication_factor=5");
+
+        var run = await fixture.RunAsync("doctor", "--probe");
+
+        run.Output.Should().StartWith("error").And.MatchRegex("answer reads +ok").And.NotContain("Reads work");
+    }
+
+    [Fact]
+    public async Task AddressThatFailsBesideOneThatAnswers_IsListed_AndChangesNoExitCode()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await using var other = await FakeDriverNode.StartFailingAsync(StatusCode.Unimplemented, "no such service");
+
+        // On a busy machine, a first call can take longer than the command waits for one address.
+        var run = await Eventually.ResultAsync(
+            () => InProcessCli.RunAsync("doctor", "--probe", "-o", "json", "-a", $"{fixture.Address},{other.Address}"),
+            run => !run.Output.Contains("no answer", StringComparison.Ordinal));
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.GetPath()[0].Should().Be($"nodes failed: {other.Address}: refused (Unimplemented: no such service)");
+    }
+
+    [Fact]
+    public async Task NodeThatGivesNoRoutes_StillGetsTheTable_AndExitsWith3()
+    {
+        var status = PathSamples.CreateStatus();
+        await using var node = await FakeDriverNode.StartAsync(
+            (_, _) => Task.FromResult<IMessage>(status),
+            (_, _) => throw new RpcException(new Status(StatusCode.Unavailable, "stalled")));
+
+        var run = await Eventually.ResultAsync(
+            () => InProcessCli.RunAsync("doctor", "--probe", "-o", "json", "--timeout", "500ms", "-a", node.Address),
+            run => run.Output.Contains("not the routes", StringComparison.Ordinal));
+
+        run.ExitCode.Should().Be(3);
+        run.GetPath().Should().Contain("reads not checked");
     }
 
     [Fact]
@@ -43,7 +108,8 @@ public sealed class DoctorProbeTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.Client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "docs" });
 
-        (await fixture.RunAsync("doctor", "--probe")).Output.Should().Contain("no worker was asked");
+        (await fixture.RunAsync("doctor", "--probe")).Output.Should().Contain("no worker was asked")
+            .And.MatchRegex("answer reads +not checked").And.NotContain("Reads work");
     }
 
     [LinuxFact("expects a bound port without a listener to refuse connections")]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client.Watching;
@@ -79,6 +80,108 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(StatusCode.OK, "")]
+    [InlineData(StatusCode.NotFound, "not found")]
+    [InlineData(StatusCode.Unimplemented, "unknown service")]
+    [InlineData(StatusCode.FailedPrecondition, "stale shard epoch (have 1, want 0)")]
+    public async Task OtherServerAtASearchOnlyWorkersAddress_IsReported(StatusCode code, string detail)
+    {
+        var searcher = await fixture.Workers.AddSearchOnlyAsync();
+        await Eventually.ResultAsync(fixture.GetRoutedWorkerIdsAsync, ids => ids.Contains(searcher.Id));
+        await using var other = await FakeWorker.StartAsync(_ => new Status(code, detail));
+
+        var findings = await ProbeAsync(picture => picture.Workers[searcher.Id].GrpcAddress = other.Address);
+
+        findings.Should().ContainSingle().Which.Problem.Should().Match("worker 4 at * is not the program that*");
+    }
+
+    [Theory]
+    [InlineData(-120, false, false)]
+    [InlineData(120, true, false)]
+    [InlineData(120, true, true)]
+    public async Task WorkerWhoseClockIsAhead_RefusesTheLease(int secondsAhead, bool isReported, bool areAllAhead)
+    {
+        var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        await using var worker = await FakeWorker.StartAsync(request =>
+            request.LeaseExpiryUnixMs > 0 && startUnixMs + (secondsAhead * 1_000) > request.LeaseExpiryUnixMs
+                ? new Status(StatusCode.FailedPrecondition, "shard lease expired")
+                : FakeWorker.NotFound);
+
+        var findings = await ProbeAsync(picture =>
+        {
+            foreach (var each in picture.Workers.Values.Where(each => areAllAhead || each.WorkerId == 2))
+            {
+                each.GrpcAddress = worker.Address;
+            }
+        });
+
+        worker.Requests.Should().OnlyContain(request => request.LeaseExpiryUnixMs >= startUnixMs + 20_000);
+        findings.Should().HaveCount(isReported ? 1 : 0);
+        if (isReported)
+        {
+            findings[0].Check.Should().Be("probe-clock");
+            findings[0].Problem.Should().Match(areAllAhead ? "this machine's clock*" : "worker 2 at * its clock is*");
+            findings[0].Advice.Should().StartWith(areAllAhead ? "check this machine's" : "set the worker's clock");
+        }
+    }
+
+    [Theory]
+    [InlineData("routed")]
+    [InlineData("silent")]
+    [InlineData("impaired")]
+    public async Task WorkerThatAloneLeavesReadsUnanswered_MayHang_EvenOutsideTheRoutes(string state)
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        await ProbeAsync(_ => { });
+        timeout = TimeSpan.FromMilliseconds(400);
+
+        // Retry, because on a busy machine the sound workers may be too late as well.
+        var result = await Eventually.ResultAsync(
+            () => RunProbeAsync(picture => Alter(picture.Workers[2], picture)),
+            result => result.FindAllCauses() is [{ Problem: ProbeProblem.Hang }]);
+
+        var finding = ProbeFindings.Of(result).Should().ContainSingle().Subject;
+        finding.Check.Should().Be("probe-read");
+        finding.Problem.Should().Match("worker 2 at * may hang: *");
+        finding.Advice.Should().Match("read its log: wait if *Otherwise restart it*");
+
+        void Alter(WorkerView worker, ClusterPicture picture)
+        {
+            worker.GrpcAddress = $"{frozen.LocalEndpoint}";
+            worker.Healthy = state != "silent";
+            worker.HungShards.AddRange(state == "impaired" ? [1, 2] : []);
+            if (state != "routed")
+            {
+                RemoveFromRoutes(picture, worker.WorkerId);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task StoppedWorkerOutsideTheRoutes_FailsTheStep_ButIsLeftToTheDriversFinding()
+    {
+        var result = await RunProbeAsync(picture =>
+        {
+            picture.Workers[2].GrpcAddress += ":x";
+            picture.Workers[2].Suspect = true;
+            RemoveFromRoutes(picture, 2);
+        });
+
+        ProbeFindings.Of(result).Should().BeEmpty();
+        PathSamples.Describe(probe: result)[4].Should().Be("reads failed: worker 2: no connection");
+    }
+
+    [Fact]
+    public async Task HealthyWorkerOutsideTheRoutes_IsNotAsked_AndTheStepSaysSo()
+    {
+        var result = await RunProbeAsync(picture => RemoveFromRoutes(picture, 2));
+
+        fixture.Workers[1].CallCount.Should().Be(0);
+        PathSamples.Describe(probe: result)[4].Should().Be("reads ok: not checked: worker 2");
+    }
+
+    [Theory]
     [InlineData(true, "worker 2 at * fails a read of shard 1 of 'docs' (Unavailable: shard 1 is not ready)*")]
     [InlineData(false, null)]
     public async Task UnavailableAsAnAnswer_IsAFailedRead_UnlessTheDriverKnowsOfTheOutage(bool hasLeader, string? text)
@@ -96,7 +199,8 @@ public sealed class WorkerProbeTests : IAsyncLifetime
             }
         });
 
-        result.OmitsKnownOutage.Should().Be(!hasLeader);
+        result.HasKnownOutage.Should().Be(!hasLeader);
+        PathSamples.Describe(probe: result)[4].Should().StartWith("reads failed: worker 2: reads fail");
         HealthFinding[] findings = [.. ProbeFindings.Of(result)];
         findings.Should().HaveCount(text is null ? 0 : 1);
         if (text is not null)
@@ -121,7 +225,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         HealthFinding[] findings = [.. ProbeFindings.Of(result)];
 
         findings.Should().ContainSingle().Which.Check.Should().Be("probe-read");
-        findings[0].Problem.Should().Contain("unanswered");
+        findings[0].Problem.Should().Contain("unanswered").And.NotContain("may hang");
         findings[0].Advice.Should().NotContain("this machine");
     }
 
@@ -185,6 +289,14 @@ public sealed class WorkerProbeTests : IAsyncLifetime
 
         sample.Should().HaveCount(readCount);
         sample.DistinctBy(read => read.Worker.WorkerId).Should().HaveCount(workerCount);
+    }
+
+    private static void RemoveFromRoutes(ClusterPicture picture, ulong workerId)
+    {
+        foreach (var shard in picture.Shards.Values)
+        {
+            shard.RouteWorkerIds.Remove(workerId);
+        }
     }
 
     private static void RouteAllTo(ClusterPicture picture, string address)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -17,7 +18,7 @@ internal static class DoctorCommand
         var verbose = new Option<bool>("--verbose") { Description = "Show every finding, with all of its advice" };
         var probe = new Option<bool>("--probe")
         {
-            Description = "Also send a read to each worker in the routes, as a gateway would",
+            Description = "Also read from each worker as a gateway would, and show where a client's call breaks",
         };
         var command = new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them")
         {
@@ -25,21 +26,14 @@ internal static class DoctorCommand
         };
         return command.WithReport(async (session, cancellationToken) =>
         {
-            var status = await FetchStatusWithHealthAsync(session, cancellationToken);
-            if (!session.Get(probe))
+            var status = await new DoctorStatusReader(session).ReadOrReportAsync(session.Get(probe), cancellationToken);
+            if (session.Get(probe))
             {
-                return CreateReport(session, status, session.Get(verbose));
+                return await ProbeAsync(session, status, session.Get(verbose), cancellationToken);
             }
 
-            var result = await ProbeAsync(session, status, cancellationToken);
-            if (result.OmitsKnownOutage)
-            {
-                // The driver may have noticed the outage only during the probe.
-                status = await FetchStatusWithHealthAsync(session, cancellationToken);
-            }
-
-            status.Health.Findings.AddRange(ProbeFindings.Of(result));
-            return CreateReport(session, status, session.Get(verbose)) with { ProbedWorkers = result.WorkerCount };
+            await GivenAddressCheck.RunAsync(session, status, cancellationToken);
+            return CreateReport(session, status, session.Get(verbose));
         });
     }
 
@@ -52,16 +46,48 @@ internal static class DoctorCommand
         return DoctorReport.Of(health, isVerbose);
     }
 
-    /// <summary>Fetches the status with all findings. This works without a leader.</summary>
-    public static async Task<GetClusterStatusResponse> FetchStatusWithHealthAsync(
-        Session session, CancellationToken cancellationToken)
+    private static async Task<DoctorReport> ProbeAsync(
+        Session session, GetClusterStatusResponse status, bool isVerbose, CancellationToken cancellationToken)
     {
-        var status = await FetchClusterHealthAsync(session, cancellationToken);
-        await GivenAddressCheck.RunAsync(session, status, cancellationToken);
-        return status;
+        var addresses = GlobalOptions.GetAddresses(session.ParseResult);
+        var survey = await AddressSurvey.RunAsync(session, addresses, cancellationToken);
+        survey = await survey.RepeatUnansweredAsync(session, cancellationToken);
+
+        var reader = new DoctorStatusReader(session);
+        ProbeResult result;
+        try
+        {
+            result = await AskWorkersAsync(session, status, cancellationToken);
+        }
+        catch (PlacementDriverException failure) when (reader.IsUnreachable(failure))
+        {
+            CommandOutput.Show(CreateProbeReport(result: null), session.IsJsonOutput);
+            throw;
+        }
+
+        if (result.HasKnownOutage)
+        {
+            // The driver may have noticed the outage only during the probe.
+            status = await reader.ReadAsync(cancellationToken);
+        }
+
+        ProbeAdvice.Adapt(status.Health.Findings, result);
+        return CreateProbeReport(result);
+
+        DoctorReport CreateProbeReport(ProbeResult? result)
+        {
+            GivenAddressCheck.AddFinding(status, survey);
+            GivenAddressCheck.NameRunningNodes(status, survey);
+            status.Health.Findings.AddRange(ProbeFindings.Of(result ?? ProbeResult.None));
+            return CreateReport(session, status, isVerbose) with
+            {
+                ProbedWorkers = result?.WorkerCount ?? 0,
+                Path = CallPath.Of(status, survey, result),
+            };
+        }
     }
 
-    private static async Task<ProbeResult> ProbeAsync(
+    private static async Task<ProbeResult> AskWorkersAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
         // Such a driver gives no routes, and the report already has an error that says why.
@@ -75,33 +101,5 @@ internal static class DoctorCommand
             session.GetTimeoutOrDefault(WorkerProbe.DefaultTimeout),
             TimeProvider.System);
         return await probe.RunAsync(cancellationToken);
-    }
-
-    private static async Task<GetClusterStatusResponse> FetchClusterHealthAsync(
-        Session session, CancellationToken cancellationToken)
-    {
-        // Without a leader a linearizable read would only time out, but the nodes still report their own status.
-        var localStatus = await session.FetchLocalStatusAsync(cancellationToken);
-        var answeringNodeKnowsLeader = localStatus.LeaderNodeId != 0;
-
-        // The answering node may be cut off from the leader, so also look for a member that calls itself the leader.
-        var hasLeader = answeringNodeKnowsLeader || localStatus.FindLeader() is not null;
-        if (!hasLeader)
-        {
-            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, readFailure: null);
-            return localStatus;
-        }
-
-        try
-        {
-            var status = await session.FetchStatusAsync(cancellationToken);
-            await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: true, cancellationToken);
-            return status;
-        }
-        catch (PlacementDriverException failure) when (StatusReader.IsOutage(failure))
-        {
-            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
-            return localStatus;
-        }
     }
 }

@@ -1,0 +1,64 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Diagnosis;
+
+/// <summary>Why an address on the command line gave no status.</summary>
+/// <param name="Address">The address.</param>
+/// <param name="Kind">The kind of failure: one of this type's constants.</param>
+/// <param name="Detail">What the node or the system said; may be empty.</param>
+internal sealed record AddressFailure(string Address, string Kind, string Detail = "")
+{
+    /// <summary>The host name cannot be resolved.</summary>
+    public const string NoSuchName = "no such name";
+
+    /// <summary>The connection was refused, or the program there refused the call.</summary>
+    public const string Refused = "refused";
+
+    /// <summary>The time ran out, or the connection ended without an answer.</summary>
+    public const string NoAnswer = "no answer";
+
+    /// <summary>The handshake failed, or only one side uses TLS.</summary>
+    public const string Tls = "TLS";
+
+    /// <summary>Interprets the failure of a client that knows only this address.</summary>
+    /// <param name="address">The address.</param>
+    /// <param name="rpc">The attempt that the client reports; null if none ended in time.</param>
+    /// <param name="detail">The client's description of that attempt.</param>
+    public static AddressFailure Of(string address, RpcException? rpc, string detail)
+    {
+        if (rpc is null || rpc.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            return new AddressFailure(address, NoAnswer);
+        }
+
+        if (ConnectionErrors.IsUnknownHost(rpc))
+        {
+            return new AddressFailure(address, NoSuchName);
+        }
+
+        var causes = ConnectionErrors.GetCauses(rpc).ToArray();
+        if (causes.Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused }))
+        {
+            return new AddressFailure(address, Refused);
+        }
+
+        // Only a status that this side made up has a cause.
+        if (causes.Length == 0)
+        {
+            return new AddressFailure(address, Refused, $"{rpc.StatusCode}: {rpc.Status.Detail}".TrimEnd(':', ' '));
+        }
+
+        // The client describes the faults that it knows, after the address.
+        var prefix = $"{address}: ";
+        var isDescribed = detail.StartsWith(prefix, StringComparison.Ordinal);
+        var reason = isDescribed ? detail[prefix.Length..] : causes[^1].Message;
+        var isTls = ConnectionErrors.IsServerTlsOnly(rpc) || causes.Any(cause => cause is AuthenticationException);
+        return new AddressFailure(address, isTls ? Tls : NoAnswer, reason);
+    }
+
+    /// <summary>Returns a text such as "pd1:6001: refused".</summary>
+    public string Describe() => Detail.Length == 0 ? $"{Address}: {Kind}" : $"{Address}: {Kind} ({Detail})";
+}

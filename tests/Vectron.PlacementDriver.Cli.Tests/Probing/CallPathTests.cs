@@ -1,0 +1,132 @@
+using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using static Vectron.PlacementDriver.Cli.Tests.Probing.PathSamples;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Probing;
+
+/// <summary>The path never calls a broken step ok, and blames no other step.</summary>
+public sealed class CallPathTests
+{
+    [Theory]
+    [InlineData("refused client", "nodes failed: they refuse the credentials of a worker or gateway")]
+    [InlineData("expired client", "nodes failed: they refuse the credentials of a worker or gateway")]
+    [InlineData("stray call", null)]
+    [InlineData("node down", "leader failed: node 1 does not reach node 3")]
+    [InlineData("node waits", "leader failed: node 3 does not serve")]
+    [InlineData("silent", "heartbeats failed: no heartbeats from 1 of 3 workers")]
+    [InlineData("down", "heartbeats failed: no heartbeats from 1 of 3 workers")]
+    [InlineData("joining", "heartbeats failed: no heartbeats from 1 of 3 workers")]
+    [InlineData("retired", null)]
+    [InlineData("suspect", "heartbeats failed: a closed connection or an overdue heartbeat at 2 of 3 workers")]
+    [InlineData("no workers", "heartbeats failed: no worker has registered")]
+    [InlineData("leaderless", "shards failed: no serving leader for 1 of 4 shards")]
+    [InlineData("no majority", "shards failed: no live majority for 1 of 4 shards")]
+    [InlineData("starting", "shards ok: not checked: 2 starting shards")]
+    [InlineData("no shards", "shards not checked: there are no shards")]
+    public void Fault_ChangesItsOwnStepOnly(string fault, string? step)
+    {
+        var changed = Describe(CreateStatus(status => Alter(status, fault))).Except(Describe());
+
+        changed.Should().Equal(step is null ? [] : [step]);
+    }
+
+    [Fact]
+    public void WithoutALeader_TheLaterStepsAreNotChecked()
+    {
+        var status = CreateStatus(status => status.LeaderNodeId = 0);
+
+        Describe(status, CreateSurvey(status)).Should().Equal(
+            "nodes ok",
+            "leader failed: node 1 knows no leader",
+            "heartbeats not checked",
+            "shards not checked",
+            "reads not checked",
+            "gateways not checked");
+    }
+
+    [Fact]
+    public void OldNodeWithoutHealth_LeavesItsStepsNotChecked()
+    {
+        var status = CreateStatus(status => status.Health = new ClusterHealth());
+
+        Describe(status).Should().Contain(["heartbeats not checked", "shards not checked"]);
+    }
+
+    [Fact]
+    public void FaultThatOnlyAnotherGivenNodeSees_FailsTheSteps()
+    {
+        var view = CreateStatus(
+            status => (status.LeaderNodeId, status.Nodes[2].Problem) = (0, "does not answer"), answeringNodeId: 2);
+
+        Describe(survey: CreateSurvey(view)).Should().StartWith(
+            ["nodes failed: n2:9190: answers, but does not serve", "leader failed: node 2 does not reach node 3"]);
+    }
+
+    [Theory]
+    [InlineData(NodeCallFailure.TimedOut, "", true)]
+    [InlineData(NodeCallFailure.ConnectionRefused, "", true)]
+    [InlineData(NodeCallFailure.UnknownHost, "", false)]
+    [InlineData(NodeCallFailure.TimedOut, "another cluster", false)]
+    [InlineData(NodeCallFailure.ConnectionRefused, "just started", false)]
+    public void NodeThatAnswersClientsButNoPeer_IsSaidToRun(NodeCallFailure failure, string twist, bool isSaidToRun)
+    {
+        var status = CreateStatus(each => (each.Nodes[2].Problem, each.Nodes[2].CallFailure) = ("silent", failure));
+        var own = CreateStatus(each => each.ClusterUid = twist == "another cluster" ? "b" : "", answeringNodeId: 3);
+        var newerView = twist == "just started" ? CreateStatus() : status.Clone();
+        var before = status.Clone();
+
+        GivenAddressCheck.NameRunningNodes(status, CreateSurvey(newerView, own));
+
+        if (!isSaidToRun)
+        {
+            status.Should().Be(before);
+            return;
+        }
+
+        var finding = status.Health.NodeFindings.Single(each => each.Check == "node-down");
+        finding.Problem.Should().EndWith("it runs, and answers at n3:9190");
+        finding.Advice.Should().ContainAll("n3:7001", "firewall", "-raft-addr").And.NotContain("start");
+    }
+
+    private static void Alter(GetClusterStatusResponse status, string fault)
+    {
+        var node = status.Nodes[2];
+        switch (fault)
+        {
+            case "refused client" or "stray call":
+                node.ClientRefusals.Add(new ClientRefusal { Client = "gateway/edge", IsStray = fault == "stray call" });
+                break;
+            case "expired client":
+                node.ClientCertificates.Add(new ClientCertificateUse { State = ClientCertificateState.Refused });
+                break;
+            case "node down":
+                node.Problem = "does not answer";
+                break;
+            case "node waits":
+                node.WaitingFor = "its disk";
+                break;
+            case "suspect":
+                status.Health.Findings.Add(new HealthFinding { Check = "worker-suspect", Count = 2 });
+                break;
+            case "no workers":
+                status.Counts.Workers = 0;
+                break;
+            case "leaderless":
+                status.Counts.LeaderlessShards = 1;
+                break;
+            case "no majority":
+                status.Health.Shards.Add(new HealthCount { Status = fault, Count = 1 });
+                break;
+            case "starting":
+                status.Counts.LeaderlessShards = 2;
+                status.Health.Findings.Add(new HealthFinding { Check = "shards-starting", Count = 2 });
+                break;
+            case "no shards":
+                status.Counts.Shards = 0;
+                break;
+            default:
+                status.Health.Workers.Add(new HealthCount { Status = fault, Count = 1 });
+                break;
+        }
+    }
+}
