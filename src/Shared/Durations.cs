@@ -1,11 +1,10 @@
 using System.CommandLine.Parsing;
-using System.Globalization;
 
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses durations on the command line. The format is that of <see cref="GoDuration"/>, except that days are allowed
-/// (7d, 1d12h) and a unit is required.
+/// Parses durations on the command line. The format is that of <see cref="GoDuration"/>, except that a unit is
+/// required.
 /// </summary>
 internal static class Durations
 {
@@ -25,7 +24,7 @@ internal static class Durations
             return null;
         }
 
-        if (!GoDuration.TryParse(ConvertDaysToHours(text), out var duration))
+        if (!GoDuration.TryParse(text, out var duration))
         {
             return null;
         }
@@ -47,27 +46,5 @@ internal static class Durations
         {
             result.AddError($"{optionName} is '{text}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
         }
-    }
-
-    // Turns "1d12h" into "24h12h". An invalid or too large number of days stays in the text, so GoDuration rejects it.
-    private static string ConvertDaysToHours(string text)
-    {
-        if (text.Split('d', 2) is not [var daysText, var rest])
-        {
-            return text;
-        }
-
-        if (!decimal.TryParse(daysText, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days))
-        {
-            return text;
-        }
-
-        if (days > MaxDuration.Days)
-        {
-            return text;
-        }
-
-        var hours = days * 24;
-        return string.Create(CultureInfo.InvariantCulture, $"{hours}h{rest}");
     }
 }

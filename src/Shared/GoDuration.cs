@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Parses durations in the format of Go's <c>time.ParseDuration</c>, with two differences: signs are not allowed, and a
-/// bare number means milliseconds.
+/// Parses durations in the format of Go's <c>time.ParseDuration</c>, with three differences: signs are not allowed,
+/// days are (7d, 1d12h), and a bare number means milliseconds.
 /// </summary>
 internal static partial class GoDuration
 {
@@ -60,11 +60,14 @@ internal static partial class GoDuration
         "s" => TimeSpan.TicksPerSecond,
         "m" => TimeSpan.TicksPerMinute,
         "h" => TimeSpan.TicksPerHour,
+        "d" => TimeSpan.TicksPerDay,
         // The remaining units are the three spellings of microseconds.
         _ => TimeSpan.TicksPerMicrosecond,
     };
 
     // Accepts both Unicode characters for "micro": the micro sign (U+00B5) and the Greek letter mu (U+03BC).
-    [GeneratedRegex(@"^((?<count>[0-9]+\.?[0-9]*|\.[0-9]+)(?<unit>ns|us|\u00b5s|\u03bcs|ms|s|m|h))+\z", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"^((?<count>[0-9]+\.?[0-9]*|\.[0-9]+)(?<unit>ns|us|\u00b5s|\u03bcs|ms|s|m|h|d))+\z",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex DurationRegex();
 }

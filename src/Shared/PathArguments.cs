@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.CommandLine.Parsing;
 
 namespace Vectron.PlacementDriver.Shared;
@@ -18,4 +19,28 @@ internal static class PathArguments
             : $"the {((ArgumentResult)result).Argument.Name} name";
         result.AddError($"{subject} is empty; if it comes from a shell variable, check that variable");
     }
+
+    /// <summary>Adds a command-line error if a file to be read is a folder, or a secret in place of a path.</summary>
+    public static void RejectMistakenInput(SymbolResult result)
+    {
+        if (result.Tokens is [var token] && InputFile.FindMistake(GetName(result), token.Value) is { } mistake)
+        {
+            result.AddError(mistake);
+        }
+    }
+
+    /// <summary>Replaces a message that repeats a secret which the command line gives in place of a path.</summary>
+    public static string HideSecrets(string message, ParseResult parsed)
+    {
+        var revealed = parsed.CommandResult.Children.FirstOrDefault(
+            result => IsPath(result) && result.Tokens.Any(token => SecretText.IsRevealedBy(message, token.Value)));
+        return revealed is null ? message : $"{GetName(revealed)} {SecretText.PathAdvice}";
+    }
+
+    private static bool IsPath(SymbolResult result) => result
+        is OptionResult { Option.HelpName: "file" or "directory" }
+        or ArgumentResult { Argument.Name: "file" or "directory" };
+
+    private static string GetName(SymbolResult result) =>
+        result is OptionResult option ? option.Option.Name : $"<{((ArgumentResult)result).Argument.Name}>";
 }

@@ -7,5 +7,5 @@ internal static class PemFile
     /// Returns a file's text, with each byte order mark replaced by a line break. A certificate chain that was joined
     /// from several files may have such a mark before each part.
     /// </summary>
-    public static string Read(string path) => File.ReadAllText(path).Replace('\uFEFF', '\n');
+    public static string Read(string path) => InputFile.ReadText(path).Replace('\uFEFF', '\n');
 }

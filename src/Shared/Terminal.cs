@@ -19,11 +19,20 @@ internal static class Terminal
     /// </summary>
     public static IAnsiConsole StandardOutput { get; } = Create(Console.Out, Console.IsOutputRedirected);
 
-    /// <summary>Whether standard error is an interactive terminal, so that progress can be shown.</summary>
-    public static bool CanShowProgress => !Console.IsErrorRedirected && StandardError.Profile.Capabilities.Interactive;
+    /// <summary>Whether the results are JSON. Progress must then stay off the terminal that carries them.</summary>
+    public static bool IsOutputJson { get; set; }
+
+    /// <summary>Whether progress can be shown on standard error.</summary>
+    public static bool CanShowProgress => IsErrorInteractive && (!IsOutputJson || Console.IsOutputRedirected);
 
     /// <summary>Whether both standard error and standard input are terminals, so that the user can answer prompts.</summary>
-    public static bool IsInteractive => CanShowProgress && !Console.IsInputRedirected;
+    public static bool IsInteractive => IsErrorInteractive && !Console.IsInputRedirected;
+
+    /// <summary>Whether a user is present, and progress can be shown to them.</summary>
+    public static bool IsWatched => IsInteractive && CanShowProgress;
+
+    private static bool IsErrorInteractive =>
+        !Console.IsErrorRedirected && StandardError.Profile.Capabilities.Interactive;
 
     /// <summary>Creates a console for a writer. Redirected output is always plain text.</summary>
     public static IAnsiConsole Create(TextWriter writer, bool isRedirected)

@@ -21,6 +21,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>If the member did not answer: the free bytes that its last answer gave, if there was one.</summary>
     public long? LastDiskFreeBytes { get; init; }
 
+    /// <summary>The size of the disk that <see cref="LastDiskFreeBytes"/> is about; 0 if it is unknown.</summary>
+    public long LastDiskTotalBytes { get; init; }
+
     /// <summary>Whether either the member or this node uses TLS, but not both.</summary>
     public bool HasTlsMismatch { get; init; }
 
@@ -69,6 +72,12 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
 
     /// <summary>The workers and gateways that it has recently refused.</summary>
     public ImmutableArray<ClientRefusal> ClientRefusals { get; init; } = [];
+
+    /// <summary>Its settings that are valid, but probably not meant.</summary>
+    public ImmutableArray<NodeRisk> DoubtfulSettings { get; init; } = [];
+
+    /// <summary>Why its backups may go to the wrong place; null if there is no sign of that.</summary>
+    public NodeRisk? BackupFolderRisk { get; init; }
 
     /// <summary>Why its work is repeatedly late; null unless it is overloaded.</summary>
     public NodeOverload? Overload { get; init; }

@@ -74,6 +74,12 @@ public sealed record ReplicationOptions
     /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientRefusals"/>.</summary>
     public Func<ImmutableArray<ClientRefusal>>? GetClientRefusals { get; init; }
 
+    /// <summary>This node's <see cref="MemberReport.DoubtfulSettings"/>.</summary>
+    public ImmutableArray<NodeRisk> DoubtfulSettings { get; init; } = [];
+
+    /// <summary>Optional. Returns this node's <see cref="MemberReport.BackupFolderRisk"/>.</summary>
+    public Func<NodeRisk?>? GetBackupFolderRisk { get; init; }
+
     /// <summary>Optional. Returns how many calls this node has answered slowly or shed since its start.</summary>
     public Func<long>? GetLateCallCount { get; init; }
 

@@ -10,6 +10,7 @@ using Vectron.PlacementDriver.Shared;
 // this mode it does so only when memory runs low.
 GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
 
+PlainConsole.Initialize();
 FatalExit.Prepare();
 var isOfflineCommand = args is [var command, ..] && OfflineCommands.IsOfflineCommand(command);
 MemoryWatchdog.Start(isOfflineCommand ? MemoryWatchdog.CommandGracePeriod : MemoryWatchdog.NodeGracePeriod);

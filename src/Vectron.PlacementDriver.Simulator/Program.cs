@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.CommandLine;
 
+PlainConsole.Initialize();
 var root = new RootCommand("Tests the placement driver with simulated workers and gateways, or with recorded traffic")
 {
     new SimulateCommand().Build(),
@@ -18,4 +20,5 @@ if (parsed.Errors.Count > 0)
     return SimulatorExitCode.UsageError;
 }
 
+Terminal.IsOutputJson = parsed.GetResult("--output")?.Tokens is [{ Value: SharedOptions.JsonOutput }];
 return await parsed.InvokeAsync(configuration);

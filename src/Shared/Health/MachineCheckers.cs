@@ -6,8 +6,7 @@ namespace Vectron.PlacementDriver.Shared.Health;
 /// <summary>Checks each node's clock, disk, load and certificate, and passes on its notices.</summary>
 internal static class MachineCheckers
 {
-    /// <summary>A disk with less free space than this is about to stop its node.</summary>
-    public const long MinFreeBytes = 1L << 30;
+    private const long MinFreeBytes = 1L << 30;
 
     // If a node's clock is off by more than this and the node becomes leader, it miscalculates worker timeouts and the
     // 20 s route leases.
@@ -49,6 +48,11 @@ internal static class MachineCheckers
         }
     }
 
+    /// <summary>A disk with less free space than this is about to stop its node.</summary>
+    /// <param name="totalBytes">The size of the disk; 0 if it is unknown.</param>
+    public static long GetMinFreeBytes(long totalBytes) =>
+        totalBytes > 0 ? Math.Min(MinFreeBytes, totalBytes / 4) : MinFreeBytes;
+
     /// <summary>Reports disks that are nearly full.</summary>
     public static IEnumerable<HealthFinding> CheckDiskSpace(GetClusterStatusResponse status)
     {
@@ -57,7 +61,7 @@ internal static class MachineCheckers
             var free = ByteSize.Format(node.DiskFreeBytes);
             var total = ByteSize.Format(node.DiskTotalBytes);
             yield return Findings.Create(
-                isError: node.DiskFreeBytes < MinFreeBytes,
+                isError: node.DiskFreeBytes < GetMinFreeBytes(node.DiskTotalBytes),
                 $"the disk of {node.Describe()} has {free} of {total} free; the node will stop if the disk fills up",
                 "free up space, or move the node's data directory to a larger disk",
                 node.NodeId);
@@ -180,7 +184,7 @@ internal static class MachineCheckers
     private static bool IsDiskNearlyFull(NodeStatus node)
     {
         var isSizeKnown = node.DiskTotalBytes > 0;
-        var wantedFreeBytes = Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeFraction);
+        var wantedFreeBytes = Math.Max(GetMinFreeBytes(node.DiskTotalBytes), node.DiskTotalBytes * MinFreeFraction);
         return isSizeKnown && node.DiskFreeBytes < wantedFreeBytes;
     }
 }

@@ -47,7 +47,7 @@ internal static class MissingNode
 
     private static bool MayHaveEndedOnFullDisk(NodeStatus node) =>
         node is { CallFailure: NodeCallFailure.ConnectionRefused, HasLastDiskFreeBytes: true }
-        && node.LastDiskFreeBytes < MachineCheckers.MinFreeBytes;
+        && node.LastDiskFreeBytes < MachineCheckers.GetMinFreeBytes(node.LastDiskTotalBytes);
 
     private static (string Problem, string Advice) DescribeFullDisk(NodeStatus node) => (
         $"{node.Problem}. At its last answer, its disk had only {ByteSize.Format(node.LastDiskFreeBytes)} free",

@@ -26,6 +26,8 @@ internal static class NodeCheckerList
         (Checks.DiskSlow, MachineCheckers.CheckDiskSpeed),
         (Checks.Noticed, MachineCheckers.CheckNotices),
         (Checks.Advertised, AddressCheckers.CheckNodes),
+        (Checks.NodeSettings, SetupCheckers.CheckSettings),
+        (Checks.BackupFolder, SetupCheckers.CheckBackupFolders),
         (Checks.Version, VersionCheckers.CheckVersions),
         (Checks.FeatureLevel, VersionCheckers.CheckFeatureLevel),
     ];

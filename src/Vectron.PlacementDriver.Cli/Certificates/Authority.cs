@@ -60,7 +60,10 @@ internal sealed class Authority : IDisposable
     /// <exception cref="RefusedException">The authority has expired.</exception>
     public static Authority Load(string certificatePath, string keyPath, TimeProvider time)
     {
-        if (DescribeLoneKey(certificatePath, keyPath) is { } problem)
+        var problem = InputFile.FindMistake("--dir", certificatePath)
+            ?? InputFile.FindMistake("--ca-key", keyPath)
+            ?? DescribeLoneKey(certificatePath, keyPath);
+        if (problem is not null)
         {
             throw new UsageException(problem);
         }

@@ -35,6 +35,8 @@ internal sealed record CertificateFile(
     /// <exception cref="InvalidDataException">It is damaged, or holds neither a certificate nor a key.</exception>
     public static CertificateFile Read(string path)
     {
+        InputFile.ThrowIfMistaken(path);
+
         // Opening a named pipe would wait for a writer. Pipes, sockets and devices all have a length of 0.
         var file = new FileInfo(path);
         if ((file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo { Length: 0 })

@@ -111,7 +111,7 @@ internal static class ChangeWaiter
 
     private static EstimateReporter CreateEstimateReporter(Session session) => new(
         async token => (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, token)).Value,
-        hasProgressBar: Terminal.IsInteractive,
+        hasProgressBar: Terminal.IsWatched,
         TimeProvider.System);
 
     private static async Task<bool> IsMoreWorkPlannedAsync(

@@ -75,7 +75,7 @@ internal static class CommandExtensions
         }
         catch (Exception failure) when (MapException(failure) is { } error)
         {
-            CommandOutput.WriteError(error.Message);
+            CommandOutput.WriteError(PathArguments.HideSecrets(error.Message, parsed));
             return error.Code;
         }
     }
@@ -85,6 +85,7 @@ internal static class CommandExtensions
     {
         try
         {
+            Terminal.IsOutputJson = GlobalOptions.IsJsonOutput(parsed);
             GlobalOptions.WarnIfAddressIsEmpty(parsed);
             await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
             WarnIfCertificateExpires(parsed);
@@ -97,7 +98,7 @@ internal static class CommandExtensions
         }
         catch (Exception failure) when (Explain(failure, parsed) is { } error)
         {
-            CommandOutput.WriteError(error.Message);
+            CommandOutput.WriteError(PathArguments.HideSecrets(error.Message, parsed));
             return error.Code;
         }
     }

@@ -90,8 +90,8 @@ internal static class GlobalOptions
     }
 
     /// <summary>The TLS and identity settings; null for plain text.</summary>
-    /// <exception cref="UsageException">A certificate or token is given without --ca, or only one of --cert and --key
-    /// is given.</exception>
+    /// <exception cref="UsageException">A certificate or token is given without --ca, only one of --cert and --key
+    /// is given, or a path is a folder's or a secret itself.</exception>
     public static ClientSecurity? GetSecurity(ParseResult parsed)
     {
         var certificate = GetFilePath(parsed, Cert, CertVariable);
@@ -115,6 +115,10 @@ internal static class GlobalOptions
             throw new UsageException("--cert and --key go together: give both, or neither");
         }
 
+        ThrowIfMistaken(parsed, Ca, CaVariable, ca);
+        ThrowIfMistaken(parsed, Cert, CertVariable, certificate);
+        ThrowIfMistaken(parsed, Key, KeyVariable, key);
+        ThrowIfMistaken(parsed, TokenFile, TokenFileVariable, token);
         return new ClientSecurity { CaFile = ca, CertificateFile = certificate, KeyFile = key, TokenFile = token };
     }
 
@@ -138,6 +142,15 @@ internal static class GlobalOptions
     {
         var path = parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable);
         return string.IsNullOrEmpty(path) ? null : path;
+    }
+
+    private static void ThrowIfMistaken(ParseResult parsed, Option<string> option, string variable, string? path)
+    {
+        var source = parsed.GetValue(option) is null ? variable : option.Name;
+        if (InputFile.FindMistake(source, path) is { } mistake)
+        {
+            throw new UsageException(mistake);
+        }
     }
 
     private static string? GetTokenFilePath(ParseResult parsed)

@@ -9,6 +9,16 @@ internal sealed class PrivateFile(string path) : IDisposable
     /// <summary>The path until <see cref="Complete"/>. It is random, to prevent symlink attacks.</summary>
     public string TemporaryPath { get; } = $"{path}.{Path.GetRandomFileName()}.unfinished";
 
+    /// <summary>Refuses the paths of standard output, which cannot be created or renamed.</summary>
+    /// <exception cref="UsageException">The path is one of them.</exception>
+    public static void ThrowIfStandardOutput(string path)
+    {
+        if (path is "/dev/stdout" or "/dev/fd/1" or "/proc/self/fd/1")
+        {
+            throw new UsageException($"to write to standard output, give '-' in place of {path}");
+        }
+    }
+
     /// <summary>Creates the file. Dispose of the stream before <see cref="Complete"/>.</summary>
     /// <exception cref="UsageException">The path is a folder, or its folder does not exist.</exception>
     public FileStream Create()

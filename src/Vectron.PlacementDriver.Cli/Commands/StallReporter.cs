@@ -25,7 +25,7 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
     /// <summary>Writes a note to standard error, above the progress bar if there is one.</summary>
     public static void Write(string note)
     {
-        if (Terminal.IsInteractive)
+        if (Terminal.IsWatched)
         {
             Terminal.StandardError.WriteLine(note);
         }

@@ -53,7 +53,8 @@ internal static class CommandOutput
     public static void WriteError(string message) => WriteNote($"vectron-pd: {message}");
 
     /// <summary>Writes additional information to standard error.</summary>
-    public static void WriteNote(string message) => Console.Error.WriteLine(VisibleText.EscapeMultiline(message));
+    public static void WriteNote(string message) =>
+        Console.Error.WriteLine(VisibleText.EscapeMultiline(SecretText.HidePasswords(message)));
 
     private static bool IsStandardOutputClosed()
     {

@@ -15,7 +15,7 @@ internal static class ProgressDisplay
     /// callback is not thread-safe.</param>
     public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work)
     {
-        if (!Terminal.IsInteractive)
+        if (!Terminal.IsWatched)
         {
             var reportRemaining = CreateLines(label, CommandOutput.WriteNote, TimeProvider.System);
             return work(reportRemaining);

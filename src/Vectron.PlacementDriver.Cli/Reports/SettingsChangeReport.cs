@@ -18,10 +18,22 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
         foreach (var change in Changes)
         {
             console.MarkupLineInterpolated($"{change.Name}: {change.From} -> {change.To}");
+            if (DescribeReach(change) is { } note)
+            {
+                console.WriteLine(note);
+            }
         }
 
         console.MarkupLine(GetConclusion());
     }
+
+    private static string? DescribeReach(ChangedSetting change) => change.Name switch
+    {
+        "replication_factor" => "  Existing collections keep their factor. To change one, run "
+            + $"'vectron-pd placement set COLLECTION --replication-factor {change.To}'.",
+        "shards_per_collection" => "  Existing collections keep their shards.",
+        _ => null,
+    };
 
     private string GetConclusion()
     {

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared;
+
 namespace Vectron.PlacementDriver.Client.Calls;
 
 /// <summary>Validates a client's options and reports all problems at once.</summary>
@@ -15,7 +17,8 @@ internal static class ClientOptionsValidator
         var problems = FindProblems(options).ToArray();
         if (problems.Length > 0)
         {
-            throw new ArgumentException($"invalid client options: {string.Join("; ", problems)}", nameof(options));
+            var message = $"invalid client options: {string.Join("; ", problems)}";
+            throw new ArgumentException(SecretText.HidePasswords(message), nameof(options));
         }
     }
 

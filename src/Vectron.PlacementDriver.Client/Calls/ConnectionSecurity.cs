@@ -50,6 +50,16 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     /// <exception cref="ArgumentException">A file cannot be used. The message names the file.</exception>
     public void ValidateFiles()
     {
+        var keyFile = security.CertificateFile is null ? null : security.KeyFile;
+        var mistake = InputFile.FindMistake(nameof(security.CaFile), security.CaFile)
+            ?? InputFile.FindMistake(nameof(security.CertificateFile), security.CertificateFile)
+            ?? InputFile.FindMistake(nameof(security.KeyFile), keyFile)
+            ?? InputFile.FindMistake(nameof(security.TokenFile), security.TokenFile);
+        if (mistake is not null)
+        {
+            throw new ArgumentException(mistake);
+        }
+
         using var chain = ReadOrThrow(CreateTrustChain, $"{security.CaFile} does not hold certificates in PEM form");
         if (chain.ChainPolicy.CustomTrustStore.Count == 0)
         {
@@ -112,7 +122,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private string ReadTokenFile()
     {
-        var content = File.ReadAllText(security.TokenFile!).Trim();
+        var content = InputFile.ReadText(security.TokenFile!).Trim();
         var isVisibleAscii = content.All(character => character is > ' ' and <= '~');
         if (content.Length == 0 || !isVisibleAscii)
         {

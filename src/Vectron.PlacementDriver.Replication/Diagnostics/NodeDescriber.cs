@@ -44,6 +44,8 @@ internal sealed class NodeDescriber(
             HostMissingFromCertificate = options.FindHostMissingFromCertificate?.Invoke() ?? "",
             ClientCertificates = { options.GetClientCertificates?.Invoke() ?? [] },
             ClientRefusals = { options.GetClientRefusals?.Invoke() ?? [] },
+            DoubtfulSettings = { options.DoubtfulSettings },
+            BackupFolderRisk = options.GetBackupFolderRisk?.Invoke(),
             Overload = CheckOverload(),
         };
         if (options.GetCertificateExpiry is not null)

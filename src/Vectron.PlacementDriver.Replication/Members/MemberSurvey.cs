@@ -63,12 +63,14 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            var lastDiskReport = FindLastDiskReport(member.NodeId);
             return report with
             {
                 Problem = ExplainFailure(failure),
                 ProblemKind = GetProblemKind(failure),
                 CallFailure = PeerCallFailure.Classify(failure),
-                LastDiskFreeBytes = FindLastDiskFreeBytes(member.NodeId),
+                LastDiskFreeBytes = lastDiskReport?.DiskFreeBytes,
+                LastDiskTotalBytes = lastDiskReport?.DiskTotalBytes ?? 0,
                 HasTlsMismatch = IsTlsMismatch(failure),
                 Overload = failure.StatusCode == StatusCode.DeadlineExceeded ? FindRecentOverload(member.NodeId) : null,
             };
@@ -81,10 +83,8 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             ? last.Response.Overload
             : null;
 
-    private long? FindLastDiskFreeBytes(ulong nodeId) =>
-        lastAnswers.TryGetValue(nodeId, out var last) && last.Response.DiskTotalBytes > 0
-            ? last.Response.DiskFreeBytes
-            : null;
+    private DescribeResponse? FindLastDiskReport(ulong nodeId) =>
+        lastAnswers.TryGetValue(nodeId, out var last) && last.Response.DiskTotalBytes > 0 ? last.Response : null;
 
     /// <summary>Explains why a member did not answer.</summary>
     internal static string ExplainFailure(RpcException failure)
@@ -164,6 +164,8 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             HostMissingFromCertificate = response.HostMissingFromCertificate,
             ClientCertificates = [.. response.ClientCertificates],
             ClientRefusals = [.. response.ClientRefusals],
+            DoubtfulSettings = [.. response.DoubtfulSettings],
+            BackupFolderRisk = response.BackupFolderRisk,
             Overload = response.Overload,
             Notices = [.. response.Notices],
         };

@@ -30,6 +30,7 @@ internal sealed partial class BackupSchedule
     {
         if (!hasReviewedFolder)
         {
+            folderMonitor.Start(options.BackupDirectory!);
             _ = backups.Review(state);
             hasReviewedFolder = true;
         }

@@ -26,6 +26,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
     private readonly CallGate gate;
+    private readonly BackupFolderMonitor folderMonitor;
     private readonly BackupAge reportedAge;
     private readonly ExtraBackupTrigger extraTrigger;
 
@@ -44,15 +45,19 @@ internal sealed partial class BackupSchedule : BackgroundService
         IMeterFactory meters,
         ILogger<BackupSchedule> logger,
         CallGate gate,
+        BackupFolderMonitor folderMonitor,
         Func<string, Stream>? createFile = null)
     {
-        this.options = options;
+        // Messages name the absolute path, because a relative one may not be where the operator thinks.
+        var path = options.BackupDirectory is { } givenPath ? Path.GetFullPath(givenPath) : null;
+        this.options = options with { BackupDirectory = path };
         this.replication = replication;
         this.time = time;
         this.notices = notices;
         this.logger = logger;
         this.gate = gate;
-        folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
+        this.folderMonitor = folderMonitor;
+        folder = path is null ? null : new BackupFolder(path, options.NodeId, createFile);
         extraTrigger = new ExtraBackupTrigger(options.BackupInterval, time);
         reportedAge = new BackupAge(time);
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
@@ -89,6 +94,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
+        folderMonitor.CheckIfDue();
         await ReviewFolderIfDueAsync(folder, cancellationToken);
 
         // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
@@ -257,7 +263,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             var startTimestamp = time.GetTimestamp();
             try
             {
-                return backups.Save(state, now, kind);
+                return folderMonitor.Observe(() => backups.Save(state, now, kind));
             }
             catch (IOException failure) when (kind == BackupKind.Scheduled && IsVolumeFull(failure))
             {

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
 /// Escapes the string values in a log line. Names, paths and reasons come from callers, and must not be able to inject line
-/// breaks or terminal control codes.
+/// breaks or terminal control codes. Passwords in URLs are hidden.
 /// </summary>
 internal sealed class LogEscapingEnricher : ILogEventEnricher
 {
@@ -21,8 +21,8 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
                 continue;
             }
 
-            // VisibleText returns the same string instance if nothing needs escaping.
-            var escaped = VisibleText.Of(text);
+            // Both methods return the same string instance if they change nothing.
+            var escaped = VisibleText.Of(SecretText.HidePasswords(text));
             if (!ReferenceEquals(escaped, text))
             {
                 escapedProperties ??= [];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
@@ -21,7 +22,7 @@ internal sealed class OperatorNotices(TimeProvider time)
         lock (sync)
         {
             notices = notices.RemoveAll(IsExpired);
-            return [.. notices.Select(notice => notice.Text)];
+            return [.. notices.Select(notice => SecretText.HidePasswords(notice.Text))];
         }
     }
 

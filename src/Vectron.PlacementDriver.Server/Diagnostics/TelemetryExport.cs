@@ -50,6 +50,7 @@ internal static class TelemetryExport
             return telemetry;
         }
 
+        telemetry.Services.AddHostedService<ExportLifetime>();
         return telemetry
             .UseOtlpExporter(OtlpExportProtocol.Grpc, endpoint)
             .WithTracing(tracing => tracing

@@ -20,6 +20,7 @@ internal static class HealthProbe
         var httpAddress = reader.ReadAddressOrNone(NodeSettings.HttpAddr);
         var clusterId = reader.ReadId(NodeSettings.ClusterId);
         var caFile = reader.ReadOptionalPath(NodeSettings.TlsCa);
+        reader.CheckFiles(NodeSettings.TlsCa);
         if (caFile is null && reader.ReadOptionalPath(NodeSettings.TlsCert) is not null)
         {
             errors.Add(values[NodeSettings.TlsCa], "must be given with -tls-cert: it is needed to check the node's certificate");

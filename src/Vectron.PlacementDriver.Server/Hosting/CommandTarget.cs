@@ -38,7 +38,9 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
         target.ValidateCredentials(values, errors);
-        return target.ChooseOneCredential(values);
+        target = target.ChooseOneCredential(values);
+        reader.CheckFiles(target.ListUsedFiles());
+        return target;
     }
 
     /// <summary>Opens a channel to a node: either <see cref="Address"/>, or the leader that it redirects to.</summary>
@@ -60,6 +62,16 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     public Metadata CreateHeaders() => ClientTls.ReadToken(TokenFile) is { } token
         ? new Metadata { { "authorization", $"Bearer {token}" } }
         : [];
+
+    private Setting[] ListUsedFiles()
+    {
+        if (TokenFile is not null)
+        {
+            return [NodeSettings.TlsCa, NodeSettings.TokenFile];
+        }
+
+        return [NodeSettings.TlsCa, NodeSettings.TlsCert, NodeSettings.TlsKey];
+    }
 
     private void ValidateCredentials(SettingValues values, SettingErrors errors)
     {

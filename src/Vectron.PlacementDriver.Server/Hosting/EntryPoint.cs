@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -17,6 +18,8 @@ internal static partial class EntryPoint
     public const string ProgramName = "vectron-placementdriver";
 
     private const string HealthCheckCommand = "healthcheck";
+
+    private static readonly string AppSettingsPath = Path.Combine(AppContext.BaseDirectory, "appsettings.json");
 
     /// <summary>Runs the program.</summary>
     /// <param name="args">The command line.</param>
@@ -82,7 +85,7 @@ internal static partial class EntryPoint
         try
         {
             return new ConfigurationBuilder()
-                .AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"), optional: true)
+                .AddJsonFile(AppSettingsPath, optional: true)
                 .Build();
         }
         catch (Exception exception) when (exception is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
@@ -113,12 +116,17 @@ internal static partial class EntryPoint
     {
         var errors = new SettingErrors();
         var options = OptionsReader.Read(values, errors);
-        string[] warnings =
-        [
-            .. IgnoredSettings.FindInEnvironment(ReadEnvironment()),
-            .. IgnoredSettings.FindInFile(appSettings),
-            .. errors.Warnings,
-        ];
+        var variables = ReadEnvironment();
+        IgnoredSettings.AddDoubts(variables, values, errors);
+        if (Directory.Exists(AppSettingsPath))
+        {
+            errors.AddDoubt(
+                $"{AppSettingsPath} {InputFile.FolderProblem}",
+                "mount the file or remove the folder, and restart the node");
+        }
+
+        var ignored = IgnoredSettings.FindInEnvironment(variables).Concat(IgnoredSettings.FindInFile(appSettings));
+        var warnings = ignored.Union(errors.Warnings, StringComparer.Ordinal).ToArray();
         if (errors.HasErrors)
         {
             var warningLines = string.Concat(warnings.Select(warning => $"\nwarning: {warning}"));
@@ -126,7 +134,7 @@ internal static partial class EntryPoint
             return ServerExitCode.WrongSettings;
         }
 
-        return await ServeAsync(options, warnings, error);
+        return await ServeAsync(options with { DoubtfulSettings = [.. errors.Doubts] }, warnings, error);
     }
 
     private static Dictionary<string, string> ReadEnvironment()
@@ -154,7 +162,7 @@ internal static partial class EntryPoint
 #pragma warning restore CA1031
         {
             var exitCode = GetExitCode(exception);
-            var text = DescribeFailure(exception);
+            var text = SecretText.HidePasswords(DescribeFailure(exception));
 
             // Standard error often shares its pipe with the log, and the process must exit even if nobody reads that pipe.
             var write = Task.Run(() => error.WriteLine($"{ProgramName}: {text}"));
@@ -187,6 +195,8 @@ internal static partial class EntryPoint
             var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
             ignoredSignals.Logger = logger;
             Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
+            var options = app.Services.GetRequiredService<PlacementDriverOptions>();
+            Container.LogIfOnLoopback(options, Container.IsDetected(), logger);
             await StartUnlessStoppedAsync(app);
             replicationFailure = app.Services.GetRequiredService<ReplicationHost>().Failure;
             await app.WaitForShutdownAsync();

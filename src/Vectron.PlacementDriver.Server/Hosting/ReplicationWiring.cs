@@ -1,5 +1,6 @@
 using System.Net;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
@@ -49,6 +50,7 @@ internal static class ReplicationWiring
         },
         SnapshotInterval = options.SnapshotInterval,
         MaxQueue = options.MaxQueue,
+        DoubtfulSettings = options.DoubtfulSettings,
     };
 
     // Adds the options that need other services, and so cannot be set before the container is built.
@@ -58,11 +60,13 @@ internal static class ReplicationWiring
         var notices = services.GetRequiredService<OperatorNotices>();
         var slowCalls = services.GetRequiredService<SlowCallCounter>();
         var limiters = services.GetRequiredService<AdmissionLimiters>();
+        var backupFolder = services.GetRequiredService<BackupFolderMonitor>();
         var raftListenerProblem = WarnAboutLoopbackNames(services, options);
         var optionsWithoutTls = baseOptions with
         {
             GetOperatorNotices = notices.GetRecent,
             AddOperatorNotice = text => notices.Add(text),
+            GetBackupFolderRisk = () => backupFolder.Risk,
             GetLateCallCount = () => slowCalls.Count + limiters.All.Sum(limiter => limiter.RefusedCount),
             DescribeHeaviestCallers = services.GetRequiredService<HeavyCallers>().Describe,
             ListenerProblem = raftListenerProblem,

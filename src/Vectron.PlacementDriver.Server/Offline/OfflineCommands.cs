@@ -73,15 +73,21 @@ internal static class OfflineCommands
         }
         catch (FormatException e)
         {
-            await error.WriteLineAsync($"{command}: {e.Message}");
+            await error.WriteLineAsync($"{command}: {HideSecrets(e.Message, args)}");
             return ServerExitCode.WrongSettings;
         }
         catch (Exception e) when (e is DataDirectoryException or UnreadableStateException or InvalidDataException
             or IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"{command}: {e.Message}");
+            await error.WriteLineAsync($"{command}: {HideSecrets(e.Message, args)}");
             return ServerExitCode.DataDirectoryRefused;
         }
+    }
+
+    private static string HideSecrets(string message, string[] args)
+    {
+        var position = Array.FindIndex(args, argument => SecretText.IsRevealedBy(message, argument));
+        return position > 0 ? $"argument {position} {SecretText.PathAdvice}" : SecretText.HidePasswords(message);
     }
 
     // A node takes its directory as a flag, so operators try the same here.

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -163,7 +164,7 @@ internal sealed class Credentials
 
         try
         {
-            return TokenList.Parse(tokenFile, File.ReadAllText(tokenFile));
+            return TokenList.Parse(tokenFile, InputFile.ReadText(tokenFile));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

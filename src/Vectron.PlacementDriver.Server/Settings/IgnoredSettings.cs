@@ -22,22 +22,31 @@ internal static partial class IgnoredSettings
     /// <summary>Returns a warning for each variable that seems meant for this program but is not a setting.</summary>
     public static IEnumerable<string> FindInEnvironment(IReadOnlyDictionary<string, string> variables)
     {
-        foreach (var (name, value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
+        foreach (var name in ListUnknown(variables))
         {
-            if (IsKnownVariable(name) || IsKubernetesServiceVariable(name, value))
-            {
-                continue;
-            }
-
-            // The value is left out, because it may be a secret.
-            var warning = $"variable {SettingErrors.Quote(name)} is not a setting and is ignored";
             if (FindIntendedSetting(name) is { } suggestion)
             {
-                yield return $"{warning}; did you mean {suggestion.Variable}?";
+                yield return $"{DescribeUnknown(name)}; {Suggest(suggestion)}";
             }
             else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
             {
-                yield return $"{warning}; 'vectron-placementdriver -help' lists every setting";
+                yield return $"{DescribeUnknown(name)}; 'vectron-placementdriver -help' lists every setting";
+            }
+        }
+    }
+
+    /// <summary>
+    /// Adds a doubt for each misspelt variable whose setting is left at its default. Its warning is the same as that of
+    /// <see cref="FindInEnvironment"/>. If the setting is given too, the variable may belong to another program.
+    /// </summary>
+    public static void AddDoubts(
+        IReadOnlyDictionary<string, string> variables, SettingValues values, SettingErrors errors)
+    {
+        foreach (var name in ListUnknown(variables))
+        {
+            if (FindIntendedSetting(name) is { } intended && !values[intended].IsExplicit)
+            {
+                errors.AddDoubt(DescribeUnknown(name), Suggest(intended));
             }
         }
     }
@@ -73,6 +82,16 @@ internal static partial class IgnoredSettings
             }
         }
     }
+
+    private static IEnumerable<string> ListUnknown(IReadOnlyDictionary<string, string> variables) => variables.Keys
+        .Where(name => !IsKnownVariable(name) && !IsKubernetesServiceVariable(name, variables[name]))
+        .Order(StringComparer.Ordinal);
+
+    // The value is left out, because it may be a secret.
+    private static string DescribeUnknown(string name) =>
+        $"variable {SettingErrors.Quote(name)} is not a setting and is ignored";
+
+    private static string Suggest(Setting setting) => $"did you mean {setting.Variable}?";
 
     private static bool IsKnownVariable(string name)
     {

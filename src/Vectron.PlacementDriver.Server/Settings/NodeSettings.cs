@@ -27,7 +27,8 @@ internal static class NodeSettings
         "initial-members", "1:localhost:7001", "The one, three or five nodes of a new cluster, as comma-separated id:host:port entries. The default is this node alone, on the port of -raft-addr.");
 
     public static readonly Setting DataDir = new(
-        "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.");
+        "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.",
+        Kind: SettingKind.Folder);
 
     public static readonly Setting HttpAddr = new(
         "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); 'none' turns HTTP off. If the default address is in use, the node runs without HTTP.");
@@ -42,18 +43,27 @@ internal static class NodeSettings
         "insecure", "false", "Allow plain text on addresses that other machines can reach.", IsSwitch: true);
 
     public static readonly Setting TlsCert = new(
-        "tls-cert", "", "This node's certificate, PEM. Together with -tls-key and -tls-ca, it enables TLS and access control on every listener.");
+        "tls-cert",
+        "",
+        "This node's certificate, PEM. Together with -tls-key and -tls-ca, it enables TLS and access control on "
+        + "every listener.",
+        Kind: SettingKind.File);
 
-    public static readonly Setting TlsKey = new("tls-key", "", "The certificate's private key, PEM, unencrypted.");
+    public static readonly Setting TlsKey = new(
+        "tls-key", "", "The certificate's private key, PEM, unencrypted.",
+        Kind: SettingKind.File);
 
     public static readonly Setting TlsCa = new(
-        "tls-ca", "", "CA certificates for nodes, workers, gateways and operators, PEM.");
+        "tls-ca", "", "CA certificates for nodes, workers, gateways and operators, PEM.",
+        Kind: SettingKind.File);
 
     public static readonly Setting AuthTokens = new(
-        "auth-tokens", "", "File of accepted bearer tokens, one per line: role, name, SHA-256. Needs TLS.");
+        "auth-tokens", "", "File of accepted bearer tokens, one per line: role, name, SHA-256. Needs TLS.",
+        Kind: SettingKind.File);
 
     public static readonly Setting TokenFile = new(
-        "token-file", "", "File with the bearer token that the readmit command presents in place of a certificate.");
+        "token-file", "", "File with the bearer token that the readmit command presents in place of a certificate.",
+        Kind: SettingKind.File);
 
     public static readonly Setting MaxFeatureLevel = new(
         "max-feature-level",
@@ -72,13 +82,18 @@ internal static class NodeSettings
         "trace-percent", "1", "Percentage of calls to trace, if the caller has not made a sampling decision.");
 
     public static readonly Setting ElectionTimeoutMin = new(
-        "election-timeout-min", "500ms", "Shortest time without a leader heartbeat before a node starts an election.");
+        "election-timeout-min", "500ms", "Shortest time without a leader heartbeat before a node starts an election.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting ElectionTimeoutMax = new(
-        "election-timeout-max", "1s", "Longest election timeout; each node picks a random timeout between the minimum and this value.");
+        "election-timeout-max",
+        "1s",
+        "Longest election timeout; each node picks a random timeout between the minimum and this value.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting HeartbeatInterval = new(
-        "heartbeat-interval", "100ms", "Time between two leader heartbeats.");
+        "heartbeat-interval", "100ms", "Time between two leader heartbeats.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting SnapshotInterval = new(
         "snapshot-interval", "20000", "Number of log entries between two snapshots.");
@@ -102,18 +117,29 @@ internal static class NodeSettings
         "gateway-rate-limit", "50000", "Maximum calls per second from each gateway or operator. Applies only with TLS.");
 
     public static readonly Setting ShutdownTimeout = new(
-        "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.");
+        "shutdown-timeout", "8s", "Time to finish calls and transfer leadership when asked to stop.",
+        Kind: SettingKind.Time);
 
     public static readonly Setting StaleRoutes = new(
-        "stale-routes", "0s", "How long a node without a leader answers gateways' requests for routes from its own state; 0s turns this off.");
+        "stale-routes",
+        "0s",
+        "How long a node without a leader answers gateways' requests for routes from its own state; 0s turns this "
+        + "off.",
+        Kind: SettingKind.Time);
 
     public static readonly Setting FirstRoutesWait = new(
-        "first-routes-wait", "7s", "How long after a collection's creation requests for its routes may wait for the workers; 0s turns this off.");
+        "first-routes-wait",
+        "7s",
+        "How long after a collection's creation requests for its routes may wait for the workers; 0s turns this off.",
+        Kind: SettingKind.Time);
 
     public static readonly Setting BackupDir = new(
-        "backup-dir", "", "Directory for scheduled backups of the driver's state; none are taken without it.");
+        "backup-dir", "", "Directory for scheduled backups of the driver's state; none are taken without it.",
+        Kind: SettingKind.Folder);
 
-    public static readonly Setting BackupInterval = new("backup-interval", "1h", "Time between two scheduled backups.");
+    public static readonly Setting BackupInterval = new(
+        "backup-interval", "1h", "Time between two scheduled backups.",
+        Kind: SettingKind.Time);
 
     public static readonly Setting BackupKeep = new("backup-keep", "24", "Number of scheduled backups that this node keeps.");
 
@@ -130,13 +156,23 @@ internal static class NodeSettings
     };
 
     public static readonly Setting UnhealthyAfter = new(
-        "unhealthy-after", "30s", "Time without a heartbeat after which a worker is unhealthy. Applies only to a new cluster.");
+        "unhealthy-after",
+        "30s",
+        "Time without a heartbeat after which a worker is unhealthy. Applies only to a new cluster.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting DownAfter = new(
-        "down-after", "10m", "Time without a heartbeat after which a worker's replicas are replaced. Applies only to a new cluster.");
+        "down-after",
+        "10m",
+        "Time without a heartbeat after which a worker's replicas are replaced. Applies only to a new cluster.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting ForgottenAfter = new(
-        "forgotten-after", "24h", "Time without a heartbeat after which a worker without replicas is no longer listed. Applies only to a new cluster.");
+        "forgotten-after",
+        "24h",
+        "Time without a heartbeat after which a worker without replicas is no longer listed. Applies only to a "
+        + "new cluster.",
+        Kind: SettingKind.Milliseconds);
 
     public static readonly Setting MaxWorkers = new("max-workers", "30000", "Maximum number of workers. Applies only to a new cluster.");
 

@@ -61,7 +61,9 @@ internal static class OptionsReader
             Seed = ReadInitialClusterSettings(reader),
         };
         var isInsecure = reader.ReadBool(NodeSettings.Insecure);
+        reader.CheckFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa, NodeSettings.AuthTokens);
         new SettingsValidator(values, errors).Validate(options, isInsecure);
+        new DoubtfulSettings(values, errors).Find(options);
         return options with { GivenFirstValues = FirstValue.FindGiven(values, options.Seed) };
     }
 

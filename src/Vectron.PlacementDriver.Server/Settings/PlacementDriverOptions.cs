@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Settings;
@@ -122,6 +123,9 @@ internal sealed record PlacementDriverOptions
 
     /// <summary>The values of <see cref="Seed"/> that the operator gave. The others are defaults.</summary>
     internal ImmutableArray<FirstValue> GivenFirstValues { get; init; } = [];
+
+    /// <summary>The settings that are valid, but probably not meant.</summary>
+    public ImmutableArray<NodeRisk> DoubtfulSettings { get; init; } = [];
 
     /// <summary>The directory that only this node uses.</summary>
     public string NodeDirectory =>

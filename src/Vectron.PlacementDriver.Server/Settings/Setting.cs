@@ -9,7 +9,9 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <param name="IsSwitch">
 /// Whether the flag may be given without a value. For example, both <c>-insecure</c> and <c>-insecure=false</c> work.
 /// </param>
-internal sealed record Setting(string Flag, string Default, string Description, bool IsSwitch = false)
+/// <param name="Kind">What the value is.</param>
+internal sealed record Setting(
+    string Flag, string Default, string Description, bool IsSwitch = false, SettingKind Kind = SettingKind.Other)
 {
     /// <summary>The name of the environment variable, for example <c>VECTRON_PD_GRPC_ADDR</c>.</summary>
     public string Variable { get; } = NodeSettings.VariablePrefix + Flag.Replace('-', '_').ToUpperInvariant();

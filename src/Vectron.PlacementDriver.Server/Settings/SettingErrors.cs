@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
@@ -7,9 +9,13 @@ namespace Vectron.PlacementDriver.Server.Settings;
 internal sealed class SettingErrors
 {
     private readonly List<string> lines = [];
+    private readonly HashSet<Setting> refused = [];
 
-    /// <summary>Warnings about ignored values. Warnings do not prevent the node from starting.</summary>
-    public List<string> Warnings { get; } = [];
+    /// <summary>The settings that are valid, but probably not meant. The node starts anyway.</summary>
+    public List<NodeRisk> Doubts { get; } = [];
+
+    /// <summary>The <see cref="Doubts"/> as lines for the log.</summary>
+    public List<string> Warnings => Doubts.ConvertAll(doubt => $"{doubt.Problem}; {doubt.Advice}");
 
     /// <summary>Whether there are any errors.</summary>
     public bool HasErrors => lines.Count > 0;
@@ -20,7 +26,22 @@ internal sealed class SettingErrors
     /// <summary>Adds an error for an invalid value.</summary>
     /// <param name="value">The invalid value.</param>
     /// <param name="rule">The rule that the value violates.</param>
-    public void Add(RawSettingValue value, string rule) => lines.Add($"{value.Name} = {Quote(value.Text)}: {rule}");
+    public void Add(RawSettingValue value, string rule)
+    {
+        refused.Add(value.Setting);
+        var line = $"{value.Name} = {Quote(value)}: {rule}";
+        if (!lines.Contains(line))
+        {
+            lines.Add(line);
+        }
+    }
+
+    /// <summary>Adds a setting that is valid, but probably not meant.</summary>
+    public void AddDoubt(string problem, string advice) =>
+        Doubts.Add(new NodeRisk { Problem = problem, Advice = advice });
+
+    /// <summary>Whether the operator has given a value, and no error is about it so far.</summary>
+    public bool HasAccepted(RawSettingValue value) => value.IsExplicit && !refused.Contains(value.Setting);
 
     /// <summary>Adds an error for an appsettings key that is not a setting.</summary>
     public void AddUnknownKey(string key)
@@ -31,12 +52,24 @@ internal sealed class SettingErrors
 
     /// <summary>
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or
-    /// a byte-order mark in the value, and a terminal would interpret control characters.
+    /// a byte-order mark in the value, and a terminal would interpret control characters. Secrets are hidden.
     /// </summary>
     public static string Quote(string value)
     {
+        if (SecretText.IsKeyOrToken(value) && !Path.Exists(value))
+        {
+            return SecretText.Placeholder;
+        }
+
         var escaped = string.Concat(value.EnumerateRunes().Select(Escape));
-        return $"\"{escaped}\"";
+        return SecretText.HidePasswords($"\"{escaped}\"");
+    }
+
+    /// <summary>Like <see cref="Quote(string)"/>, but also hides several lines that stand in place of a path.</summary>
+    public static string Quote(RawSettingValue value)
+    {
+        var isPath = value.Setting.Kind is SettingKind.File or SettingKind.Folder;
+        return isPath && SecretText.IsInPlaceOfPath(value.Text) ? SecretText.Placeholder : Quote(value.Text);
     }
 
     private static string Escape(Rune rune) => rune.Value switch

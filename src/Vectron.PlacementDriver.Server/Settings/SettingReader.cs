@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// <summary>Parses setting values. An invalid value is reported as an error and replaced with a harmless placeholder.</summary>
 internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 {
-    private const string DurationFormatDescription = "durations are written like 500ms, 1.5s, 5m or 1h30m, and a bare number means milliseconds";
+    private const string DurationFormatDescription = "durations are written like 500ms, 1.5s, 5m, 1h30m or 7d, "
+        + "and a bare number means milliseconds";
 
     // Stands in for an address that could not be read, so that the remaining checks can run.
     private static readonly HostPort PlaceholderAddress = new("localhost", 0);
@@ -59,9 +60,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
         // An invalid value causes only a warning, because the Go driver also starts with such a value.
         var expected = mustGoValueBeOdd ? "an odd number" : "a whole number";
-        errors.Warnings.Add(
+        errors.AddDoubt(
             $"{setting.GoVariableName} = {SettingErrors.Quote(text)} is ignored: it must be {expected} " +
-            $"from {min} to {max}; a new cluster uses {setting.Default}");
+            $"from {min} to {max}; a new cluster uses {setting.Default}",
+            $"correct or remove it, or set -{setting.Flag}, and restart the node");
         return ReadInt(setting, min, max);
     }
 
@@ -160,7 +162,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         else if (path.Any(char.IsControl) && !System.IO.Path.Exists(path))
         {
             // Control characters are usually a mistake, so they are accepted only in a path that exists.
-            errors.Add(values[setting], "must be a path without control characters; if the value comes from a file, check that file for Windows line endings");
+            const string Rule = "must be a path without control characters; if the value comes from a file, "
+                + "check that file for Windows line endings";
+            var isSecret = setting.Kind == SettingKind.File && SecretText.IsInPlaceOfPath(path);
+            errors.Add(values[setting], isSecret ? SecretText.PathAdvice : Rule);
         }
 
         return path;
@@ -168,6 +173,26 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
     /// <summary>Reads a path; returns null if the value is empty.</summary>
     public string? ReadOptionalPath(Setting setting) => values[setting].Text.Length == 0 ? null : ReadPath(setting);
+
+    /// <summary>Reports a mistaken path of a file. Call this only for files that are going to be read.</summary>
+    public void CheckFiles(params IEnumerable<Setting> settings)
+    {
+        foreach (var value in settings.Select(setting => values[setting]).Where(errors.HasAccepted))
+        {
+            if (SecretText.IsInPlaceOfPath(value.Text))
+            {
+                errors.Add(value, SecretText.PathAdvice);
+            }
+            else if (Directory.Exists(value.Text))
+            {
+                errors.Add(value, InputFile.FolderProblem);
+            }
+            else if (!File.Exists(value.Text) && PathMistakes.FindShellSyntax(value.Text) is { } syntax)
+            {
+                errors.Add(value, $"{syntax}, but is taken as written, and no such file exists");
+            }
+        }
+    }
 
     /// <summary>Reads the three TLS file paths; returns null if none is set. If one is set, all must be.</summary>
     public TlsFiles? ReadTlsFiles(Setting certificate, Setting key, Setting authorities)

@@ -21,7 +21,6 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         CheckRaftListenAddress(options);
         CheckTimings(options);
         CheckInitialClusterSettings(options);
-        CheckBackups(options);
     }
 
     private void CheckListeners(PlacementDriverOptions options, bool isInsecure)
@@ -64,7 +63,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             if (otherAddress.Overlaps(address))
             {
-                var otherFlag = $"-{otherSetting.Flag} = \"{values[otherSetting].Text}\"";
+                var otherFlag = $"-{otherSetting.Flag} = {Quote(otherSetting)}";
                 AddError(setting, $"clashes with {otherFlag}: each needs a port of its own");
             }
         }
@@ -154,17 +153,17 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void ReportDifferentRaftPort(HostPort dialedAddress)
     {
-        var problem = $"listens on a different port than this node's entry in -initial-members ({dialedAddress}); "
-            + $"if a proxy or a port mapping is in between, set -advertise-raft-addr {dialedAddress}";
+        var problem = $"listens on a different port than this node's entry in -initial-members ({dialedAddress})";
+        var advice = $"if a proxy or a port mapping is in between, set -advertise-raft-addr {dialedAddress}";
         if (!values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
         {
-            AddError(NodeSettings.RaftAddr, problem);
+            AddError(NodeSettings.RaftAddr, $"{problem}; {advice}");
             return;
         }
 
         // Existing nodes may run behind a port mapping with an empty -advertise-raft-addr, and must still start.
         var listenValue = values[NodeSettings.RaftAddr];
-        errors.Warnings.Add($"{listenValue.Name} = {SettingErrors.Quote(listenValue.Text)} {problem}");
+        errors.AddDoubt($"{listenValue.Name} = {SettingErrors.Quote(listenValue)} {problem}", advice);
     }
 
     private void CheckMembers(PlacementDriverOptions options)
@@ -212,14 +211,14 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             AddError(
                 NodeSettings.ElectionTimeoutMin,
-                $"must be less than -election-timeout-max = \"{values[NodeSettings.ElectionTimeoutMax].Text}\"");
+                $"must be less than -election-timeout-max = {Quote(NodeSettings.ElectionTimeoutMax)}");
         }
 
         if (options.HeartbeatInterval * 2 > options.ElectionTimeoutMin)
         {
             AddError(
                 NodeSettings.HeartbeatInterval,
-                $"must be at most half of -election-timeout-min = \"{values[NodeSettings.ElectionTimeoutMin].Text}\"");
+                $"must be at most half of -election-timeout-min = {Quote(NodeSettings.ElectionTimeoutMin)}");
         }
     }
 
@@ -251,16 +250,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         // that timeout: for example, a worker is never down before it is unhealthy.
         if (laterMs < earlierMs && values[later].IsExplicit)
         {
-            AddError(later, $"must be at least -{earlier.Flag} = {SettingErrors.Quote(values[earlier].Text)}");
-        }
-    }
-
-    private void CheckBackups(PlacementDriverOptions options)
-    {
-        var hasSchedule = values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit;
-        if (options.BackupDirectory is null && hasSchedule)
-        {
-            errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
+            AddError(later, $"must be at least -{earlier.Flag} = {Quote(earlier)}");
         }
     }
 
@@ -271,6 +261,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);
 
     private static string FormatIds(ImmutableArray<Member> members) => string.Join(", ", members.Select(member => member.NodeId));
+
+    private string Quote(Setting setting) => SettingErrors.Quote(values[setting]);
 
     private void AddError(Setting setting, string rule) => errors.Add(values[setting], rule);
 }

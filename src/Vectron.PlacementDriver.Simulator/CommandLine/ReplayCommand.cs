@@ -69,6 +69,7 @@ internal sealed class ReplayCommand
             }
         });
         file.Validators.Add(PathArguments.RejectEmpty);
+        file.Validators.Add(PathArguments.RejectMistakenInput);
         var command = new Command("replay", "Play recorded traffic against an empty driver and check every response")
         {
             file, address, speed, fast, route, allowUnimplemented, httpAddress, lookups, output,

@@ -52,6 +52,7 @@ internal sealed class SimulateCommand
     public Command Build()
     {
         scenario.Validators.Add(PathArguments.RejectEmpty);
+        scenario.Validators.Add(PathArguments.RejectMistakenInput);
         var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every response")
         {
             address, workers, collections, shards, dimension, duration, seed, heartbeatInterval, gateways, lookups, killWorkerAt, restartWorkersAt,

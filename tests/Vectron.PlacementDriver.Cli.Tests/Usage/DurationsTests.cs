@@ -31,6 +31,5 @@ public sealed class DurationsTests
     [InlineData("481h")]
     [InlineData("21d")]
     [InlineData("d")]
-    [InlineData("1d1d")]
     public void Parse_InvalidOrOutOfRangeText_ReturnsNull(string? text) => Durations.Parse(text).Should().BeNull();
 }

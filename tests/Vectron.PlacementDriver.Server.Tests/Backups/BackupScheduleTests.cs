@@ -31,7 +31,10 @@ public sealed partial class BackupScheduleTests : IDisposable
     private readonly RecordingLogger<BackupSchedule> log = new();
     private readonly OperatorNotices notices;
     private readonly InMemoryReplicationHost replication;
+    private readonly RecordingLogger<BackupFolderMonitor> folderLog = new();
     private Func<string, Stream>? createFile;
+    private BackupFolderMonitor? folderMonitor;
+    private string[] mounts = [RootMount];
 
     public BackupScheduleTests()
     {
@@ -225,8 +228,9 @@ public sealed partial class BackupScheduleTests : IDisposable
         var (options, errors) = TestSettingsReader.Read(flags.Contains("-backup-keep", StringComparison.Ordinal) ? flags : $"-backup-keep 3 {flags}".Trim());
         errors.Should().BeEmpty();
         var (meters, gate) = (services.GetRequiredService<IMeterFactory>(), services.GetRequiredService<CallGate>());
-        return new BackupSchedule(
-            options with { BackupDirectory = BackupDirectory }, cluster, time, notices, meters, log, gate, createFile);
+        options = options with { BackupDirectory = options.BackupDirectory ?? BackupDirectory };
+        folderMonitor = new BackupFolderMonitor(time, folderLog, () => mounts);
+        return new BackupSchedule(options, cluster, time, notices, meters, log, gate, folderMonitor, createFile);
     }
 
     // Takes backups an hour apart, each with one more worker.

@@ -35,7 +35,8 @@ public sealed class GoCompatibilityTests
         TestSettingsReader.Read(errors, "", $"{name}={value}").Seed.Should().Be(ClusterSettings.Default);
 
         errors.HasErrors.Should().BeFalse();
-        errors.Warnings.Should().Equal($"{name} = \"{value}\" is ignored: it must be {rule}");
+        errors.Doubts.Select(doubt => doubt.Problem)
+            .Should().Equal($"{name} = \"{value}\" is ignored: it must be {rule}");
     }
 
     [Fact]

@@ -58,6 +58,7 @@ internal static class BackupCommand
     private static async Task<Report> WriteToFileAsync(
         Session session, string path, CancellationToken cancellationToken)
     {
+        PrivateFile.ThrowIfStandardOutput(path);
         if (File.Exists(path))
         {
             throw new UsageException($"{path} exists, and backups never overwrite a file");
@@ -115,7 +116,7 @@ internal static class BackupCommand
     private static async Task DownloadWithProgressAsync(
         Session session, FileStream output, CancellationToken cancellationToken)
     {
-        if (!Terminal.IsInteractive)
+        if (!Terminal.IsWatched)
         {
             await DownloadAsync(session, output, cancellationToken);
             return;

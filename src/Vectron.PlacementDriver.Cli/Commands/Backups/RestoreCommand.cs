@@ -71,7 +71,7 @@ internal static class RestoreCommand
         Session session, BackupSummary backup, Stream file, CancellationToken cancellationToken)
     {
         var reason = session.Get(Reason) ?? "";
-        if (!Terminal.IsInteractive)
+        if (!Terminal.IsWatched)
         {
             return await session.Admin.RestoreBackupAsync(file, reason, progress: null, cancellationToken);
         }

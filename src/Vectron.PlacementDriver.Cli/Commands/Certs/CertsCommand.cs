@@ -56,7 +56,8 @@ internal static class CertsCommand
 
         if (!File.Exists(authorityPath))
         {
-            CommandOutput.WriteNote($"warning: {authorityPath} does not exist, so no signature was checked");
+            var problem = Directory.Exists(authorityPath) ? "is a folder" : "does not exist";
+            CommandOutput.WriteNote($"warning: {authorityPath} {problem}, so no signature was checked");
         }
 
         return report;

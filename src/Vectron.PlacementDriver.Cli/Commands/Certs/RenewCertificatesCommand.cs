@@ -62,9 +62,13 @@ internal static class RenewCertificatesCommand
     {
         if (parsed.GetValue(Files) is { Length: > 0 } paths)
         {
-            return Array.Find(paths, path => !File.Exists(path)) is { } missing
-                ? throw new UsageException($"'{missing}' is not a file; nothing was renewed")
-                : Array.ConvertAll(paths, CertificateFile.Read);
+            if (Array.Find(paths, path => !File.Exists(path)) is { } missing)
+            {
+                var problem = Directory.Exists(missing) ? "is a folder, not a file" : "is not a file";
+                throw new UsageException($"'{missing}' {problem}; nothing was renewed");
+            }
+
+            return Array.ConvertAll(paths, CertificateFile.Read);
         }
 
         var directory = CertsOptions.GetDirectory(parsed);

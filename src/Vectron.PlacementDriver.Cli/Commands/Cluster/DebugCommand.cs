@@ -45,6 +45,7 @@ internal static class DebugCommand
     private static async Task<DebugReport> WriteToFileAsync(
         DebugCollector collector, string path, CancellationToken cancellationToken)
     {
+        PrivateFile.ThrowIfStandardOutput(path);
         if (File.Exists(path))
         {
             throw new UsageException($"{path} exists, and is not overwritten");

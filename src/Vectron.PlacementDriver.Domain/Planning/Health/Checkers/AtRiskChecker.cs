@@ -11,7 +11,10 @@ internal sealed class AtRiskChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
         var hasSeveralMembers = tally.Majority > 1;
-        return hasSeveralMembers && tally.LiveCount == tally.Majority;
+
+        // A shard that should have one replica has two while it moves. It was never meant to survive a failure.
+        var isMovingItsOnlyReplica = tally.Shard is { ReplicationFactor: 1, Replicas.Length: 2 };
+        return hasSeveralMembers && !isMovingItsOnlyReplica && tally.LiveCount == tally.Majority;
     }
 
     // Shard listings do not mention this violation.

@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>Recognizes keys, tokens and passwords in settings, so that no message repeats them.</summary>
+internal static partial class SecretText
+{
+    /// <summary>Stands for a value that is not shown.</summary>
+    public const string Placeholder = "(hidden)";
+
+    /// <summary>What to say, after the setting's name, if <see cref="IsInPlaceOfPath"/> is true.</summary>
+    public const string PathAdvice = "takes a file's path, but its value names no file and looks like a key or a "
+        + "token, so it is not shown. Save the secret in a file, and give that file's path";
+
+    private const int MinEncodedLength = 32;
+    private const int MinRevealingLength = 8;
+
+    /// <summary>Whether a value is PEM text, or consists of base64 as keys and tokens do.</summary>
+    public static bool IsKeyOrToken(string value)
+    {
+        if (value.Contains("-----BEGIN", StringComparison.Ordinal))
+        {
+            return true;
+        }
+
+        // An environment file may leave quotes, and the base64 tool breaks its lines.
+        var text = value.Trim().Trim('"', '\'').ReplaceLineEndings("");
+        return text.Length >= MinEncodedLength && (IsBase64(text) || IsUrlSafeBase64(text));
+    }
+
+    /// <summary>Whether a value that should be a path names nothing, and looks like a secret.</summary>
+    public static bool IsInPlaceOfPath(string value)
+    {
+        var hasInnerLineBreak = value.AsSpan().Trim().ContainsAny('\n', '\r');
+        return (hasInnerLineBreak || IsKeyOrToken(value)) && !Path.Exists(value);
+    }
+
+    /// <summary>Whether a message repeats any part of a secret that was given as a path.</summary>
+    public static bool IsRevealedBy(string message, string path)
+    {
+        var parts = path.Split(['/', '\n', '\r']).Where(part => part.Length >= MinRevealingLength).Append(path);
+        return IsInPlaceOfPath(path) && parts.Any(part => message.Contains(part, StringComparison.Ordinal));
+    }
+
+    /// <summary>Hides the password of each URL in a text. Returns the same instance if there is none.</summary>
+    public static string HidePasswords(string text) =>
+        text.Contains('@', StringComparison.Ordinal) ? PasswordRegex().Replace(text, "${user}***@") : text;
+
+    // An absolute path or a long number is no token.
+    private static bool IsBase64(string text) => !text.StartsWith('/')
+        && text.Any(char.IsAsciiLetter)
+        && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '+' or '/' or '=');
+
+    // Ordinary names have hyphens and underscores too, but seldom both cases and digits as well.
+    private static bool IsUrlSafeBase64(string text) =>
+        text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '=')
+        && text.Any(char.IsAsciiLetterUpper) && text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiDigit);
+
+    // The user's name follows "://", the ":/" that a URL has once it is read as a path, or a value's opening quote.
+    [GeneratedRegex("""(?<user>(://?|['"])[^\s/:@'"]*:)[^\s/]\S*@""", RegexOptions.ExplicitCapture)]
+    private static partial Regex PasswordRegex();
+}
