@@ -46,6 +46,13 @@ internal static partial class SecretText
     public static string HidePasswords(string text) =>
         text.Contains('@', StringComparison.Ordinal) ? PasswordRegex().Replace(text, "${user}***@") : text;
 
+    /// <summary>Hides the password of one address or URL, which need not have a scheme.</summary>
+    public static string HideAddressPassword(string address)
+    {
+        const string Scheme = "http://";
+        return HidePasswords(Scheme + address)[Scheme.Length..];
+    }
+
     // An absolute path or a long number is no token.
     private static bool IsBase64(string text) => !text.StartsWith('/')
         && text.Any(char.IsAsciiLetter)
@@ -56,7 +63,7 @@ internal static partial class SecretText
         text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '=')
         && text.Any(char.IsAsciiLetterUpper) && text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiDigit);
 
-    // The user's name follows "://", the ":/" that a URL has once it is read as a path, or a value's opening quote.
-    [GeneratedRegex("""(?<user>(://?|['"])[^\s/:@'"]*:)[^\s/]\S*@""", RegexOptions.ExplicitCapture)]
+    // The user's name follows "://", or the ":/" that is left of it once a URL is read as a path.
+    [GeneratedRegex(@"(?<user>://?[^\s/:@]*:)[^\s/]\S*@", RegexOptions.ExplicitCapture)]
     private static partial Regex PasswordRegex();
 }

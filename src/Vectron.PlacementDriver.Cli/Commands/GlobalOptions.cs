@@ -76,7 +76,9 @@ internal static class GlobalOptions
             return [DefaultAddress];
         }
 
-        return [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+        // A password in an address is never sent, but reports would repeat it.
+        var addresses = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        return [.. addresses.Select(SecretText.HideAddressPassword)];
     }
 
     /// <summary>Warns if the address is given but empty, as when a script's variable is not set.</summary>

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Polly;
 using Polly.Retry;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -23,7 +24,11 @@ internal sealed class CallRunner : IDisposable
         this.time = time;
         var secureConnections = options.Security is null ? null : new ConnectionSecurity(options.Security, time);
         secureConnections?.ValidateFiles();
-        nodes = new NodeRing(options.Addresses, address => new DriverNode(address, options, secureConnections, time));
+
+        // A password in an address is never sent, but errors would repeat it.
+        nodes = new NodeRing(
+            options.Addresses.Select(SecretText.HideAddressPassword),
+            address => new DriverNode(address, options, secureConnections, time));
         retryPipeline = new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {

@@ -17,8 +17,7 @@ internal static class ClientOptionsValidator
         var problems = FindProblems(options).ToArray();
         if (problems.Length > 0)
         {
-            var message = $"invalid client options: {string.Join("; ", problems)}";
-            throw new ArgumentException(SecretText.HidePasswords(message), nameof(options));
+            throw new ArgumentException($"invalid client options: {string.Join("; ", problems)}", nameof(options));
         }
     }
 
@@ -37,18 +36,18 @@ internal static class ClientOptionsValidator
         var seen = new HashSet<Uri>();
         foreach (var address in options.Addresses)
         {
+            var problem = $"{nameof(options.Addresses)} has '{SecretText.HideAddressPassword(address ?? "")}'";
             if (!NodeAddress.TryParse(address, useTls, out var uri))
             {
-                yield return
-                    $"{nameof(options.Addresses)} has '{address}', but each address must be host:port, http://host:port or https://host:port";
+                yield return $"{problem}, but each address must be host:port, http://host:port or https://host:port";
             }
             else if (useTls && uri.Scheme != Uri.UriSchemeHttps)
             {
-                yield return $"{nameof(options.Addresses)} has '{address}' without TLS, but {nameof(options.Security)} is set";
+                yield return $"{problem} without TLS, but {nameof(options.Security)} is set";
             }
             else if (!seen.Add(uri))
             {
-                yield return $"{nameof(options.Addresses)} has '{address}' twice";
+                yield return $"{problem} twice";
             }
         }
     }

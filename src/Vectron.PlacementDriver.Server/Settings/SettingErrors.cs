@@ -61,8 +61,8 @@ internal sealed class SettingErrors
             return SecretText.Placeholder;
         }
 
-        var escaped = string.Concat(value.EnumerateRunes().Select(Escape));
-        return SecretText.HidePasswords($"\"{escaped}\"");
+        var escaped = string.Concat(SecretText.HideAddressPassword(value).EnumerateRunes().Select(Escape));
+        return $"\"{escaped}\"";
     }
 
     /// <summary>Like <see cref="Quote(string)"/>, but also hides several lines that stand in place of a path.</summary>

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Testing;
 
@@ -48,6 +49,27 @@ public sealed class MistakenPathTests
     [Fact]
     public async Task Secret_AsAStrayArgument_IsNotShown() =>
         (await RunAsync("status PATH", Secret)).Errors.Should().Contain("unexpected argument '(hidden)'");
+
+    [Theory]
+    [InlineData("http://anna:hunter2@127.0.0.1:{0}")]
+    [InlineData("anna:hunter2@127.0.0.1:{0}")]
+    [InlineData("ftp://anna:hunter2@127.0.0.1:{0}")]
+    public async Task Password_InAnAddress_IsNeitherShownNorSavedForABugReport(string format)
+    {
+        var address = format.Replace("{0}", $"{FreePorts.Take()}", StringComparison.Ordinal);
+        var file = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+
+        var run = await InProcessCli.RunAsync("debug", file, "-a", address, "--timeout", "200ms");
+
+        run.ToString().Should().NotContain("hunter2");
+        if (File.Exists(file))
+        {
+            using var archive = new ZipArchive(new MemoryStream(await File.ReadAllBytesAsync(file)));
+            File.Delete(file);
+            archive.Entries.Select(entry => new StreamReader(entry.Open()).ReadToEnd())
+                .Should().NotContainMatch("*hunter2*");
+        }
+    }
 
     [Theory]
     [InlineData("backup PATH")]
