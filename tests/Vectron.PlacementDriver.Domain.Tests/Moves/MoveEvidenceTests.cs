@@ -192,7 +192,7 @@ public sealed class MoveEvidenceTests
         SendHeartbeat(cluster, 2, epoch: 2, index: 11);
         cluster.Shard(1).Move!.Phase.Should().Be(MovePhase.RemovalDue, "worker 3 may have restarted with an empty disk");
         MoveObstacle.Find(cluster.Current, cluster.Shard(1)).Should()
-            .Be("worker 3 started 0 s ago and has yet to show that it has caught up");
+            .Be("worker 3 has started recently, so the removal waits for up to 300 s more");
         SendHeartbeat(cluster, 3, epoch: 2, index: 10);
         SendHeartbeat(cluster, 2, epoch: 2, index: 11);
 

@@ -19,6 +19,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
     private const MessageCode FirstCodeOfLevel9 = MessageCode.FreezeDeclared;
     private const MessageCode FirstCodeOfLevel10 = MessageCode.LeaderReportsNoIndex;
+    private const MessageCode FirstCodeOfLevel11 = MessageCode.RemovalAwaitsUptime;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -139,6 +140,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
         < FeatureLevels.LostStates => FirstCodeOfLevel9,
         < FeatureLevels.IndexedSnapshots => FirstCodeOfLevel10,
+        < FeatureLevels.RepeatedHeartbeats => FirstCodeOfLevel11,
         _ => null,
     };
 

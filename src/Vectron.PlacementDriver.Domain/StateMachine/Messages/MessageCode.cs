@@ -214,7 +214,10 @@ internal enum MessageCode
     FreezeDeclared, FreezeDeclaredBecause,
     OldWorkerReported, OldDiskSeen, OldBackupFound, StateSeemsLost, LostIdsSkipped, NoIdForUsedDisk,
 
-    // The remaining codes were added at feature level 10. Add new codes at the end.
+    // These codes were added at feature level 10.
     LeaderReportsNoIndex, LeaderIndexUnknown, NewCopyAwaitsScrub,
     KnownDiskUsed, HeartbeatOfLostState,
+
+    // The remaining codes were added at feature level 11. Add new codes at the end.
+    RemovalAwaitsUptime,
 }

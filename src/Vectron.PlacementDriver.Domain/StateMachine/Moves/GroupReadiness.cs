@@ -189,8 +189,8 @@ internal static class GroupReadiness
             var hasStartedRecently = uptimeMs < requiredUptimeMs;
             if (hasStartedRecently && !move.HasReachedCatchUpGoal(id))
             {
-                // The message reads "worker 2 started 5 s ago and has yet to show that it has caught up".
-                return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
+                var secondsLeft = (requiredUptimeMs - uptimeMs + 999) / 1000;
+                return MessageCode.RemovalAwaitsUptime.With(id, secondsLeft);
             }
         }
 

@@ -63,6 +63,8 @@ public sealed partial record Shard
 
         public ulong? LastWriteIndex { get; init; }
 
+        public long? UnwrittenAtUnixMs { get; init; }
+
         public ImmutableArray<ulong>? SearchCopies { get; init; }
 
         public long? CopyFailedUnixMs { get; init; }

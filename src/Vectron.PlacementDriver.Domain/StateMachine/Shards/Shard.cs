@@ -263,6 +263,17 @@ public sealed partial record Shard
     [SinceLevel(FeatureLevels.IndexedSnapshots)]
     public ulong? LastWriteIndex { get => Rare.LastWriteIndex; init => Rare = Rare with { LastWriteIndex = value }; }
 
+    /// <summary>
+    /// The last time before the first write at which a replica reported none, by the cluster clock. A worker that has
+    /// run since then has lost no index. Null unless a member needs this to show that.
+    /// </summary>
+    [SinceLevel(FeatureLevels.RepeatedHeartbeats)]
+    public long? UnwrittenAtUnixMs
+    {
+        get => Rare.UnwrittenAtUnixMs;
+        init => Rare = Rare with { UnwrittenAtUnixMs = value };
+    }
+
     // What workers report during a freeze.
 
     /// <summary>During a freeze: the members that the shard's leader has reported; null before its report.</summary>

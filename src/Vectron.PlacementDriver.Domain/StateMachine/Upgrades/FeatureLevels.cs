@@ -263,6 +263,12 @@ public static class FeatureLevels
     /// <summary>A worker that runs this cluster's shards stays alive, even if it also runs a lost state's.</summary>
     internal const int KnownWorkersStay = 11;
 
+    /// <summary>A leader's heartbeat that predates the shard's first write does not count as a lost index.</summary>
+    internal const int RepeatedHeartbeats = 11;
+
+    /// <summary>A scrub can prove a move's target without reading the move's dead source.</summary>
+    internal const int DeadSources = 11;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = KnownWorkersStay;
 }
