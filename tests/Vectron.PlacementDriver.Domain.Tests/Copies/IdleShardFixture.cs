@@ -20,9 +20,10 @@ internal sealed class IdleShardFixture
 
     private readonly SingleShardFixture inner;
 
-    public IdleShardFixture(bool trustsReplicas = false, int featureLevel = FeatureLevels.Newest)
+    public IdleShardFixture(
+        bool trustsReplicas = false, int featureLevel = FeatureLevels.Newest, ulong lastWrite = LastWrite)
     {
-        inner = new SingleShardFixture(trustsReplicas, hasFullSnapshots: true, featureLevel);
+        inner = new SingleShardFixture(trustsReplicas, hasFullSnapshots: true, featureLevel, lastWrite);
         Cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 0)])).IsAccepted.Should().BeTrue();
     }
 

@@ -15,7 +15,11 @@ namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 /// </summary>
 internal sealed class SingleShardFixture
 {
-    public SingleShardFixture(bool trustsReplicas = false, bool hasFullSnapshots = false, int featureLevel = FeatureLevels.Newest)
+    public SingleShardFixture(
+        bool trustsReplicas = false,
+        bool hasFullSnapshots = false,
+        int featureLevel = FeatureLevels.Newest,
+        ulong lastWrite = 150)
     {
         Cluster = TestCluster.WithWorkers(5, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, featureLevel);
         Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", trustsReplicas ? 1 : 0)]));
@@ -26,7 +30,7 @@ internal sealed class SingleShardFixture
         }
 
         Cluster.CreateCollection("docs");
-        ReportAppliedIndex(index: 150, 1, 2, 3);
+        ReportAppliedIndex(lastWrite, 1, 2, 3);
     }
 
     public TestCluster Cluster { get; }

@@ -163,11 +163,18 @@ internal static class SteadyHeartbeatShortcut
     {
         foreach (var shard in shards)
         {
-            // No rule doubts a replica that advances and would catch up from a trusted copy's full snapshot. This test
-            // comes first, because looking up the other members' indexes is slow.
             var index = ReplicaIndexes.Find(after.Indexes, shard.Id);
+            var indexBefore = ReplicaIndexes.Find(before.Indexes, shard.Id);
+            var mayShowFirstWrite = indexBefore == 0 && index > 0;
+            if (mayShowFirstWrite)
+            {
+                return true;
+            }
+
+            // No rule doubts a replica that advances and would catch up from a trusted copy's full snapshot. This test
+            // comes early, because looking up the other members' indexes is slow.
             var wouldGetAllVectors = haveAllFullSnapshots && shard is { CopyRecords: null, NeedsScrub: false };
-            if (wouldGetAllVectors && index > ReplicaIndexes.Find(before.Indexes, shard.Id))
+            if (wouldGetAllVectors && index > indexBefore)
             {
                 continue;
             }

@@ -5,11 +5,20 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-// Finds the members that need a snapshot from a leader without an index. That takes two heartbeats, in either order.
-// The leader's shows that it has no index, and lists the members that lack writes. A listed member's own heartbeat
-// shows whether it takes part, and whether its stored index was merely old.
+// Finds the members that need a snapshot from a leader without an index. That takes two heartbeats:
+// 1. The leader's shows that it has no index. The shard then lists the members that seem to lack writes, and keeps the
+//    highest index of that moment as the goal (Shard.LastWriteIndex).
+// 2. A listed member's next one shows whether it has reached the goal, so that its stored index was merely old.
 internal static partial class IgnoredSnapshots
 {
+    // What a listed member's heartbeat shows about its way to the goal.
+    private enum Progress
+    {
+        ReplaysOwnLog,
+        ReachedGoal,
+        MayHaveSkippedWrites,
+    }
+
     /// <summary>
     /// For a replica that claims the lead in this heartbeat: returns the shard with the members listed that would
     /// ignore its snapshots. The leader counts too, because it may have ignored one just before its election. Returns
@@ -18,75 +27,75 @@ internal static partial class IgnoredSnapshots
     public static Shard ListMembersLackingWrites(in Replica leader)
     {
         var shard = leader.Shard;
-        if (!MayBeSentBy(leader) || !HasShownNoIndex(leader))
+        if (!MaySendWithoutIndex(leader) || !HasShownNoIndex(leader))
         {
             return shard;
         }
 
-        var lastWriteIndex = CopyProof.GetHighestAppliedIndex(leader.State, shard);
+        var goal = CopyProof.GetHighestAppliedIndex(leader.State, shard);
         var ids = ImmutableArray<ulong>.Empty;
         foreach (var member in leader.State.GetReplicas(shard))
         {
-            if (LacksUnjudgedWrites(member, lastWriteIndex))
+            // Unlike the stored index, ReachedIndex is never one that the driver has assumed for a lagging replica.
+            var isAlreadyJudged = member is { TakesPart: true, Reason: >= CopyReason.Gap };
+            if (member.ReachedIndex < goal && !isAlreadyJudged && !member.IsDiskLost)
             {
                 ids = ids.Add(member.WorkerId);
             }
         }
 
-        return shard.WithMembersLackingWrites(ids, lastWriteIndex);
-    }
-
-    private static bool LacksUnjudgedWrites(in Replica member, ulong lastWriteIndex)
-    {
-        var isJudged = member is { TakesPart: true, Reason: >= CopyReason.Gap };
-        return member.ReachedIndex < lastWriteIndex && !isJudged && !member.IsDiskLost;
+        return shard.WithMembersLackingWrites(ids, goal);
     }
 
     // Returns the shard after a heartbeat of a listed member.
     private static Shard JudgeMember(PlacementDraft draft, in Replica member, Worker workerBefore, ulong leaderId)
     {
         var shard = member.Shard;
+        var unlisted = shard.WithoutMemberLackingWrites(member.WorkerId);
         if (leaderId == 0)
         {
             // The member may still join in time to get such a snapshot, unless the leader has an index by now.
-            var isStillAtRisk = MayBeSentBy(draft.GetReplica(shard, shard.LeaderId));
-            return isStillAtRisk ? shard : shard.WithoutMemberLackingWrites(member.WorkerId);
+            return MaySendWithoutIndex(draft.GetReplica(shard, shard.LeaderId)) ? shard : unlisted;
         }
 
         var memberBefore = draft.GetReplica(shard, workerBefore);
-        if (IsReplayingOwnLog(member, memberBefore))
+        return GetProgress(member, memberBefore, leaderId) switch
         {
-            return shard;
-        }
-
-        var updated = shard.WithoutMemberLackingWrites(member.WorkerId);
-        if (HasAllWrites(member, memberBefore, leaderId))
-        {
-            return updated;
-        }
-
-        // After a restore or import, an index of 0 may only mean that this driver has not been told the index.
-        var isIndexUnknown = shard.WasRestoredOrImported && memberBefore.AppliedIndex == 0;
-        return updated.WithReason(draft, member.WorkerId, isIndexUnknown ? CopyReason.Doubt : CopyReason.Gap);
+            Progress.ReplaysOwnLog => shard,
+            Progress.ReachedGoal => unlisted,
+            _ => unlisted.WithReason(draft, member.WorkerId, ChooseReason(memberBefore)),
+        };
     }
 
-    private static bool IsReplayingOwnLog(in Replica member, in Replica memberBefore) =>
-        member.ReportsIndex
-        && member.AppliedIndex != memberBefore.AppliedIndex
-        && member.AppliedIndex < member.Shard.LastWriteIndex;
-
-    private static bool HasAllWrites(in Replica member, in Replica memberBefore, ulong leaderId)
+    private static Progress GetProgress(in Replica member, in Replica memberBefore, ulong leaderId)
     {
         if (!member.ReportsIndex)
         {
-            return false;
+            return Progress.MayHaveSkippedWrites;
         }
 
-        // A member that has ignored a snapshot skips the last write's index, and shows only that of a later write. So a
-        // higher index counts only if the member was not away, and its last report predates this leader.
+        var reported = member.AppliedIndex;
+        var goal = member.Shard.LastWriteIndex;
+        if (reported < goal)
+        {
+            var hasIndexChanged = reported != memberBefore.AppliedIndex;
+            return hasIndexChanged ? Progress.ReplaysOwnLog : Progress.MayHaveSkippedWrites;
+        }
+
+        // Say the goal is 160, and the member has stopped at 150. If it ignores a snapshot, it stays at 150, and the
+        // next write takes it straight to 170. It never shows 160, so exactly the goal proves that it has those writes.
+        if (reported == goal)
+        {
+            return Progress.ReachedGoal;
+        }
+
+        // An index beyond the goal fits both cases. It counts only if the member was never away: its last report named
+        // the former leader, so it has got the writes from that leader's log.
         var hasFollowedFormerLeader = memberBefore.TakesPart && memberBefore.LeaderView != leaderId;
-        return hasFollowedFormerLeader
-            ? member.AppliedIndex >= member.Shard.LastWriteIndex
-            : member.AppliedIndex == member.Shard.LastWriteIndex;
+        return hasFollowedFormerLeader ? Progress.ReachedGoal : Progress.MayHaveSkippedWrites;
     }
+
+    // After a restore or import, an index of 0 may only mean that this driver has not been told the index.
+    private static CopyReason ChooseReason(in Replica memberBefore) =>
+        memberBefore is { Shard.WasRestoredOrImported: true, AppliedIndex: 0 } ? CopyReason.Doubt : CopyReason.Gap;
 }

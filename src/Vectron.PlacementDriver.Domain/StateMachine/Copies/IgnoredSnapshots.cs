@@ -28,8 +28,11 @@ internal static partial class IgnoredSnapshots
         return shard.WasRestoredOrImported || CopyProof.GetHighestAppliedIndex(state, shard) > 0;
     }
 
-    /// <summary>Whether a replica announces full snapshots, but is not known to report an index.</summary>
-    public static bool MayBeSentBy(in Replica sender) =>
+    /// <summary>
+    /// Whether receivers might ignore a replica's snapshots: it announces full snapshots of a shard that may have
+    /// vectors, but is not known to report an index.
+    /// </summary>
+    public static bool MaySendWithoutIndex(in Replica sender) =>
         sender is { Worker.HasFullSnapshots: true, ReportsIndex: false } && IsIndexRequired(sender.State, sender.Shard);
 
     /// <summary>Whether the last heartbeat of a replica's running process showed that it has no index.</summary>
@@ -40,8 +43,8 @@ internal static partial class IgnoredSnapshots
             return false;
         }
 
-        // A replica that has run since its shard was created has lost no index if it never had one.
-        var predatesFirstWrite = replica.AppliedIndex == 0 && CopyProof.WouldKnowOfAnyWrite(replica);
+        // A replica that has run since before the first write has lost no index if it never had one.
+        var predatesFirstWrite = replica.AppliedIndex == 0 && HasRunSinceBeforeFirstWrite(replica);
         return !predatesFirstWrite;
     }
 
@@ -61,8 +64,9 @@ internal static partial class IgnoredSnapshots
 
         var worker = draft.FindWorker(workerBefore.Id)!;
         List<ulong>? judgedShardIds = null;
-        foreach (var replica in CopyEvidence.GetNonRetiringReplicas(draft, worker))
+        foreach (var stored in CopyEvidence.GetNonRetiringReplicas(draft, worker))
         {
+            var replica = draft.GetReplica(WithTimeBeforeFirstWrite(stored, workerBefore), worker);
             var leaderId = FindLeaderId(views, replica.Shard.Id);
             var shard = MayWriteHideIgnoredSnapshot(replica, workerBefore)
                 ? replica.Shard.WithoutProofByMove()
@@ -77,12 +81,12 @@ internal static partial class IgnoredSnapshots
                 }
             }
 
-            if (leaderId == worker.Id)
+            if (leaderId == worker.Id && !MayHeartbeatBeOvertaken(draft.GetReplica(shard, workerBefore)))
             {
                 shard = ListMembersLackingWrites(draft.GetReplica(shard, worker));
             }
 
-            if (!ReferenceEquals(shard, replica.Shard))
+            if (!ReferenceEquals(shard, stored.Shard))
             {
                 draft.Put(shard);
             }

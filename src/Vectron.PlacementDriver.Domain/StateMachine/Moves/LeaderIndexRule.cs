@@ -15,7 +15,7 @@ internal static class LeaderIndexRule
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard)
     {
         var leader = state.GetReplica(shard, shard.LeaderId);
-        if (!CopyProof.IsRequired(state) || !IgnoredSnapshots.MayBeSentBy(leader))
+        if (!CopyProof.IsRequired(state) || !IgnoredSnapshots.MaySendWithoutIndex(leader))
         {
             return null;
         }

@@ -124,7 +124,7 @@ internal static class ReplicaIndexes
     private static bool AwaitsLeaderIndex(IPlacementState state, Worker worker, ShardLeaderReport view)
     {
         var shard = state.FindShard(view.ShardId)!;
-        return IgnoredSnapshots.MayBeSentBy(state.GetReplica(shard, view.LeaderId))
+        return IgnoredSnapshots.MaySendWithoutIndex(state.GetReplica(shard, view.LeaderId))
             && state.GetReplica(shard, worker).Reason < CopyReason.Gap;
     }
 
