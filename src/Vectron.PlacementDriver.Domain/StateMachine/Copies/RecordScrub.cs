@@ -105,7 +105,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     private static void UpdateShard(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
     {
         var updated = shard;
-        var isComparison = IsComparison(draft, shard, scrubbed);
+        var isComparison = scrubbed.HasReadAllReplicas(draft, shard);
         if (isComparison && shard.NeedsScrub)
         {
             // A restore, an import or a freeze has made a comparison necessary. Recording the epoch clears NeedsScrub.
@@ -126,15 +126,6 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             draft.Put(updated);
         }
-    }
-
-    private static bool IsComparison(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed)
-    {
-        var hasSameMembers = scrubbed.Epoch == shard.Epoch;
-        return hasSameMembers && shard.Replicas.All(IsCheckedOrLost);
-
-        bool IsCheckedOrLost(ulong id) =>
-            scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost;
     }
 
     private static Shard UpdatePoorIndexes(

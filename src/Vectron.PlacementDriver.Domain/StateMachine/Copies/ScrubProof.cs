@@ -1,9 +1,14 @@
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Decides which copies a comparison, which is a scrub of all replicas, proves to hold all vectors.</summary>
+/// <summary>
+/// Decides which copies a scrub proves to hold all vectors. That takes a comparison, which is a scrub of all replicas.
+/// Only a move's target can be proven with less: without the move's dead source.
+/// </summary>
 internal static class ScrubProof
 {
     /// <summary>Returns the shard without the reasons that a comparison clears.</summary>
@@ -24,6 +29,62 @@ internal static class ScrubProof
 
         return updated;
     }
+
+    /// <summary>
+    /// Whether a replica is the dead source of a move, and a scrub of the other replicas can prove the move's target.
+    /// Such a source stays until that proof, so a wait for a comparison would never end.
+    /// </summary>
+    public static bool CanProveTargetWithout(in Replica source)
+    {
+        var (state, shard) = (source.State, source.Shard);
+        if (shard.Move is not { Phase: MovePhase.RemovalDue, HasTarget: true, RemovesFirst: false } move)
+        {
+            return false;
+        }
+
+        var isDeadSource = source.WorkerId == move.SourceId
+            && source is { IsDead: true, Worker.IsInMaintenance: false };
+        if (!isDeadSource || state.FeatureLevel < FeatureLevels.DeadSources)
+        {
+            return false;
+        }
+
+        // After a mark or a difference, the source may hold vectors that all others lack.
+        if (shard.FindMarkedReplica() != 0 || HasAnyDifference(source))
+        {
+            return false;
+        }
+
+        return CopyProof.CanScrubProve(state.GetReplica(shard, move.TargetId))
+            && state.GetReplicas(shard).Any(static other => other.IsProven && other.IsLive, exceptId: move.TargetId);
+    }
+
+    /// <summary>
+    /// Returns the shard with its move's target proven, if a clean scrub has read all replicas but the dead source.
+    /// </summary>
+    /// <param name="state">The state.</param>
+    /// <param name="shard">The shard, with the scrub's marks and differences.</param>
+    /// <param name="coverage">Which workers the scrub checked, and the shard's epoch at that time.</param>
+    /// <param name="startRevision">The revision at which the scrub began.</param>
+    public static Shard ProveTargetOfDeadSource(
+        IPlacementState state, Shard shard, ScrubbedShard coverage, long startRevision)
+    {
+        if (shard.Move is not { } move || !CanProveTargetWithout(state.GetReplica(shard, move.SourceId)))
+        {
+            return shard;
+        }
+
+        var isClean = coverage.HasReadAllReplicas(state, shard, exceptId: move.SourceId)
+            && shard.Scrub!.Differences is null;
+        var target = state.GetReplica(shard, move.TargetId);
+        return isClean && HasReasonThatScrubCanClear(target, startRevision)
+            ? shard.WithProof(state, move.TargetId)
+            : shard;
+    }
+
+    private static bool HasAnyDifference(Replica replica) =>
+        (replica.Shard.Scrub?.Differences ?? [])
+            .Any(difference => difference.WorkerId == replica.WorkerId || difference.HolderId == replica.WorkerId);
 
     private static bool HasReasonThatScrubCanClear(in Replica replica, long startRevision)
     {

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </remarks>
 internal static class ScrubVisits
 {
-    /// <summary>Returns the shard with a visit recorded. A comparison may also prove copies.</summary>
+    /// <summary>Returns the shard with a visit recorded. The visit may also prove copies.</summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard as it is now.</param>
     /// <param name="coverage">Which workers the scrub checked, and the shard's epoch at that time.</param>
@@ -41,7 +41,7 @@ internal static class ScrubVisits
             return ApplyComparison(draft, shard, record, result, coverage.CheckedWorkerIds);
         }
 
-        return shard with { Scrub = record };
+        return ScrubProof.ProveTargetOfDeadSource(draft, shard with { Scrub = record }, coverage, result.Revision);
     }
 
     // A slow scrub must not overwrite the comparison of a scrub that began later.

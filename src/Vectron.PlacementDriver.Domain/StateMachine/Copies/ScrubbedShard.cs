@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -33,6 +35,15 @@ public sealed record ScrubbedShard(
         }
 
         return Result?.Validate();
+    }
+
+    /// <summary>Whether the scrub has read every replica that has its disk, while the members stayed the same.</summary>
+    internal bool HasReadAllReplicas(IPlacementState state, Shard shard, ulong exceptId = 0)
+    {
+        var hasSameMembers = Epoch == shard.Epoch;
+        return hasSameMembers && shard.Replicas.All(id => id == exceptId || IsCheckedOrLost(id));
+
+        bool IsCheckedOrLost(ulong id) => CheckedWorkerIds.Contains(id) || state.GetReplica(shard, id).IsDiskLost;
     }
 
     /// <summary>Returns the record as if the scrub had not reached a worker.</summary>

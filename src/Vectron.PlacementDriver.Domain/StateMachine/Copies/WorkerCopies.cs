@@ -84,6 +84,9 @@ public static class WorkerCopies
         return !replica.HasJustRestarted && replica.Reason == CopyReason.None;
     }
 
+    /// <inheritdoc cref="ScrubProof.CanProveTargetWithout"/>
+    public static bool IsDispensableSource(in Replica replica) => ScrubProof.CanProveTargetWithout(replica);
+
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
     public static string? FindObstacleToComparison(in Replica replica) => replica switch
     {

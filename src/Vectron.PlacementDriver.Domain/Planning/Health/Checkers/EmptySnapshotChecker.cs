@@ -43,10 +43,18 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",
     };
 
-    private static string GetAdvice(PlacementSnapshot state, IReadOnlyList<ulong> shardIds) =>
-        shardIds.All(id => CopyProof.HaveAllFullSnapshots(state, state.Shards[id]))
-            ? "run 'vectron-pd scrub --all', because only a leader whose copy is proven can fill a new replica"
-            : "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'";
+    private static string GetAdvice(PlacementSnapshot state, IReadOnlyList<ulong> shardIds)
+    {
+        if (!shardIds.All(id => CopyProof.HaveAllFullSnapshots(state, state.Shards[id])))
+        {
+            return "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'";
+        }
+
+        return ScrubAdvice.Adapt(
+            state,
+            shardIds,
+            "run 'vectron-pd scrub --all', because only a leader whose copy is proven can fill a new replica");
+    }
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.
     private static bool KeepsDeadReplica(PlacementSnapshot state, in ShardTally tally) =>

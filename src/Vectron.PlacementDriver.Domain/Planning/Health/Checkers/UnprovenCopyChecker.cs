@@ -45,11 +45,12 @@ internal sealed class UnprovenCopyChecker : ShardChecker
                     + "then run 'vectron-pd worker confirm ID' for each of these workers");
         }
 
+        var advice = $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt";
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "
                 + "heartbeats showed a lag in which vectors may have been missed",
-            $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt");
+            ScrubAdvice.Adapt(context.Snapshot, shardIds, advice));
     }
 
     // Earlier feature levels call a copy in doubt "unproven".
