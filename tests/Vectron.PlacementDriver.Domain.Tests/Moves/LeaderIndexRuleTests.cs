@@ -162,6 +162,27 @@ public sealed class LeaderIndexRuleTests
         fixture.Shard.Replicas.Should().Equal(1, 2, 4);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void WaitForAWrite_IsAProblemOfTheDeadWorker_OnlyInARepair(bool isRepair)
+    {
+        var fixture = new IdleShardFixture();
+        fixture.RestartAll(index: 0);
+        fixture.Drain();
+        if (isRepair)
+        {
+            fixture.Cluster.MarkDown(3);
+            fixture.Report(index: 0, 1, 2);
+        }
+
+        var finding = fixture.State.GetFinding("shards-need-write")!;
+
+        finding.DegradesCluster.Should().Be(isRepair);
+        finding.Essential.Contains("Do it now", StringComparison.Ordinal).Should().Be(isRepair);
+        finding.RelatedWorkerIds.Should().Equal(isRepair ? [3] : []);
+    }
+
     [Fact]
     public void StartingMove_WhoseLeaderLosesItsIndex_AddsNothingAndEndsWithoutBarringItsTarget()
     {

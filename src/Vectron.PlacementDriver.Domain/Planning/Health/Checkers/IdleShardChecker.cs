@@ -29,17 +29,26 @@ internal sealed class IdleShardChecker : ShardChecker
         var others = collections.Length > 1 ? ", and in the others that 'vectron-pd shards --problems' lists" : "";
         var advice = $"write once to each shard of collection {QuotedText.Of(collections[0])}{others}. "
             + "Deleting an id that never existed is enough; see 'Idle shards' in docs/placement.md";
-        return new Violation(
-            Severity.Warning,
-            $"{Wording.FormatShards(shardIds, "needs", "need")} one write before a replica can be added: "
-                + "a leader that reports no applied index would leave the new replica empty",
-            advice)
+        var problem = $"{Wording.FormatShards(shardIds, "needs", "need")} one write before a replica can be added: "
+            + "a leader that reports no applied index would leave the new replica empty";
+        if (!shardIds.Any(id => HasDeadReplica(context.Snapshot, context.Snapshot.Shards[id])))
         {
+            return new Violation(Severity.Warning, problem, advice) { Essential = advice };
+        }
+
+        advice += ". Do it now: after another failure, the write may be impossible";
+        return new Violation(Severity.Error, problem, advice)
+        {
+            Brief = $"the repair of {CountShards(shardIds)} waits for a write",
             Essential = advice,
         };
     }
 
+    private static bool HasDeadReplica(PlacementSnapshot state, Shard shard) =>
+        state.GetReplicas(shard).Any(static replica => replica.IsDead);
+
     private static bool NeedsNewMember(PlacementSnapshot state, Shard shard) =>
         shard.Replicas.Length < shard.ReplicationFactor
-        || state.GetReplicas(shard).Any(static replica => replica.Worker is { IsDraining: true } || replica.IsDead);
+        || HasDeadReplica(state, shard)
+        || state.GetReplicas(shard).Any(static replica => replica.Worker is { IsDraining: true });
 }
