@@ -26,7 +26,11 @@ internal sealed class DrainChecker : WorkerChecker
             return null;
         }
 
-        var wait = context.Advice.PrependRemedyIfUnmovable(worker.Shards, "wait until it is empty");
+        // A basic worker blocks even a plain removal.
+        var shardIds = context.Advice.IsAnyBlockedByBasicWorker(worker.Shards)
+            ? worker.Shards
+            : worker.Shards.Where(id => NeedsReplacement(context.Snapshot, id, worker));
+        var wait = context.Advice.PrependRemedyIfUnmovable(shardIds, "wait until it is empty");
         return CreateViolation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
@@ -58,6 +62,18 @@ internal sealed class DrainChecker : WorkerChecker
         }
 
         return planning.AddReplicaOrWait(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id));
+    }
+
+    // A surplus replica is only removed, and so is one whose replacement has already joined.
+    private static bool NeedsReplacement(PlacementSnapshot state, ulong shardId, Worker worker)
+    {
+        if (state.FindShard(shardId) is not { } shard || !shard.Replicas.Contains(worker.Id))
+        {
+            return false;
+        }
+
+        var stayingCount = state.GetReplicas(shard).Count(static replica => replica.Worker is { IsDraining: false });
+        return stayingCount < shard.ReplicationFactor;
     }
 
     // The replicas of a worker that is down are replaced by repairs instead.
