@@ -35,7 +35,10 @@ internal sealed record ShardOutcome(
     /// is expected to be empty, so it is not listed.
     /// </summary>
     public bool IsEmpty =>
-        !Shard.NeverWritten && Results.All(result => result is { Sampled: 0, Status: CopyStatus.Ok });
+        !Shard.NeverWritten && NeededResults.All(result => result is { Sampled: 0, Status: CopyStatus.Ok });
+
+    private IEnumerable<CopyResult> NeededResults =>
+        Results.Where((_, position) => !Shard.Copies[position].DispensableSource);
 
     // The driver removes a surplus replica only after a recent scrub, and it dates a scrub by when it is recorded. So a
     // delay would make an old scrub look recent. A check that is Done counts too: it may expire before the removal.

@@ -46,7 +46,7 @@ internal static class ConfirmCommand
         var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
         var shards = listing.Shards.Select(shard => WithoutOtherSearchOnlyCopies(shard, workerId)).ToImmutableArray();
         var scrubReport = await scrubber.RunWithProgressAsync(shards, cancellationToken);
-        if (FindObstacle(scrubReport, workerId, session.Get(AllowEmpty)) is { } obstacle)
+        if (FindObstacle(scrubReport, shards, workerId, session.Get(AllowEmpty)) is { } obstacle)
         {
             var refusal = $"worker {workerId} is not confirmed: {obstacle}";
             return await ShowRefusalAsync(session, scrubReport, refusal, cancellationToken);
@@ -77,7 +77,8 @@ internal static class ConfirmCommand
         return filteredShard;
     }
 
-    private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty)
+    private static string? FindObstacle(
+        ScrubReport report, ImmutableArray<ShardCopies> shards, ulong workerId, bool allowsEmpty)
     {
         if (report.StopReason is { } stopReason)
         {
@@ -86,8 +87,8 @@ internal static class ConfirmCommand
 
         // Any problem of this worker's copies prevents the confirmation. Another worker's copy prevents it only if that
         // copy could not be read, because the comparison is then incomplete.
-        var problem = report.GetProblems()
-            .FirstOrDefault(copy => copy.WorkerId == workerId || copy.Failure is not null);
+        var dispensableSources = FindDispensableSources(shards).ToHashSet();
+        var problem = report.GetProblems().FirstOrDefault(copy => copy.WorkerId == workerId || IsNeededButUnread(copy));
         if (problem is not null)
         {
             return problem.Describe();
@@ -100,7 +101,17 @@ internal static class ConfirmCommand
 
         return $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. "
             + $"If no vectors are expected there, add {AllowEmpty.Name}";
+
+        bool IsNeededButUnread(CopyResult copy) =>
+            copy.Failure is not null && !dispensableSources.Contains((copy.ShardId, copy.WorkerId));
     }
+
+    private static IEnumerable<(ulong ShardId, ulong WorkerId)> FindDispensableSources(
+        ImmutableArray<ShardCopies> shards) =>
+        from shard in shards
+        from copy in shard.Copies
+        where copy.DispensableSource
+        select (shard.ShardId, copy.WorkerId);
 
     private static async Task<ExitCode> ShowRefusalAsync(
         Session session, ScrubReport report, string refusal, CancellationToken cancellationToken)
