@@ -25,11 +25,19 @@ public sealed class IdleShardLoopTests
         }
     }
 
-    private static async Task<string[]> RunLoopAsync(int shardCount)
+    [LinuxFact("runs a shell script")]
+    public async Task Loop_WhenCallsFail_GoesOnAndSaysSoAtTheEnd()
+    {
+        var lines = await RunLoopAsync(shardCount: 2, curlExitCode: 22);
+
+        lines.Should().HaveCount(25).And.EndWith("24 calls failed, so some shards may still need a write");
+    }
+
+    private static async Task<string[]> RunLoopAsync(int shardCount, int curlExitCode = 0)
     {
         var loop = CodeBlock.Find("placement.md", "no-such-vector").Text
             .Replace("shards=16", $"shards={shardCount}", StringComparison.Ordinal);
-        var script = $"curl() {{ echo \"${{@: -1}}\"; }}\n{loop}";
+        var script = $"curl() {{ echo \"${{@: -1}}\"; return {curlExitCode}; }}\n{loop}";
 
         var startInfo = new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true };
         using var shell = Process.Start(startInfo)!;
