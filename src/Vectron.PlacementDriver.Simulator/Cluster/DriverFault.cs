@@ -14,9 +14,15 @@ internal enum DriverFault
     /// </summary>
     Restore,
 
-    /// <summary>The state is replaced by the last backup, and the driver does not know that it was restored.</summary>
+    /// <summary>
+    /// The state is replaced by the last backup, and the driver does not know that it was restored. The replaced state
+    /// becomes the last backup, as the nodes' scheduled backups would keep it.
+    /// </summary>
     SilentRestore,
 
     /// <summary>An operator unfreezes the cluster as soon as that is possible without force.</summary>
     LeaveFreeze,
+
+    /// <summary>An operator freezes the cluster.</summary>
+    Freeze,
 }

@@ -30,6 +30,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
             DriverFault.Restore => $"now destroy the driver, and after {seconds:0} s "
                 + "restore the backup into a new cluster at the same addresses",
             DriverFault.LeaveFreeze => "now unfreeze the cluster",
+            DriverFault.Freeze => "now run 'vectron-pd freeze declare'",
 
             // The only other fault is SilentRestore.
             _ => "now replace the driver's data with the backup, without telling the driver that it was restored",

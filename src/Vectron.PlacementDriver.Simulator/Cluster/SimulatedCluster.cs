@@ -30,7 +30,10 @@ internal sealed class SimulatedCluster
         var workerCount = scenario.Workers + scenario.Spare + scenario.SearchOnly;
         Processes = [.. Enumerable.Range(1, workerCount).Select(CreateProcess)];
         var routes = new CachedRoutes(timeline, Network, scenario.RouteCache, scenario.ResolveCache);
-        Gateway = new SimulatedGateway(timeline, routes, collections, FindListeningWorker, random);
+        Gateway = new SimulatedGateway(timeline, routes, collections, FindListeningWorker, random)
+        {
+            DeletesOnly = scenario.DeletesOnly,
+        };
     }
 
     /// <summary>The scenario that is being run.</summary>

@@ -38,6 +38,9 @@ internal sealed class SimulatedGateway(
     /// <summary>Whether <see cref="GenerateLoad"/> leaves out its writes for now.</summary>
     public bool AreWritesPaused { get; set; }
 
+    /// <summary>Whether each write deletes its key instead of inserting it.</summary>
+    public bool DeletesOnly { get; init; }
+
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
     {
@@ -194,7 +197,7 @@ internal sealed class SimulatedGateway(
     private void TrackIfWritten(string collection, ulong key, RequestOutcome? outcome)
     {
         // The collection may have been deleted while the write was under way.
-        if (outcome == RequestOutcome.Served && collections.Contains(collection))
+        if (outcome == RequestOutcome.Served && collections.Contains(collection) && !DeletesOnly)
         {
             writtenVectors.Add(collection, key);
         }
@@ -204,6 +207,9 @@ internal sealed class SimulatedGateway(
     {
         var hasLeader = shard.LeaderGrpcAddress.Length > 0;
         var address = hasLeader ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault(defaultValue: "");
-        return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
+        var worker = findWorker(address);
+        return isWrite && DeletesOnly
+            ? worker?.Write(shard.ShardId, shard.ShardEpoch, new VectorWrite(key, IsDeletion: true))
+            : worker?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
     }
 }

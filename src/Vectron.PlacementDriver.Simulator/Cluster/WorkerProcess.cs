@@ -20,6 +20,9 @@ internal sealed class WorkerProcess(
     // The time of the last successful registration. Heartbeats are due at whole intervals after this time.
     private TimeSpan tickerStartedAt;
 
+    // How long the next heartbeat hangs before the worker repeats it; null if it does not hang.
+    private TimeSpan? nextHeartbeatHangsFor;
+
     /// <summary>
     /// The worker's 1-based number in the scenario. It may differ from the id that the driver assigns.
     /// </summary>
@@ -30,6 +33,9 @@ internal sealed class WorkerProcess(
 
     /// <summary>The last id that the driver assigned; 0 before the first registration.</summary>
     public ulong Id { get; private set; }
+
+    /// <summary>Whether the disk was erased since the worker last registered.</summary>
+    public bool HasLostDisk { get; private set; }
 
     /// <summary>Whether the process is running.</summary>
     public bool IsUp { get; private set; }
@@ -75,6 +81,19 @@ internal sealed class WorkerProcess(
         worker.Stop();
     }
 
+    /// <summary>Erases the disk. The process must be stopped.</summary>
+    public void LoseDisk()
+    {
+        worker.LoseDisk();
+        HasLostDisk = true;
+    }
+
+    /// <summary>
+    /// Lets the next heartbeat hang, as on a silent node. The real worker then changes its node, and repeats that
+    /// heartbeat unchanged.
+    /// </summary>
+    public void RepeatNextHeartbeatAfter(TimeSpan delay) => nextHeartbeatHangsFor = delay;
+
     private void Register(TimeSpan firstAttemptAt)
     {
         var startGeneration = generation;
@@ -102,7 +121,10 @@ internal sealed class WorkerProcess(
             return;
         }
 
+        // A drain or removal concerns only the former id.
+        IsLeaving &= Id == worker.Id;
         Id = worker.Id;
+        HasLostDisk = false;
         tickerStartedAt = timeline.Elapsed;
         SendHeartbeat();
     }
@@ -124,9 +146,21 @@ internal sealed class WorkerProcess(
 
     private void SendHeartbeat()
     {
-        var startGeneration = generation;
         var sentAt = timeline.Elapsed;
         var request = worker.CreateHeartbeat(timeline.GetUtcNow());
+        if (nextHeartbeatHangsFor is { } delay)
+        {
+            nextHeartbeatHangsFor = null;
+            ScheduleInThisGeneration(delay, () => Send(request, sentAt));
+            return;
+        }
+
+        Send(request, sentAt);
+    }
+
+    private void Send(HeartbeatRequest request, TimeSpan sentAt)
+    {
+        var startGeneration = generation;
         network.Send(SenderName, request, () => IsCutOff, result =>
         {
             if (startGeneration != generation)

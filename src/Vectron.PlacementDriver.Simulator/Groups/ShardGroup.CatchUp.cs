@@ -31,14 +31,18 @@ internal sealed partial class ShardGroup
     }
 
     // For example, a replica that has applied 5 writes loses writes 6 to 8 if upToWriteCount is 8.
-    private static void LoseUnappliedWrites(GroupReplica replica, int upToWriteCount)
+    private void LoseUnappliedWrites(GroupReplica replica, int upToWriteCount)
     {
         var lostWrites = new WriteRange(From: replica.AppliedWritesAtStop, To: upToWriteCount);
-        if (!lostWrites.IsEmpty)
+        if (!lostWrites.IsEmpty && writes[lostWrites.From..lostWrites.To].Exists(ChangesStore))
         {
             replica.Gaps = replica.Gaps.Add(lostWrites);
         }
     }
+
+    private bool ChangesStore(VectorWrite write) =>
+        !write.IsDeletion
+        || (write.PreviousPosition != VectorWrite.NoPosition && !writes[write.PreviousPosition].IsDeletion);
 
     // The leader's log lacks the entries that compaction removed, and those before a snapshot that it once installed.
     private bool NeedsSnapshot(GroupReplica replica, GroupReplica leader)

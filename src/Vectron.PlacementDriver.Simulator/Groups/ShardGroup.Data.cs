@@ -16,6 +16,12 @@ internal sealed partial class ShardGroup
     /// <summary>The number of writes so far.</summary>
     public int WriteCount => writes.Count;
 
+    /// <summary>Whether a vector was ever written.</summary>
+    public bool HasHadVectors { get; private set; }
+
+    /// <summary>Whether a vector was ever deleted.</summary>
+    public bool HasDeletion { get; private set; }
+
     /// <summary>Whether data is lost: no member has a copy, or some write is missing on every member.</summary>
     public bool HasLostData
     {
@@ -35,7 +41,7 @@ internal sealed partial class ShardGroup
     public int CountVectors(ulong workerId)
     {
         var wasEachKeyWrittenOnce = latestPositionByKey.Count == writes.Count;
-        if (wasEachKeyWrittenOnce)
+        if (wasEachKeyWrittenOnce && !HasDeletion)
         {
             // A shortcut: no write replaces another, so each missing write is one missing vector.
             var missingCount = GetGapsAndUnappliedWrites(workerId).Sum(range => range.Length);
@@ -44,6 +50,10 @@ internal sealed partial class ShardGroup
 
         return GetEffectiveWrites(GetGapsAndUnappliedWrites(workerId)).Count();
     }
+
+    /// <summary>Whether a replica lacks writes for good, or has no copy at all.</summary>
+    public bool HasMissedWrites(ulong workerId) =>
+        replicas.GetValueOrDefault(workerId) is not { HasFirstCopy: true, Gaps.IsEmpty: true };
 
     /// <summary>Whether a replica has applied the newest write of a key.</summary>
     public bool HasLatestWrite(ulong workerId, ulong key) =>
@@ -70,8 +80,8 @@ internal sealed partial class ShardGroup
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
     /// locally.
     /// </summary>
-    public bool TryWriteThrough(ulong workerId, ulong key, int batchSize) =>
-        CanServe(workerId) && TryWrite(new VectorWrite(key), batchSize);
+    public bool TryWriteThrough(ulong workerId, VectorWrite write, int batchSize) =>
+        CanServe(workerId) && TryWrite(write, batchSize);
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
     public void SetSendsVectors(ulong workerId, bool sendsVectors) =>
@@ -121,6 +131,8 @@ internal sealed partial class ShardGroup
     {
         writes.Add(write with { PreviousPosition = GetLatestPosition(write.Key) });
         latestPositionByKey[write.Key] = writes.Count - 1;
+        HasHadVectors |= !write.IsDeletion;
+        HasDeletion |= write.IsDeletion;
         AssignRaftIndexToLastWrite(batchSize);
     }
 

@@ -6,9 +6,6 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
-    /// <summary>Whether a vector was ever deleted.</summary>
-    public bool HasDeletion => writes.Any(write => write.IsDeletion);
-
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] GetStoredVectors(ulong workerId) =>
         GetVectorsExcluding(GetGapsAndUnappliedWrites(workerId));

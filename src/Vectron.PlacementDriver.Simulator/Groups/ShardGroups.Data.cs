@@ -19,8 +19,8 @@ internal sealed partial class ShardGroups
 
     /// <summary>Writes a vector through one of the replicas.</summary>
     /// <returns>False if the write could not be committed, or if the replica did not apply it in time.</returns>
-    public bool TryWriteThrough(ulong shardId, ulong workerId, ulong key) =>
-        WithGroup(shardId, (group, _) => group.TryWriteThrough(workerId, key, BatchSize));
+    public bool TryWriteThrough(ulong shardId, ulong workerId, VectorWrite write) =>
+        WithGroup(shardId, (group, _) => group.TryWriteThrough(workerId, write, BatchSize));
 
     /// <summary>Reads a vector from one of the replicas, as a linearizable read does.</summary>
     /// <returns>Whether the replica has the vector; null if it cannot serve the read.</returns>
@@ -44,6 +44,13 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.HasWorseCopy"/>
     public bool HasWorseCopy(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.HasWorseCopy(workerId));
+
+    /// <inheritdoc cref="ShardGroup.HasMissedWrites"/>
+    public bool HasMissedWrites(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.HasMissedWrites(workerId));
+
+    /// <inheritdoc cref="ShardGroup.HasHadVectors"/>
+    public bool HasHadVectors(ulong shardId) => WithGroup(shardId, (group, _) => group.HasHadVectors);
 
     /// <inheritdoc cref="ShardGroup.IsInitialMemberWithoutCopy"/>
     public bool IsInitialMemberWithoutCopy(ulong shardId, ulong workerId) =>

@@ -86,6 +86,9 @@ internal sealed record Scenario
     /// <summary>Whether the shards get no writes after those vectors. The gateway still reads and searches.</summary>
     public bool Idle { get; init; }
 
+    /// <summary>Whether every write deletes an id that never existed, so that the shards stay empty.</summary>
+    public bool DeletesOnly { get; init; }
+
     /// <summary>
     /// How many of every 1,000 messages between the workers and the driver are lost, in each direction; 0 to 900.
     /// </summary>

@@ -121,8 +121,8 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: wait is allowed only for restart_in_turn steps");
         }
 
-        var affectsWholeCluster =
-            step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver or StepKind.PauseWrites;
+        var affectsWholeCluster = step.Do
+            is StepKind.Rebalance or StepKind.Set or StepKind.Driver or StepKind.PauseWrites or StepKind.PowerCut;
         var needsWorkers = !needsCollection && !affectsWholeCluster;
         if (needsWorkers)
         {

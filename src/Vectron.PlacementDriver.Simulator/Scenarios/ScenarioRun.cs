@@ -50,6 +50,12 @@ internal sealed partial class ScenarioRun
     /// <summary>The result; null until the end.</summary>
     public ScenarioReport? Report { get; private set; }
 
+    /// <summary>Whether the steps have begun, and the last one has ended.</summary>
+    public bool AreStepsOver => readyAt > TimeSpan.Zero && timeline.Elapsed > StepsEndAt;
+
+    /// <summary>Whether an operator outside the scenario still has work to do, so that the run cannot end.</summary>
+    public bool IsOperatorBusy { get; set; }
+
     /// <summary>Ends the run with a failure that no waiting can heal, such as a violated safety rule.</summary>
     public void Fail(string reason) => Finish([reason], lastCheck: null, isPermanentFailure: true);
 
@@ -135,7 +141,9 @@ internal sealed partial class ScenarioRun
 
     private void EvaluateCheckResult(ClusterCheckResult result)
     {
-        var problem = FindShardCountProblem(result) ?? stepPlayer.UnfinishedAction;
+        var problem = FindShardCountProblem(result)
+            ?? stepPlayer.UnfinishedAction
+            ?? (IsOperatorBusy ? "the findings still ask the operator for something" : null);
         if (problem is not null)
         {
             result = result with { Problems = result.Problems.Add(problem) };

@@ -75,4 +75,13 @@ internal enum StepKind
 
     /// <summary>The gateway sends no writes for the step's duration. It still reads and searches.</summary>
     PauseWrites,
+
+    /// <summary>The workers' next heartbeats hang for the step's duration. They then repeat them unchanged.</summary>
+    RepeatHeartbeat,
+
+    /// <summary>Kills all running workers, and starts them again after the step's duration.</summary>
+    PowerCut,
+
+    /// <summary>Kills workers and erases their disks. They stay down.</summary>
+    Destroy,
 }

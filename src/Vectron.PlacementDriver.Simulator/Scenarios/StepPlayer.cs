@@ -52,6 +52,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.PauseWrites:
                 ApplyForDuration(step, isActive => cluster.Gateway.AreWritesPaused = isActive);
                 break;
+            case StepKind.PowerCut:
+                foreach (var process in cluster.Processes.Where(process => process.IsUp))
+                {
+                    Restart(process, step.For);
+                }
+
+                break;
             case StepKind.Driver:
                 InjectDriverFault(step);
                 break;
@@ -142,13 +149,18 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 process.Start(GetStartDelay(process));
                 break;
             case StepKind.Restart:
-                process.Kill();
-                cluster.Timeline.Schedule(step.For, () => process.Start(GetStartDelay(process)));
+                Restart(process, step.For);
                 break;
             case StepKind.Wipe:
+                Restart(process, step.For);
+                process.LoseDisk();
+                break;
+            case StepKind.Destroy:
                 process.Kill();
-                process.Worker.LoseDisk();
-                cluster.Timeline.Schedule(step.For, () => process.Start(GetStartDelay(process)));
+                process.LoseDisk();
+                break;
+            case StepKind.RepeatHeartbeat:
+                process.RepeatNextHeartbeatAfter(step.For);
                 break;
             case StepKind.Cut:
                 ApplyForDuration(step, isActive => SetCutOff(process, isActive));
@@ -181,6 +193,12 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             default:
                 throw new InvalidOperationException($"{step.Do} does not apply to workers");
         }
+    }
+
+    private void Restart(WorkerProcess process, TimeSpan downtime)
+    {
+        process.Kill();
+        cluster.Timeline.Schedule(downtime, () => process.Start(GetStartDelay(process)));
     }
 
     private void InjectDriverFault(ScenarioStep step)

@@ -34,15 +34,14 @@ internal sealed partial class SimulatedWorker
     /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
     public RequestOutcome Serve(ulong shardId, ulong epoch, ulong keyHash, bool isWrite)
     {
+        if (isWrite)
+        {
+            return Write(shardId, epoch, new VectorWrite(keyHash));
+        }
+
         if (FindRefusal(shardId, epoch) is { } refusal)
         {
             return refusal;
-        }
-
-        if (isWrite)
-        {
-            var isCommitted = groups.TryWriteThrough(shardId, Id, keyHash);
-            return isCommitted ? RequestOutcome.Served : RequestOutcome.NoLeader;
         }
 
         if (groups.ReadVectorExists(shardId, Id, keyHash) is not { } exists)
@@ -54,6 +53,11 @@ internal sealed partial class SimulatedWorker
         // The gateway reads only vectors that it has written, so the vector must exist.
         return exists ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
     }
+
+    /// <summary>Serves a write or a deletion.</summary>
+    public RequestOutcome Write(ulong shardId, ulong epoch, VectorWrite write) =>
+        FindRefusal(shardId, epoch)
+        ?? (groups.TryWriteThrough(shardId, Id, write) ? RequestOutcome.Served : RequestOutcome.NoLeader);
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
     public RequestOutcome Search(ulong shardId, ulong epoch)

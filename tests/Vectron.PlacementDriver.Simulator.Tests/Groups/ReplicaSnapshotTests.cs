@@ -56,7 +56,7 @@ public sealed class ReplicaSnapshotTests
         groups.BatchSize = 20;
         for (ulong key = 1; key <= 1_400; key++)
         {
-            groups.TryWriteThrough(1, Leader, key).Should().BeTrue();
+            groups.TryWriteThrough(1, Leader, new VectorWrite(key)).Should().BeTrue();
         }
 
         for (var election = 0; election < 52; election++)
@@ -124,8 +124,8 @@ public sealed class ReplicaSnapshotTests
 
         groups.SetHanging(hungLeader, isHanging: true);
 
-        groups.TryWriteThrough(1, hungLeader, key: 11).Should().BeFalse();
-        groups.TryWriteThrough(1, follower, key: 11).Should().BeTrue();
+        groups.TryWriteThrough(1, hungLeader, new VectorWrite(11)).Should().BeFalse();
+        groups.TryWriteThrough(1, follower, new VectorWrite(11)).Should().BeTrue();
         groups.ReadVectorExists(1, follower, key: 11).Should().BeTrue();
         groups.GetAppliedIndex(1, hungLeader).Should().Be(EntriesBeforeFirstWrite + 10);
         Leader.Should().Be(hungLeader, "a hung leader still sends Raft heartbeats");

@@ -17,8 +17,8 @@ internal static class RandomScenario
 
     private const int SpareWorkerCount = 2;
 
-    // Long enough for the driver to declare a worker down and to finish the resulting repairs.
-    private static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(45);
+    /// <summary>Long enough for the driver to declare a worker down and to finish the resulting repairs.</summary>
+    public static readonly TimeSpan RecoveryTime = TimeSpan.FromMinutes(45);
 
     // The time from a worker's start until its replicas have caught up.
     private static readonly TimeSpan RejoinTime = TimeSpan.FromSeconds(30);

@@ -1,7 +1,10 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.Testing.Generators;
+using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
@@ -11,7 +14,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// cannot (<see cref="ScenarioVerdict"/>). A failing seed is printed with its scenario, which can be saved to a file and
 /// replayed.
 /// </summary>
-public sealed class RandomScenarioTests
+public sealed class RandomScenarioTests(ITestOutputHelper output)
 {
     private const int QuickTestSeedCount = 1;
 
@@ -39,6 +42,17 @@ public sealed class RandomScenarioTests
         Play(firstSeed, lastSeed, kind);
     }
 
+    [Theory]
+    [InlineData(WorkerKind.FullSnapshots)]
+    [InlineData(WorkerKind.ForgetsIndex)]
+    [Trait("Category", "Long")]
+    public void Play_ManyIncidents_AnOperatorWhoFollowsTheAdviceEndsEveryWait(WorkerKind kind)
+    {
+        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 10);
+
+        Play(firstSeed, lastSeed, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
+    }
+
     [Fact]
     [Trait("Category", "Long")]
     public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
@@ -60,29 +74,38 @@ public sealed class RandomScenarioTests
         play.Should().Throw<Exception>().WithMessage("*seed 7: *FormatException*seed 8: *FormatException*");
     }
 
-    private static void Play(int firstSeed, int lastSeed, WorkerKind kind) =>
+    private void Play(int firstSeed, int lastSeed, WorkerKind kind) =>
         Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed, kind));
 
-    private static void Play(int firstSeed, int lastSeed, Func<int, Scenario> createScenario)
+    private void Play(
+        int firstSeed, int lastSeed, Func<int, Scenario> createScenario, Func<Scenario, ScenarioVerdict>? play = null)
     {
         var failureMessages = new List<string>();
+        var exemptions = new List<Exemption>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
             var scenario = createScenario(seed);
-            if (FindFailure(scenario) is { } failure)
+            if (FindFailure(scenario, play ?? Play, exemptions) is { } failure)
             {
                 failureMessages.Add($"seed {seed}: {scenario.Kind}: {failure}");
             }
         }
 
+        foreach (var (exemption, count) in exemptions.CountBy(exemption => exemption))
+        {
+            output.WriteLine($"{count} of {lastSeed - firstSeed + 1} seeds needed the exemption {exemption}");
+        }
+
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
     }
 
-    private static string? FindFailure(Scenario scenario)
+    private static string? FindFailure(
+        Scenario scenario, Func<Scenario, ScenarioVerdict> play, List<Exemption> exemptions)
     {
         try
         {
-            var verdict = Play(scenario);
+            var verdict = play(scenario);
+            exemptions.AddRange(verdict.Exemptions);
             return verdict.Failures.Length == 0 ? null : DescribeFailure(verdict);
         }
         catch (Exception crash)
@@ -95,11 +118,14 @@ public sealed class RandomScenarioTests
     private static string DescribeFailure(ScenarioVerdict verdict)
     {
         var history = verdict.State.History.Entries.TakeLast(MaxHistoryEntries);
+        var findings = HealthReport.Of(verdict.State).Findings;
         return string.Join(
             '\n',
             [
                 string.Join("; ", verdict.Failures),
                 ScenarioReportFormatter.FormatDiagnostics(verdict.Report),
+                "The findings:",
+                .. findings.Select(found => $"{found.CheckName}: {found.Problem}. {found.Outlook} {found.Advice}"),
                 "The driver's history:",
                 .. history.Select(entry => $"{entry.UnixMs} {entry.Text}"),
             ]);
@@ -120,8 +146,11 @@ public sealed class RandomScenarioTests
     private static ScenarioVerdict PlayWithScrubsIfRequested(Scenario scenario)
     {
         var verdict = ScenarioVerdict.Play(scenario);
-        return verdict.IsWaitingForScrub ? ScenarioVerdict.Play(scenario, scrubs: true) : verdict;
+        return verdict.IsWaitingForScrub ? ScenarioVerdict.Play(scenario, hasOperator: true) : verdict;
     }
+
+    private static ScenarioVerdict PlayWithOperator(Scenario scenario) =>
+        ScenarioVerdict.Play(scenario, hasOperator: true);
 
     private static (int First, int Last) GetSeedRange(int defaultCount)
     {

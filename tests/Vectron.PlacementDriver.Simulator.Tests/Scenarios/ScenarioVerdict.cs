@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -19,6 +21,9 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
 {
     // Long enough for the driver to declare a worker down and to finish the resulting moves.
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(20);
+
+    /// <summary>The exemptions that the run needed.</summary>
+    public IReadOnlySet<Exemption> Exemptions { get; init; } = new HashSet<Exemption>();
 
     /// <summary>
     /// Whether the run failed only because some shards have no spare worker, and the driver reports that no move can
@@ -43,19 +48,36 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
 
     /// <summary>Whether the run lost nothing, but ended with a move for which the driver asks for a scrub.</summary>
     public bool IsWaitingForScrub =>
-        !Report.IsPermanentFailure && Failures.Length > 0 && RequestedScrubs.FindShards(State).Any();
+        !Report.IsPermanentFailure
+        && Failures.Length > 0
+        && HealthReport.Of(State).Findings.Any(finding => finding.CheckName == "moves-need-scrub");
 
-    public static ScenarioVerdict Play(Scenario scenario, bool scrubs = false)
+    public static ScenarioVerdict Play(
+        Scenario scenario, bool hasOperator = false, int featureLevel = FeatureLevels.Newest)
     {
+        var exemptions = new HashSet<Exemption>();
         var state = PlacementSnapshot.Empty;
         var mustReachEnd = scenario.Kind is WorkerKind.FullSnapshots or WorkerKind.ForgetsIndex;
         var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
         var report = VirtualScenario.Play(
-            scenario with { End = end }, (_, latestState) => state = latestState, scrubs: scrubs);
+            scenario with { End = end }, (_, latestState) => state = latestState, featureLevel, prepare: Prepare);
         var failures = report.IsPermanentFailure || mustReachEnd
             ? report.MissedGoals
             : CheckLimitedWorkerRun(report, state);
-        return new(report, [.. failures, .. CheckSearches(report)], state);
+        return new(report, [.. failures, .. CheckSearches(report)], state) { Exemptions = exemptions };
+
+        void Prepare(VirtualScenario run)
+        {
+            if (FalseAlarmCheck.AppliesTo(scenario))
+            {
+                FalseAlarmCheck.Attach(run, exemptions);
+            }
+
+            if (hasOperator)
+            {
+                SimulatedOperator.Attach(run, exemptions);
+            }
+        }
     }
 
     // Searches may return incomplete results in two cases: the scenario has search-only workers, or it erases the disk

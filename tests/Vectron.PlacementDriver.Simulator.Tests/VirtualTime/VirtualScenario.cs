@@ -29,6 +29,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     private readonly StateInvariants invariants = new();
     private readonly VirtualDriver driver;
     private readonly ScenarioRun run;
+    private bool hasRestoredSilently;
 
     private VirtualScenario(Scenario scenario, int featureLevel, TimeSpan? firstRoutesWait)
     {
@@ -37,8 +38,21 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         timeline.Schedule(TickInterval, Tick);
     }
 
-    /// <summary>Raised after each command, with the time and the new state.</summary>
-    private event Action<TimeSpan, PlacementSnapshot>? StateChanged;
+    /// <summary>Raised after each command, with the states before and after it.</summary>
+    public event Action<PlacementSnapshot, PlacementSnapshot>? Applied;
+
+    /// <summary>Raised after a heartbeat has reached a serving driver.</summary>
+    public event Action<HeartbeatRequest>? HeartbeatArrived;
+
+    public VirtualDriver Driver => driver;
+
+    public SimulatedCluster Cluster => run.Cluster;
+
+    /// <summary>Whether the scenario's last step has ended.</summary>
+    public bool AreStepsOver => run.AreStepsOver;
+
+    /// <inheritdoc cref="ScenarioRun.IsOperatorBusy"/>
+    public bool IsOperatorBusy { get => run.IsOperatorBusy; set => run.IsOperatorBusy = value; }
 
     /// <summary>Plays a scenario to its end.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -46,29 +60,28 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <param name="upgradeAt">When to upgrade to the newest feature level, and to start confirming copies; null for never.</param>
     /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
-    /// <param name="scrubs">Whether an operator runs the scrubs that moves wait for.</param>
+    /// <param name="prepare">Called before the start, for example to add checks or an operator.</param>
     public static ScenarioReport Play(
         Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null,
-        TimeSpan? firstRoutesWait = null, bool scrubs = false)
+        TimeSpan? firstRoutesWait = null, Action<VirtualScenario>? prepare = null)
     {
         using var instance = new VirtualScenario(scenario, featureLevel, firstRoutesWait);
-        instance.StateChanged += onStateChanged;
+        instance.Applied += (_, after) => onStateChanged?.Invoke(instance.timeline.Elapsed, after);
         if (upgradeAt is { } delay)
         {
             instance.timeline.Schedule(delay, instance.Upgrade);
         }
 
-        if (scrubs)
-        {
-            instance.timeline.Schedule(ScrubTime, instance.RunRequestedScrubs);
-        }
-
+        prepare?.Invoke(instance);
         while (instance.run.Report is null && instance.timeline.RunNext())
         {
         }
 
         return instance.run.Report!;
     }
+
+    /// <summary>Ends the run with a failure.</summary>
+    public void Fail(string reason) => run.Fail(reason);
 
     public void Send(IMessage request, Action<DriverCallResult> onCompleted)
     {
@@ -82,6 +95,11 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         if (response is GetCollectionStatusResponse routes && RouteInvariant.Check(driver.Current, routes) is { } breach)
         {
             run.Fail(breach);
+        }
+
+        if (request is HeartbeatRequest heartbeat && driver.IsServing)
+        {
+            HeartbeatArrived?.Invoke(heartbeat);
         }
 
         onCompleted(new DriverCallResult(response, status, detail));
@@ -100,13 +118,17 @@ internal sealed class VirtualScenario : IDriver, IDisposable
                 break;
             case DriverFault.Restore:
                 driver.LoseLeader();
-                timeline.Schedule(duration, driver.Restore);
+                timeline.Schedule(duration, Restore);
+                break;
+            case DriverFault.Freeze:
+                driver.Apply(new DeclareRestore(""));
                 break;
             case DriverFault.LeaveFreeze:
                 LeaveFreeze();
                 break;
             default:
                 driver.RestoreSilently();
+                hasRestoredSilently = true;
                 invariants.ResetTo(driver.Current);
                 break;
         }
@@ -118,6 +140,17 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         driver.Apply(new SetCollectionPlacement(collection, replicationFactor, CollectionPlacement.Anywhere, Forced: false));
 
     public void Dispose() => driver.Dispose();
+
+    private void Restore()
+    {
+        // After a silent restore, the backup has shards that the current state lacks.
+        if (hasRestoredSilently)
+        {
+            invariants.ResetTo(driver.LastBackup);
+        }
+
+        driver.Restore();
+    }
 
     private void LeaveFreeze()
     {
@@ -146,19 +179,6 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         timeline.Schedule(RetryDelay, ConfirmCopies);
     }
 
-    private void RunRequestedScrubs()
-    {
-        foreach (var shard in RequestedScrubs.FindShards(driver.Current))
-        {
-            if (RequestedScrubs.Scrub(driver.Current, shard, run.Cluster.Groups) is { } scrub)
-            {
-                driver.Apply(scrub).IsAccepted.Should().BeTrue();
-            }
-        }
-
-        timeline.Schedule(ScrubTime, RunRequestedScrubs);
-    }
-
     private void Tick()
     {
         driver.Tick();
@@ -167,7 +187,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     private void OnApplied(PlacementSnapshot before, PlacementSnapshot after)
     {
-        StateChanged?.Invoke(timeline.Elapsed, after);
+        Applied?.Invoke(before, after);
         if (invariants.Check(before, after) is { } breach)
         {
             run.Fail(breach);

@@ -66,6 +66,12 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>The current state.</summary>
     public PlacementSnapshot Current => replication.Current;
 
+    /// <summary>The state that a restore brings back.</summary>
+    public PlacementSnapshot LastBackup => backup ?? throw new InvalidOperationException("there is no backup");
+
+    /// <summary>Whether the driver has a leader, and so answers calls.</summary>
+    public bool IsServing => isServing;
+
     /// <summary>Applies a command directly, bypassing the gRPC service.</summary>
     public CommandOutcome Apply(Command command) => replication.Apply(command);
 
@@ -124,10 +130,15 @@ public sealed class VirtualDriver : IDisposable
     /// <summary>Takes a backup of the state.</summary>
     public void TakeBackup() => backup = replication.Current;
 
-    /// <summary>Replaces the state with the last backup, without the driver knowing that it was restored.</summary>
+    /// <summary>
+    /// Replaces the state with the last backup, without the driver knowing that it was restored. The replaced state
+    /// becomes the last backup.
+    /// </summary>
     public void RestoreSilently()
     {
-        replication.Restore(LastBackup);
+        var older = LastBackup;
+        TakeBackup();
+        replication.Restore(older);
         ElectNewLeader();
     }
 
@@ -153,8 +164,6 @@ public sealed class VirtualDriver : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => nodeServices.Dispose();
-
-    private PlacementSnapshot LastBackup => backup ?? throw new InvalidOperationException("there is no backup");
 
     private static ulong RequireAccepted(CommandOutcome outcome) =>
         outcome.IsAccepted ? outcome.Id : throw new InvalidOperationException(outcome.Message);
