@@ -53,6 +53,18 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         Play(firstSeed, lastSeed, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
     }
 
+    [Theory]
+    [InlineData(26, "*is called silent, although its heartbeats arrive")]
+    [InlineData(42, "*got a gap, although it lacks nothing")]
+    [Trait("Category", "Long")]
+    public void Play_IncidentWithAKnownFalseAlarm_FailsOnlyAtLevel10(int seed, string failure)
+    {
+        var scenario = RandomIncident.Of(seed, WorkerKind.FullSnapshots);
+
+        ScenarioVerdict.Play(scenario, hasOperator: true, featureLevel: 10).Failures.Should().ContainMatch(failure);
+        PlayWithOperator(scenario).Failures.Should().BeEmpty();
+    }
+
     [Fact]
     [Trait("Category", "Long")]
     public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
