@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
