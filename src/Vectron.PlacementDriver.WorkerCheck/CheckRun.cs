@@ -55,6 +55,11 @@ internal sealed class CheckRun(string program, IReadOnlySet<int> asked, KeptLogs
                 continue;
             }
 
+            if (lab.DescribeFullDisk() is { } reason)
+            {
+                return [.. recipe.Changes.Select(change => new ChangeResult(change, ChangeVerdict.Untested, reason))];
+            }
+
             var verdicts = judge.Conclude(failure);
             if (verdicts.Any(result => IsListed(result) && result.Verdict != ChangeVerdict.Works))
             {

@@ -61,7 +61,11 @@ internal static class ProgramFile
         stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false);
         if (header.StartsWith("#!"u8))
         {
-            return null;
+            // The system would report that the interpreter does not exist.
+            stream.Position = 0;
+            using var reader = new StreamReader(stream);
+            var firstLine = reader.ReadToEnd().Split('\n')[0];
+            return firstLine.EndsWith('\r') ? "has Windows line endings; save it with LF" : null;
         }
 
         if (!header.StartsWith("\u007fELF"u8))

@@ -30,13 +30,19 @@ internal static class TrialStart
                 continue;
             }
 
+            if (lab.DescribeFullDisk() is { } reason)
+            {
+                throw new UnusableProgramException($"{program} cannot be checked: {reason}");
+            }
+
             // The message quotes one line of the log.
+            var quote = worker.Home.QuoteLog();
             if (File.ReadLines(worker.Home.LogPath).Skip(1).Any())
             {
                 logs.Keep(lab, "trial");
             }
 
-            throw new UnusableProgramException($"{program} {problem}{worker.Home.QuoteLog()}");
+            throw new UnusableProgramException($"{program} {problem}{quote}");
         }
     }
 

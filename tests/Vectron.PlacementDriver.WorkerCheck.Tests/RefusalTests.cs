@@ -49,6 +49,14 @@ public sealed class RefusalTests : IDisposable
     }
 
     [LinuxFact(Sandbox.Reason)]
+    public async Task ScriptWithWindowsLineEndings_IsRefused()
+    {
+        sandbox.WriteProgram("#!/bin/sh\r\nexec worker\r\n");
+
+        AssertRefusal(await sandbox.CheckAsync(), "worker has Windows line endings*");
+    }
+
+    [LinuxFact(Sandbox.Reason)]
     public async Task FileThatIsNotExecutable_IsRefused()
     {
         await File.WriteAllTextAsync(sandbox.Worker, "#!/bin/sh\n");

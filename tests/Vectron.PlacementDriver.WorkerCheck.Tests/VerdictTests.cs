@@ -79,6 +79,17 @@ public sealed class VerdictTests : IDisposable
         sandbox.AssertNothingIsLeft(logs);
     }
 
+    [LinuxFact(Sandbox.Reason)]
+    public async Task Check_OnAFullDisk_GivesNoVerdict()
+    {
+        sandbox.WriteStandIn(before: "echo 'write: no space left on device'");
+
+        var run = await sandbox.CheckAsync("10");
+
+        run.Changes.Should().ContainSingle().Which.Should().Match("10 untested: * is full; free some space*");
+        run.ExitCode.Should().Be(3);
+    }
+
     [LinuxTheory(Sandbox.Reason)]
     [InlineData(TenMinutes, 4, "fails")]
     [InlineData(TenMinutes, int.MaxValue, "fails")]

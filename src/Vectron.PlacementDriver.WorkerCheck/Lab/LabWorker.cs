@@ -9,6 +9,7 @@ internal sealed partial class LabWorker(
     WorkerLab lab, DriverRecord record, WorkerHome home, (string Name, string Value)[] variables)
 {
     private const int PanicExitCode = 2;
+    private const int KilledExitCode = 137;
 
     private static readonly TimeSpan DumpLimit = TimeSpan.FromSeconds(60);
 
@@ -125,6 +126,8 @@ internal sealed partial class LabWorker(
         {
             case PanicExitCode:
                 throw new WorkerCrashException($"worker {Id} crashed{home.QuoteLog()}");
+            case KilledExitCode:
+                throw new UntestedException($"worker {Id} was killed, perhaps for lack of memory");
             case { } code:
                 throw new UntestedException($"worker {Id} exited with {code}{home.QuoteLog()}");
         }

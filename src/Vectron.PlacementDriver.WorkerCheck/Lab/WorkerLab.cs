@@ -10,6 +10,8 @@ internal sealed class WorkerLab : IAsyncDisposable
     /// <summary>How many labs a check may use, if other processes keep taking its workers' ports.</summary>
     public const int MaxAttempts = 5;
 
+    private const long MinFreeBytes = 1 << 20;
+
     private static readonly TimeSpan DefaultLimit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -100,6 +102,16 @@ internal sealed class WorkerLab : IAsyncDisposable
 
     /// <summary>Whether another process took a port before a worker could listen on it.</summary>
     public bool HasLostPort() => workers.Any(worker => worker.Home.LogContains("address already in use"));
+
+    /// <summary>
+    /// Says that the disk has filled up; null if it has not. Logs may then lack lines, and a crash proves nothing.
+    /// </summary>
+    public string? DescribeFullDisk()
+    {
+        var isFull = new DriveInfo(folder).AvailableFreeSpace < MinFreeBytes
+            || workers.Any(worker => worker.Home.LogContains("no space left on device"));
+        return isFull ? $"{Path.GetTempPath()} is full; free some space, or set TMPDIR" : null;
+    }
 
     /// <summary>Kills all workers for good. Their logs are then complete.</summary>
     public async Task StopWorkersAsync()

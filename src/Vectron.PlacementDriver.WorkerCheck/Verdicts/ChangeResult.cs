@@ -9,8 +9,9 @@ namespace Vectron.PlacementDriver.WorkerCheck.Verdicts;
 internal sealed record ChangeResult(int Change, ChangeVerdict Verdict, string Finding)
 {
     /// <summary>The finding, with a remark if no symptom was provoked.</summary>
-    public string Detail =>
-        RecommendedChange.Get(Change).IsInspected ? $"{Finding} (judged by inspection)" : Finding;
+    public string Detail => RecommendedChange.Get(Change).IsInspected && Verdict != ChangeVerdict.Untested
+        ? $"{Finding} (judged by inspection)"
+        : Finding;
 
     /// <summary>Returns the worse of two results. Of two equal verdicts, the earlier one counts.</summary>
     public ChangeResult OrWorse(ChangeResult? earlier) => earlier?.Verdict >= Verdict ? earlier : this;
