@@ -4,8 +4,7 @@ exits=2 example configuration.md '-heartbeat-interval 2s'
 
 VECTRON_PD_BACKUP_DIR=backups VECTRON_PD_DATADIR=data start_node node -backup-interval 1s
 await_newest_level
-await grep 'Check the settings' node.log
-grep -o 'Check the settings.*' node.log | shows configuration.md 'Check the settings'
+await grep 'Check the settings.*did you mean VECTRON_PD_DATA_DIR' node.log
 example configuration.md 'settings set'
 
 as=worker example api.md 'worker localhost:6001' >>worker.log &
@@ -19,5 +18,5 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.m
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
-as=node example upgrading.md '-max-feature-level 9' >>node.log &
-await prints 'feature level 9' vectron-pd status
+as=node example upgrading.md '-max-feature-level 10' >>node.log &
+await prints 'feature level 10' vectron-pd status
