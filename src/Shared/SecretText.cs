@@ -15,7 +15,7 @@ internal static partial class SecretText
     private const int MinEncodedLength = 32;
     private const int MinRevealingLength = 8;
 
-    /// <summary>Whether a value is PEM text, or consists of base64 as keys and tokens do.</summary>
+    /// <summary>Whether a value is PEM text, or has a long word in base64 as keys and tokens do.</summary>
     public static bool IsKeyOrToken(string value)
     {
         if (value.Contains("-----BEGIN", StringComparison.Ordinal))
@@ -23,9 +23,9 @@ internal static partial class SecretText
             return true;
         }
 
-        // An environment file may leave quotes, and the base64 tool breaks its lines.
-        var text = value.Trim().Trim('"', '\'').ReplaceLineEndings("");
-        return text.Length >= MinEncodedLength && (IsBase64(text) || IsUrlSafeBase64(text));
+        // An environment file may leave quotes and a comment, and the base64 tool breaks its lines.
+        return value.ReplaceLineEndings("").Split([' ', '\t', '"', '\''])
+            .Any(word => word.Length >= MinEncodedLength && (IsBase64(word) || IsUrlSafeBase64(word)));
     }
 
     /// <summary>Whether a value that should be a path names nothing, and looks like a secret.</summary>
@@ -64,6 +64,6 @@ internal static partial class SecretText
         && text.Any(char.IsAsciiLetterUpper) && text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiDigit);
 
     // The user's name follows "://", or the ":/" that is left of it once a URL is read as a path.
-    [GeneratedRegex(@"(?<user>://?[^\s/:@]*:)[^\s/]\S*@", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"(?<user>://?[^\s/:]*:)(?!//)\S+@", RegexOptions.ExplicitCapture)]
     private static partial Regex PasswordRegex();
 }

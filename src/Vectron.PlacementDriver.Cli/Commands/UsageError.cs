@@ -57,7 +57,8 @@ internal static class UsageError
     {
         if (word.StartsWith('-'))
         {
-            return $"unknown option '{word}'";
+            // The value may be a secret.
+            return $"unknown option '{word.Split('=')[0]}'";
         }
 
         // In "pause rebalance", the parser skips the unknown word and finds the command "rebalance".

@@ -111,11 +111,15 @@ internal sealed partial class BackupFolderMonitor(
         var subject = $"the backup folder {SecretText.HidePasswords(folder)}";
         if (HasMoved(mount))
         {
+            var wasMountedLate = mount!.Point.Length > firstMount!.Point.Length;
+            var advice = wasMountedLate
+                ? "the new mount hides any backups that were saved before it, so mount it before the node starts"
+                : "move any new backups out of that folder, and mount the share again";
             return new NodeRisk
             {
-                Problem = $"{subject} is now on the mount {mount!.Point} ({mount.Type}), "
-                    + $"but was on {firstMount!.Point} ({firstMount.Type}) at the node's start",
-                Advice = $"move any new backups out of that folder, and mount the share again. {IfMeant}",
+                Problem = $"{subject} is now on the mount {mount.Point} ({mount.Type}), "
+                    + $"but was on {firstMount.Point} ({firstMount.Type}) at the node's start",
+                Advice = $"{advice}. {IfMeant}",
             };
         }
 

@@ -48,7 +48,7 @@ internal sealed class DoubtfulSettings(SettingValues values, SettingErrors error
 
         errors.AddDoubt(
             string.Create(CultureInfo.InvariantCulture, $"{Describe(value)} has no unit, so it means {ms / 1000.0} s"),
-            $"write {ms}s for seconds, or {ms}ms if this is meant, and restart the node");
+            $"add a unit, such as s or m, or write {ms}ms if this is meant, and restart the node");
     }
 
     // A node may have used the folder for months, so its files must move before the setting changes.
@@ -61,6 +61,15 @@ internal sealed class DoubtfulSettings(SettingValues values, SettingErrors error
                 $"{Describe(value)} is not reached over the network: the node uses the local folder {Locate(path)}",
                 "mount the storage, stop the node, move that folder's files there, and only then give the mounted "
                 + "path. If the local folder is meant, give its absolute path");
+            return;
+        }
+
+        // The word "none" turns -http-addr off, so operators try it here too.
+        if (path is "none" or "off" or "false" or "null")
+        {
+            errors.AddDoubt(
+                $"{Describe(value)} turns nothing off: the node uses the folder {Locate(path)}",
+                "to take no backups, give -backup-dir an empty value. If the name is meant, end it with /");
             return;
         }
 

@@ -47,6 +47,11 @@ public sealed class MistakenPathTests
     }
 
     [Fact]
+    public async Task Secret_InAnUnknownOption_IsNotShown() =>
+        (await RunAsync($"status --token={Secret}", "")).Errors
+            .Should().Contain("unknown option '--token'").And.NotContain(Secret);
+
+    [Fact]
     public async Task Secret_AsAStrayArgument_IsNotShown() =>
         (await RunAsync("status PATH", Secret)).Errors.Should().Contain("unexpected argument '(hidden)'");
 

@@ -29,6 +29,19 @@ public sealed partial class BackupScheduleTests
     }
 
     [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenTheShareIsMountedLate_DoesNotAdviseMovingBackupsOffIt()
+    {
+        mounts = [RootMount];
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        mounts = [RootMount, DescribeShare(id: 40)];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+
+        folderMonitor!.Risk!.Advice.Should().Contain("mount it before the node starts").And.NotContain("move");
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
     public async Task Run_AfterAnAutomounterReleasedTheShare_ReportsNothing()
     {
         var trigger = $"30 22 0:35 / {Mount.ResolveLinks(root)} rw - autofs systemd-1 rw";

@@ -22,6 +22,7 @@ public sealed class DoubtfulSettingsTests
     [Theory]
     [InlineData("-advertise-grpc-addr pd1:6001", "-grpc-addr is not set", "-grpc-addr localhost:6001")]
     [InlineData("-backup-keep 5", "no backups are taken", "-backup-dir backups")]
+    [InlineData("-backup-dir none", "turns nothing off", "-backup-dir none/")]
     [InlineData("-trace-percent 50", "has no effect", "-otlp-endpoint http://collector:4317")]
     [InlineData("-worker-rate-limit 5", "TLS is off", "-tls-cert c -tls-key k -tls-ca a")]
     [InlineData("-gateway-rate-limit 5", "TLS is off", "-tls-cert c -tls-key k -tls-ca a")]
@@ -66,6 +67,17 @@ public sealed class DoubtfulSettingsTests
     [InlineData("-grpc-addr https://anna:p@ss/hunter2@pd1:6001")]
     public void Password_InARefusedUrl_IsHidden(string flags) =>
         TestSettingsReader.Read(flags).Errors.Should().Contain("anna:***@").And.NotContain("hunter2");
+
+    [Theory]
+    [InlineData("smb://anna@corp.example:hunter2@nas/pd")]
+    [InlineData("s3://anna:/hunter2@bucket")]
+    public void Password_AfterAnOddUserOrWithALeadingSlash_IsHidden(string url) =>
+        SecretText.HidePasswords(url).Should().Contain(":***@").And.NotContain("hunter2");
+
+    [Theory]
+    [InlineData("0123456789abcdef0123456789abcdef # tom")]
+    [InlineData("Bearer 0123456789abcdef0123456789abcdef")]
+    public void Token_BesideOtherWords_IsASecret(string value) => SecretText.IsInPlaceOfPath(value).Should().BeTrue();
 
     [Theory]
     [InlineData("/etc/vectron/certificates/production/nodekey")]
