@@ -183,6 +183,24 @@ public sealed class LeaderIndexRuleTests
         finding.RelatedWorkerIds.Should().Equal(isRepair ? [3] : []);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.Newest, 5_000, MovePhase.Starting)]
+    [InlineData(FeatureLevels.Newest, 10_000, MovePhase.Adding)]
+    [InlineData(FeatureLevels.OpeningSources - 1, 5_000, MovePhase.Adding)]
+    public void StartingMove_WhoseSourceNamesNoLeader_WaitsUntilItSeemsCutOff(int level, int outsideMs, MovePhase phase)
+    {
+        var fixture = new IdleShardFixture(featureLevel: level);
+        fixture.Drain();
+        fixture.ReportNoLeader(1, LastWrite);
+        fixture.Cluster.UnixMs += outsideMs;
+        fixture.ReportNoLeader(1, LastWrite);
+
+        fixture.Report(index: 0, 4);
+        fixture.Report(LastWrite, 3, 2);
+
+        fixture.Shard.Move!.Phase.Should().Be(phase);
+    }
+
     [Fact]
     public void StartingMove_WhoseLeaderLosesItsIndex_AddsNothingAndEndsWithoutBarringItsTarget()
     {

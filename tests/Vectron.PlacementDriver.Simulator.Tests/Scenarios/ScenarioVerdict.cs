@@ -80,11 +80,13 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         }
     }
 
-    // Searches may return incomplete results in two cases: the scenario has search-only workers, or it erases the disk
-    // of a worker that reports no disk id. In both cases, the driver cannot know which vectors the worker lacks.
+    // Searches may return incomplete results in three cases: the scenario has search-only workers, it erases the disk
+    // of a worker that reports no disk id, or a snapshot's install begins between two heartbeats. In these cases, the
+    // driver cannot know which vectors the worker lacks.
     private static IEnumerable<string> CheckSearches(ScenarioReport report) =>
         report.Searches.GetCount(RequestOutcome.Incomplete) is > 0 and var count
         && report.Scenario.SearchOnly == 0
+        && report.Scenario.InstallTime == TimeSpan.Zero
         && (report.Scenario.ReportsDiskIds || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
             ? [$"{count} searches were answered by an incomplete replica while a complete one was running"]
             : [];

@@ -24,8 +24,8 @@ internal static class GroupReadiness
                 return MessageCode.ReplicaSilent.With(replicaId);
             }
 
-            // The source is exempt, so that a worker that is cut off from its groups can be drained.
-            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
+            var replica = state.GetReplica(shard, replicaId);
+            if (!CountsAsTakingPart(replica) && !IsCutOffSource(replica, move))
             {
                 return MessageCode.ReplicaTakesNoPart.With(replicaId);
             }
@@ -33,6 +33,12 @@ internal static class GroupReadiness
 
         return null;
     }
+
+    // A worker that is cut off from its groups must be drainable. A source that has only just restarted or crashed is
+    // awaited, because the larger group's majority would need the target while that is still empty.
+    private static bool IsCutOffSource(in Replica replica, ShardMove move) =>
+        replica.WorkerId == move.SourceId
+        && (replica.StaysOutside || replica.State.FeatureLevel < FeatureLevels.OpeningSources);
 
     private static bool CountsAsLive(IPlacementState state, Shard shard, ulong workerId)
     {

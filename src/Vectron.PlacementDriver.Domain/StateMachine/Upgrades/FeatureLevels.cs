@@ -269,6 +269,9 @@ public static class FeatureLevels
     /// <summary>A scrub can prove a move's target without reading the move's dead source.</summary>
     internal const int DeadSources = 11;
 
+    /// <summary>A move adds no member while its source has only just stopped taking part.</summary>
+    internal const int OpeningSources = 11;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = KnownWorkersStay;
 }
