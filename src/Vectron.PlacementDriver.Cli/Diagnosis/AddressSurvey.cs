@@ -61,7 +61,7 @@ internal sealed record AddressSurvey(
 
         if (HasFailure(AddressFailure.NoAnswer))
         {
-            advice += ". Where no answer comes, check the machine and the firewall too";
+            advice += ". Where no answer comes, check the machine, the firewall and the network's MTU too";
         }
 
         if (HasFailure(AddressFailure.Tls))

@@ -28,19 +28,29 @@ internal static class CallPath
     /// <param name="probe">What the workers answered; null if the nodes failed to send the routes.</param>
     public static PathStep[] Of(GetClusterStatusResponse status, AddressSurvey survey, ProbeResult? probe)
     {
-        var nodes = Nodes.WithFailures(FindClientFailures(status, survey, hasRoutes: probe is not null));
+        var nodes = CheckNodes(status, survey, hasRoutes: probe is not null);
         var leader = Leader.WithFailures(FindPeerFailures(status, survey));
         if (status.Health.Status == ClusterVerdict.Unavailable)
         {
             return [nodes, leader, Heartbeats, Shards, Reads, Gateways];
         }
 
-        return [nodes, leader, CheckHeartbeats(status), CheckShards(status), CheckReads(probe), Gateways];
+        return [nodes, leader, CheckHeartbeats(status), CheckShards(status, probe), CheckReads(probe), Gateways];
     }
 
     /// <summary>Whether workers were asked, and no read failed.</summary>
     public static bool DoReadsWork(IEnumerable<PathStep> path) =>
         path.Any(step => step.Step == Reads.Step && step.Result == PathStep.Ok);
+
+    private static PathStep CheckNodes(GetClusterStatusResponse status, AddressSurvey survey, bool hasRoutes)
+    {
+        // The first refusals of a gateway look like a stranger's call.
+        var step = Nodes.WithFailures(FindClientFailures(status, survey, hasRoutes));
+        var hasRefusedCall = status.Health.NodeFindings.Any(finding => finding.Is(Checks.ClientRefused));
+        return step.Result == PathStep.Ok && hasRefusedCall
+            ? Nodes with { Details = ["a call was just refused; run doctor again"] }
+            : step;
+    }
 
     private static IEnumerable<string> FindClientFailures(
         GetClusterStatusResponse status, AddressSurvey survey, bool hasRoutes)
@@ -142,7 +152,7 @@ internal static class CallPath
         return Heartbeats.WithFailures(failures);
     }
 
-    private static PathStep CheckShards(GetClusterStatusResponse status)
+    private static PathStep CheckShards(GetClusterStatusResponse status, ProbeResult? probe)
     {
         // The first releases do not know whether a shard's replicas run.
         if (status.Health.Shards.Count == 0)
@@ -168,6 +178,18 @@ internal static class CallPath
         if (Count(status.Health.Shards, "no majority", "none") is > 0 and var lostCount)
         {
             failures.Add($"no live majority for {lostCount} of {shards}");
+        }
+
+        // The state learns of leaders from heartbeats, so it can be late, or blind to workers that are cut off.
+        if (failures.Count == 0 && probe is { UnreadShardCount: > 0 })
+        {
+            return Shards with { Details = [$"no read of {probe.UnreadShardCount} of {shards} succeeded"] };
+        }
+
+        var hasSilentWorkers = Count(status.Health.Workers, "silent", "down") > 0;
+        if (failures.Count > 0 && hasSilentWorkers && probe is { HaveAllAnswered: true })
+        {
+            return Shards with { Details = ["the silent workers' reports are missing"] };
         }
 
         var step = Shards.WithFailures(failures);

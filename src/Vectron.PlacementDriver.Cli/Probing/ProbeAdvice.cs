@@ -22,11 +22,25 @@ internal static class ProbeAdvice
             .Select(failure => failure.Read.Worker.WorkerId)
             .ToHashSet();
         var runningIds = result.AnsweringIds.Except(hungIds);
+        var unresponsiveIds = result.FindAllCauses()
+            .Where(failure => failure is { Problem: ProbeProblem.NoAnswer, Read.IsToSilentWorker: true })
+            .Select(failure => failure.Read.Worker.WorkerId)
+            .Except(runningIds)
+            .ToHashSet();
         foreach (var finding in findings)
         {
             if (IsAboutSilence(finding))
             {
                 AdaptToRunning(finding, [.. finding.WorkerIds.Where(runningIds.Contains)]);
+                AdaptToUnresponsive(finding, [.. finding.WorkerIds.Where(unresponsiveIds.Contains)]);
+            }
+
+            var isAboutOutage = finding.Is(Checks.ShardsNoMajority) || finding.Is(Checks.ShardsLeaderless);
+            if (isAboutOutage && result.HaveAllAnswered)
+            {
+                const string Correction = ", as far as heartbeats show; but all workers answer reads";
+                finding.Problem += Correction;
+                finding.Summary?.Brief += finding.Summary.Brief.Length > 0 ? Correction : "";
             }
 
             var workerIds = finding.WorkerIds.Union(finding.Summary?.RelatedWorkerIds ?? []);
@@ -59,6 +73,21 @@ internal static class ProbeAdvice
             $"check {subject} {proxy} the nodes' HTTP port too, {subject} certificates, "
                 + $"and {subject} network to the driver. Do not restart {restart}. "
                 + "A worker that starts many shards is silent for up to two minutes");
+    }
+
+    // Without a majority, no other replica can answer and show that these workers hang.
+    private static void AdaptToUnresponsive(HealthFinding finding, ulong[] ids)
+    {
+        if (ids.Length == 0 || !AreAllWorkersOf(finding, ids))
+        {
+            return;
+        }
+
+        ReplaceAdvice(
+            finding,
+            "a silent worker that accepts connections and answers no read may be frozen. "
+                + $"If its proxy reaches the driver, {ForHang}");
+        finding.Summary?.Essential = "";
     }
 
     private static void AdaptToHung(HealthFinding finding, ulong[] ids)

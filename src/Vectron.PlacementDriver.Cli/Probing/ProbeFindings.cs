@@ -22,7 +22,7 @@ internal static class ProbeFindings
         foreach (var (position, alike) in groups.Index())
         {
             var finding = Describe([.. alike]);
-            if (reachedNoWorker && position == 0)
+            if (reachedNoWorker && position == 0 && !alike.Key.IsToSilentWorker)
             {
                 finding.Advice = "no worker was reached, so this machine may be the cause: "
                     + $"run the probe on a gateway's machine. If it fails there too, {finding.Advice}";

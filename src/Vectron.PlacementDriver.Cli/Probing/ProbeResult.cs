@@ -19,8 +19,11 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>The workers with replicas that neither answered nor failed, such as those in no route.</summary>
     public ImmutableArray<ulong> UncheckedIds { get; init; } = [];
 
-    /// <summary>Whether reads failed on shards whose outage the driver reports by now.</summary>
-    public bool HasKnownOutage => Failures.Any(failure => failure.IsKnownOutage);
+    /// <summary>How many shards had reads that failed, and none that a replica answered.</summary>
+    public int UnreadShardCount { get; init; }
+
+    /// <summary>Whether every worker with replicas answered all of its reads.</summary>
+    public bool HaveAllAnswered => !AnsweringIds.IsEmpty && Failures.IsEmpty && UncheckedIds.IsEmpty;
 
     /// <summary>For each worker that needs a finding of the probe, the failure that may cause its others.</summary>
     public ProbeFailure[] FindCauses() => PickCauses(Failures.Where(failure => failure.NeedsFinding));

@@ -58,11 +58,13 @@ internal sealed class WorkerProbe(
         var answeringIds = answered.Select(read => read.Worker.WorkerId).ToImmutableHashSet();
         var checkedIds = answeringIds.Union(failures.Select(failure => failure.Read.Worker.WorkerId));
         var holders = workers.Where(worker => worker.Replicas > worker.RetiringReplicas && worker.State != "retired");
+        var readShardIds = answered.Where(read => !read.Worker.SearchOnly).Select(read => read.Route.ShardId);
         return new ProbeResult(
             reads.DistinctBy(read => read.Worker.WorkerId).Count(), [.. failures.OrderBy(failure => failure.Read.Key)])
         {
             AnsweringIds = answeringIds,
             WasLeaseAccepted = answered.Any(read => !read.Worker.SearchOnly),
+            UnreadShardCount = failures.Select(failure => failure.Read.Route.ShardId).Except(readShardIds).Count(),
             UncheckedIds = [.. holders.Select(worker => worker.WorkerId).Except(checkedIds)],
         };
     }

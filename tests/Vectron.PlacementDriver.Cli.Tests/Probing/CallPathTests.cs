@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using static Vectron.PlacementDriver.Cli.Tests.Probing.PathSamples;
 
@@ -10,7 +11,7 @@ public sealed class CallPathTests
     [Theory]
     [InlineData("refused client", "nodes failed: they refuse the credentials of a worker or gateway")]
     [InlineData("expired client", "nodes failed: they refuse the credentials of a worker or gateway")]
-    [InlineData("stray call", null)]
+    [InlineData("stray call", "nodes not checked: a call was just refused; run doctor again")]
     [InlineData("node down", "leader failed: node 1 does not reach node 3")]
     [InlineData("node waits", "leader failed: node 3 does not serve")]
     [InlineData("silent", "heartbeats failed: no heartbeats from 1 of 3 workers")]
@@ -28,6 +29,23 @@ public sealed class CallPathTests
         var changed = Describe(CreateStatus(status => Alter(status, fault))).Except(Describe());
 
         changed.Should().Equal(step is null ? [] : [step]);
+    }
+
+    [Fact]
+    public void ShardWithoutAnAnsweredRead_IsNotCalledOk_WhileTheStateStillNamesItsLeader() =>
+        Describe(probe: ProbeResult.None with { UnreadShardCount = 2 })
+            .Should().Contain("shards not checked: no read of 2 of 4 shards succeeded");
+
+    [Fact]
+    public void ShardsOfSilentWorkersThatAnswerReads_AreNotCalledBroken()
+    {
+        var status = CreateStatus(each =>
+        {
+            Alter(each, "silent");
+            Alter(each, "no majority");
+        });
+
+        Describe(status).Should().Contain("shards not checked: the silent workers' reports are missing");
     }
 
     [Fact]

@@ -80,6 +80,21 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
                 advice => advice.Should().StartWith("check its proxy"));
     }
 
+    [Fact]
+    public async Task SilentWorkersThatAllLeaveReadsUnanswered_MayBeRestarted()
+    {
+        await SilenceAsync(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"]);
+        var findings = (await fixture.Client.Admin.GetClusterStatusAsync()).Value.Health.Findings;
+        var picture = await fixture.Client.GetPictureAsync(new WatchRequest(), call: null);
+        var failures = picture.Workers.Values.Select(worker =>
+            new ProbeFailure(new ProbeRead(worker, new ShardView()), ProbeProblem.NoAnswer, Detail: ""));
+
+        ProbeAdvice.Adapt(findings, new ProbeResult(3, [.. failures]));
+
+        findings.Single(finding => finding.Is(Checks.CommonCause)).Advice
+            .Should().Contain("may be frozen").And.NotContainAny("not restart", "restart none");
+    }
+
     // The first workers move to the addresses, and send no more heartbeats.
     private async Task SilenceAsync(string[] addresses)
     {

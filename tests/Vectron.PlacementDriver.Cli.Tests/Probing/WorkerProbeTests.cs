@@ -199,7 +199,8 @@ public sealed class WorkerProbeTests : IAsyncLifetime
             }
         });
 
-        result.HasKnownOutage.Should().Be(!hasLeader);
+        result.Failures.Any(failure => failure.IsKnownOutage).Should().Be(!hasLeader);
+        result.UnreadShardCount.Should().BePositive();
         PathSamples.Describe(probe: result)[4].Should().StartWith("reads failed: worker 2: reads fail");
         HealthFinding[] findings = [.. ProbeFindings.Of(result)];
         findings.Should().HaveCount(text is null ? 0 : 1);

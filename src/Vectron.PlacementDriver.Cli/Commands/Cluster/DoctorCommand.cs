@@ -65,7 +65,7 @@ internal static class DoctorCommand
             throw;
         }
 
-        if (result.HasKnownOutage)
+        if (!result.Failures.IsEmpty)
         {
             // The driver may have noticed the outage only during the probe.
             status = await reader.ReadAsync(cancellationToken);
