@@ -60,7 +60,7 @@ internal sealed partial class PlacementService
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
         using var turn = await listLimiter.WaitAsync(AssignmentCache.CountShards(snapshot, worker));
-        var response = AnswerHeartbeat(worker, snapshot);
+        var response = AnswerHeartbeat(worker, snapshot, runsLostShard: lostShardRefusal is not null);
         return lostShardRefusal ?? response;
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class PlacementService
     private static HeartbeatResponse? RefuseLostShard(RecordHeartbeat heartbeat, PlacementSnapshot snapshot) =>
         LostState.ExplainRefusal(snapshot, heartbeat) is { } reason ? new() { Ok = false, Message = reason } : null;
 
-    private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot)
+    private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot, bool runsLostShard)
     {
         var isFrozen = snapshot.Freeze is not null;
         var showsLaterState = worker.ShowsLaterState == true;
@@ -78,8 +78,8 @@ internal sealed partial class PlacementService
         }
 
         // If the driver's state is outdated, a strange shard may really belong to the worker. So the worker is not
-        // refused. It keeps all its shards, because AssignmentList writes an empty list in both of these cases.
-        var mayDriverBeOutdated = isFrozen || showsLaterState;
+        // refused. It keeps all its shards, because AssignmentList writes an empty list in these cases.
+        var mayDriverBeOutdated = isFrozen || showsLaterState || runsLostShard;
         var runsStrangeShard = worker.StrangeShardId != 0;
         if (runsStrangeShard && !mayDriverBeOutdated)
         {

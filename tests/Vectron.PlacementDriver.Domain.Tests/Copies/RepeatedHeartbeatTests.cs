@@ -61,6 +61,19 @@ public sealed class RepeatedHeartbeatTests
     }
 
     [Fact]
+    public void Leader_ThatReportsZeroAgain_HasLostItsIndexAlthoughAFollowersZeroCameAfterItsRestart()
+    {
+        var fixture = StartUnwrittenAndRestarted();
+        fixture.Restart(2);
+        fixture.Report(index: 0, 1);
+        fixture.Report(index: 500, 1);
+
+        fixture.Report(index: 0, 2, 2, 3);
+
+        fixture.Reasons[2].Should().Be(Gap);
+    }
+
+    [Fact]
     public void Leader_OfARestoredShard_MayHaveLostItsIndex()
     {
         var fixture = StartUnwrittenAndRestarted();

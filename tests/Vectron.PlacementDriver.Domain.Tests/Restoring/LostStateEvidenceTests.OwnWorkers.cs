@@ -45,6 +45,7 @@ public sealed partial class LostStateEvidenceTests
         var route = ShardRouter.Find(cluster.Current, cluster.Current.Collections["docs"], "a");
         (route.Worker is not null).Should().Be(stay);
         Loss!.Severity.Should().Be(Severity.Error);
+        HealthReport.Of(cluster.Current).Findings.Should().NotContain(finding => finding.CheckName == "worker-disk");
     }
 
     [Fact]
@@ -109,6 +110,20 @@ public sealed partial class LostStateEvidenceTests
             cluster.Worker(1).Should().Be(owner);
             owner.AreAssignmentsWithheld.Should().BeFalse();
         }
+    }
+
+    [Fact]
+    public void OldWorker_WhoseShardIdsCoincide_DoesNotReviveAnOwnerThatOutlivedTheSkip()
+    {
+        StartFirstDay(Narrowed);
+        SkipLate();
+        cluster.UnixMs += 61_000;
+        cluster.Apply(Running(1, OwnShard));
+        cluster.MarkUnhealthy(1);
+
+        cluster.Apply(Running(1, OwnShard, LostShard)).IsAccepted.Should().BeFalse();
+
+        cluster.Worker(1).Healthy.Should().BeFalse();
     }
 
     [Fact]

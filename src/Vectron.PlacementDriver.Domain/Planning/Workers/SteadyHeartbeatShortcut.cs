@@ -188,6 +188,11 @@ internal static class SteadyHeartbeatShortcut
             }
 
             var isLeader = shard.LeaderId == after.Id;
+            if (isLeader && index == 0 && shard.UnwrittenAtUnixMs is not null)
+            {
+                return true;
+            }
+
             if (isLeader && IgnoredSnapshots.ListMembersLackingWrites(replica).MembersLackingWrites is not null)
             {
                 return true;

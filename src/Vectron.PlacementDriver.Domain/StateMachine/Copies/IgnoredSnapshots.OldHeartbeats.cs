@@ -62,6 +62,13 @@ internal static partial class IgnoredSnapshots
             && CopyProof.GetHighestAppliedIndex(reporter.State, reporter.Shard, exceptId: reporter.WorkerId) == 0;
     }
 
+    // The reporter's last 0 may have been a repeated heartbeat too, so the time excuses only one 0 of a leader. The
+    // leader's next heartbeat is newer than the first write, and must have an index.
+    private static Shard WithoutExcuseForZero(in Replica leader) =>
+        leader is { AppliedIndex: 0, Shard.UnwrittenAtUnixMs: not null }
+            ? leader.Shard with { UnwrittenAtUnixMs = null }
+            : leader.Shard;
+
     // A node that hung may deliver a heartbeat after newer ones. So one report of 0 is no sign of a loss if the same
     // process has just reported an index. A second one is.
     private static bool MayHeartbeatBeOvertaken(in Replica replicaBefore) =>

@@ -84,6 +84,7 @@ internal static partial class IgnoredSnapshots
             if (leaderId == worker.Id && !MayHeartbeatBeOvertaken(draft.GetReplica(shard, workerBefore)))
             {
                 shard = ListMembersLackingWrites(draft.GetReplica(shard, worker));
+                shard = WithoutExcuseForZero(draft.GetReplica(shard, worker));
             }
 
             if (!ReferenceEquals(shard, stored.Shard))

@@ -16,6 +16,9 @@ internal static class LostStateEvidence
     /// <summary>The next shard id of a cluster that has never given out or skipped one.</summary>
     public const ulong FirstShardId = 1;
 
+    // A worker repeats a failed heartbeat within 45 s.
+    private const long MaxRepeatDelayMs = 60_000;
+
     /// <summary>Whether a cluster has never given out or skipped a shard id, so that any sign counts.</summary>
     /// <remarks>An import raises the counters only with its last part.</remarks>
     public static bool IsPossible(ulong nextShardId, ClusterFreeze? freeze) =>
@@ -147,13 +150,20 @@ internal static class LostStateEvidence
     }
 
     // Before a late skip, both states gave out the same shard ids, so an old worker may seem to run this cluster's
-    // shards too. It must not overwrite the reports of a live worker that has the same id and runs no lost shard.
+    // shards too. It must not overwrite the reports of a worker that has the same id and runs no lost shard.
     private static bool IsIdUsedByAnotherProcess(PlacementDraft draft, ulong workerId)
     {
         // The record of a search-only worker does not show whether it runs a skipped shard.
-        var worker = draft.FindWorker(workerId);
-        return worker is { IsServing: true, IsSuspect: false, IsSearchOnly: false, StrangeShardId: 0 }
-            && worker.LastHeartbeatUnixMs > draft.LostStateSigns!.LateSkipUnixMs;
+        if (draft.FindWorker(workerId) is not { IsSearchOnly: false, StrangeShardId: 0 } owner)
+        {
+            return false;
+        }
+
+        // Soon after the skip, a heartbeat without lost shards may be the sender's own, repeated from before it got
+        // them. It then counts only while more of them follow.
+        var heardAfterSkipMs = owner.LastHeartbeatUnixMs - draft.LostStateSigns!.LateSkipUnixMs;
+        var isStillHeard = owner is { IsServing: true, IsSuspect: false };
+        return heardAfterSkipMs > (isStillHeard ? 0 : MaxRepeatDelayMs);
     }
 
     private static void RecordUnknownWorker(PlacementDraft draft, RecordHeartbeat heartbeat)

@@ -265,7 +265,7 @@ public sealed partial record Shard
 
     /// <summary>
     /// The last time before the first write at which a replica reported none, by the cluster clock. A worker that has
-    /// run since then has lost no index. Null unless a member needs this to show that.
+    /// run since then has lost no index. Null if no member needs this, or once it has excused a leader's 0.
     /// </summary>
     [SinceLevel(FeatureLevels.RepeatedHeartbeats)]
     public long? UnwrittenAtUnixMs

@@ -13,7 +13,7 @@ internal sealed class AtRiskChecker : ShardChecker
         var hasSeveralMembers = tally.Majority > 1;
 
         // A shard that should have one replica has two while it moves. It was never meant to survive a failure.
-        var isMovingItsOnlyReplica = tally.Shard is { ReplicationFactor: 1, Replicas.Length: 2 };
+        var isMovingItsOnlyReplica = tally.Shard is { ReplicationFactor: 1, Replicas.Length: 2, Move: not null };
         return hasSeveralMembers && !isMovingItsOnlyReplica && tally.LiveCount == tally.Majority;
     }
 

@@ -27,11 +27,19 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return null;
         }
 
+        // After a reset to older data, the disk is the right one, and may hold a later collection's only copies.
+        var snapshot = context.Snapshot;
+        var isLostStateReported = LostStateChecker.FindSeverity(snapshot, snapshot.ClockUnixMs) is not null;
+        if (isLostStateReported && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId))
+        {
+            return null;
+        }
+
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: "
                 + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            GetAdvice(context.Snapshot, worker))
+            GetAdvice(snapshot, worker))
         {
             Essential = "if its data directory belongs to another worker or cluster, mount the right one",
         };
