@@ -22,7 +22,7 @@ internal sealed class SimulatedScrubber(VirtualDriver driver, ShardGroups groups
 
     /// <summary>Confirms a worker's copies, unless the command would refuse.</summary>
     /// <param name="workerId">The worker.</param>
-    /// <param name="shouldBeEmpty">Whether the operator expects no vectors in a shard, for <c>--allow-empty</c>.</param>
+    /// <param name="shouldBeEmpty">Whether a shard should have no vectors, for <c>--allow-empty</c>.</param>
     public void Confirm(ulong workerId, Predicate<Shard> shouldBeEmpty)
     {
         var state = driver.Current;

@@ -37,7 +37,7 @@ public sealed record ScrubbedShard(
         return Result?.Validate();
     }
 
-    /// <summary>Whether the scrub has read every replica that has its disk, while the members stayed the same.</summary>
+    /// <summary>Whether the scrub has read every replica that has its disk, and no member has changed.</summary>
     internal bool HasReadAllReplicas(IPlacementState state, Shard shard, ulong exceptId = 0)
     {
         var hasSameMembers = Epoch == shard.Epoch;
