@@ -67,6 +67,16 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_OlderStateThatForgetsAMovesTarget_EndsOnceThatWorkerIsRestarted()
+    {
+        var verdict = PlayWithOperator(RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots));
+
+        verdict.Failures.Should().BeEmpty();
+        verdict.Report.EventLog.Should().ContainMatch("*the operator starts worker 4");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
     {
         var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 2);

@@ -86,6 +86,13 @@ internal sealed partial class SimulatedOperator
             DeclareLostDisks(finding.WorkerIds.Concat(finding.RelatedWorkerIds));
         }
 
+        if (finding.Advice.StartsWith("if a move gave it that shard", StringComparison.Ordinal))
+        {
+            // That is always so, because the scenarios mount no foreign disks.
+            Restart(finding.WorkerIds[0]);
+            return true;
+        }
+
         if (finding.CheckName == "frozen")
         {
             return LeaveFreeze(finding.Advice);
@@ -211,6 +218,15 @@ internal sealed partial class SimulatedOperator
 
     private WorkerProcess? FindProcessWithDisk(ulong workerId) =>
         Cluster.Processes.FirstOrDefault(process => process.Id == workerId && !process.HasLostDisk);
+
+    private void Restart(ulong workerId)
+    {
+        if (FindProcessWithDisk(workerId) is { IsUp: true } process)
+        {
+            process.Kill();
+            Start(process);
+        }
+    }
 
     private void Start(WorkerProcess process)
     {

@@ -35,13 +35,16 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return null;
         }
 
+        var advice = GetAdvice(snapshot, worker);
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: "
                 + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            GetAdvice(snapshot, worker))
+            advice)
         {
-            Essential = "if its data directory belongs to another worker or cluster, mount the right one",
+            Essential = MayComeFromForgottenMove(snapshot, worker)
+                ? advice
+                : "if its data directory belongs to another worker or cluster, mount the right one",
         };
     }
 
@@ -58,8 +61,18 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return $"if the old driver added that replica after the import, see docs/migration.md; if not, {WrongDisk}";
         }
 
+        if (MayComeFromForgottenMove(snapshot, worker))
+        {
+            return "if a move gave it that shard before the last restore or freeze, restart the worker with its data "
+                + $"directory: it then starts only the shards that are assigned to it. If not, {WrongDisk}";
+        }
+
         return WrongDisk;
     }
+
+    // The end of a freeze adopts each group's members, but not a move's target that had yet to join.
+    private static bool MayComeFromForgottenMove(PlacementSnapshot snapshot, Worker worker) =>
+        snapshot.Freeze is null && snapshot.FindShard(worker.StrangeShardId) is { WasRestoredOrImported: true };
 
     // This driver must know the shard. The migration guide has the operator restart the worker, and after a restart
     // the worker starts only known shards.
