@@ -19,7 +19,7 @@ for ((from = first; from <= last; from += batch)); do
       --filter 'FullyQualifiedName~RandomScenarioTests.Play_Many' > "$log" 2>&1; then
     rm -f "$log"
   else
-    failed=$(grep -oE '^ *(Expected failureMessages to be empty because )?seed [0-9]+:' "$log" | grep -oE '[0-9]+' | sort -nu | paste -sd,)
+    failed=$(grep -oE '^ *(Expected .* because )?seed [0-9]+:' "$log" | grep -oE '[0-9]+' | sort -nu | paste -sd,)
     failed=${failed:-null}
   fi
   echo "{\"First\":$from,\"Last\":$to,\"Seconds\":$(($(date +%s) - began)),\"Failed\":[$failed]}" | tee -a "$report"
