@@ -33,9 +33,11 @@ public sealed class MembershipChangeTests
     [Theory]
     [InlineData(3, MovePhase.Starting)]
     [InlineData(1, MovePhase.Adding)]
-    public void Add_WaitsForAMemberThatNamesNoLeaderUnlessItIsTheSource(ulong workerId, MovePhase expected)
+    public void Add_WaitsForAMemberThatNamesNoLeaderUnlessItIsACutOffSource(ulong workerId, MovePhase expected)
     {
         cluster = CreateInStartingPhase();
+        Report(workerId, leader: 0);
+        cluster.UnixMs += Domain.Shards.LeaderAbsence.OutsideAfterMs;
         Report(workerId, leader: 0);
 
         Report(4, leader: 0);

@@ -126,7 +126,7 @@ public sealed class MistakenValueTests
         var (meantOptions, meantErrors) = Read(flag, value + "ms");
 
         errors.HasErrors.Should().BeFalse();
-        errors.Warnings.Should().ContainSingle().Which.Should().ContainAll($"-{flag}", "means 3.6 s", "3600s");
+        errors.Warnings.Should().ContainSingle().Which.Should().ContainAll($"-{flag}", "means 3.6 s", "3600ms");
         meantErrors.Doubts.Should().BeEmpty();
         options.Should().BeEquivalentTo(meantOptions);
     }
