@@ -45,17 +45,22 @@ internal sealed record ModelGroup
     public ModelWorker? Find(ulong id) => Workers.FirstOrDefault(worker => worker.Id == id && !worker.HasLostDisk);
 
     /// <summary>Whether a worker holds all vectors, or can still get the missing ones from the group.</summary>
-    public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && FindBatchesToSkip(worker) == 0;
+    public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && !FindBatchesToSkip(worker).Any();
 
     /// <summary>Whether a worker holds all vectors now.</summary>
     public bool HoldsAllVectors(ulong id) =>
-        Find(id) is { HasGap: false } worker && FindMissedBatches(worker, upToIndex: LastIndex) == 0;
+        Find(id) is { HasGap: false } worker && !FindMissedBatches(worker, upToIndex: LastIndex).Any();
 
     /// <summary>Whether a worker has received at least one write.</summary>
     public bool HoldsVectors(ulong id) => !Writes.IsEmpty && Find(id)?.LogIndex >= Writes[0].FirstIndex;
 
-    public void Bootstrap(ImmutableArray<ulong> members) =>
-        (Members, LastIndex, ConfigChangeId) = ([.. members], (ulong)members.Length, (ulong)members.Length);
+    /// <summary>Founds the group. Each initial member takes one log entry.</summary>
+    public void Bootstrap(ImmutableArray<ulong> members)
+    {
+        Members = [.. members];
+        LastIndex = (ulong)members.Length;
+        ConfigChangeId = LastIndex;
+    }
 
     /// <summary>
     /// Starts a worker's replica. One that forgets its index replays the log since its last snapshot, so it has an
@@ -88,7 +93,8 @@ internal sealed record ModelGroup
     {
         if (LeaderId != 0)
         {
-            LeaderId = Members.Where(CanBeElected).MinBy(id => (id <= LeaderId, id));
+            var candidates = Members.Where(CanBeElected).ToArray();
+            LeaderId = candidates.FirstOrDefault(id => id > LeaderId, defaultValue: candidates[0]);
             Append(count);
         }
     }
@@ -110,7 +116,7 @@ internal sealed record ModelGroup
 
         foreach (var worker in Workers)
         {
-            if (worker.LogIndex < LastIndex && worker.IsActive && Members.Contains(worker.Id))
+            if (worker.LogIndex < LastIndex && TakesPart(worker))
             {
                 CatchUp(worker);
             }
@@ -125,46 +131,80 @@ internal sealed record ModelGroup
     {
         if (!replicas.Contains(LeaderId))
         {
-            if (replicas.FirstOrDefault(id => Members.Contains(id) && IsRunning(id)) is var successorId and not 0)
-            {
-                LeaderId = successorId;
-                Append(1);
-            }
+            HandOverLeadership(replicas);
+            return;
         }
-        else if (!Members.SetEquals(replicas))
-        {
-            foreach (var id in replicas.Except(Members).Concat(Members.Except(replicas)).TakeWhile(_ => LeaderId != 0))
-            {
-                Members = replicas.Contains(id) ? Members.Add(id) : Members.Remove(id);
-                ConfigChangeId = LastIndex + 1;
 
-                // It matters who sends the snapshot if leaders can forget their index, so an event may come first.
-                Append(1, catchesUp: !ForgetsIndex || !replicas.Contains(id));
-            }
+        if (Members.SetEquals(replicas))
+        {
+            return;
+        }
+
+        foreach (var id in replicas.Except(Members))
+        {
+            // It matters who sends the snapshot if leaders can forget their index, so an event may come first.
+            ChangeMembers(Members.Add(id), catchesUp: !ForgetsIndex);
+        }
+
+        foreach (var id in Members.Except(replicas))
+        {
+            ChangeMembers(Members.Remove(id), catchesUp: true);
         }
     }
 
-    public RecordHeartbeat CreateHeartbeat(ModelWorker worker) => !worker.RunsShard
-        ? TestCluster.Heartbeat(worker.Id)
-        : TestCluster.Heartbeat(worker.Id) with
+    public RecordHeartbeat CreateHeartbeat(ModelWorker worker)
+    {
+        var heartbeat = TestCluster.Heartbeat(worker.Id);
+        if (!worker.RunsShard)
+        {
+            return heartbeat;
+        }
+
+        var isLeader = worker.Id == LeaderId;
+        return heartbeat with
         {
             RunningShards = [ShardId],
-            Leaders = [new ShardLeaderReport(ShardId, worker.IsActive && Members.Contains(worker.Id) ? LeaderId : 0)],
-            Memberships = worker.Id == LeaderId ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
+            Leaders = [new ShardLeaderReport(ShardId, TakesPart(worker) ? LeaderId : 0)],
+            Memberships = isLeader ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
             Progress = [new ShardProgressReport(ShardId, worker.IsOpening ? 0 : worker.ReportedIndex, worker.Epoch)],
         };
+    }
 
+    // Snapshots are taken at the indexes 101, 201 and so on.
     private static ulong GetLastSnapshotUpTo(ulong index) =>
         index <= EntriesBetweenSnapshots ? 0 : index - ((index - 1) % EntriesBetweenSnapshots);
 
     private bool IsRunning(ulong id) => Find(id) is { IsActive: true };
 
+    private bool TakesPart(ModelWorker worker) => worker.IsActive && Members.Contains(worker.Id);
+
     private bool CanBeElected(ulong id) => IsRunning(id) && Find(id)!.LogIndex == LastIndex;
+
+    private void HandOverLeadership(ImmutableArray<ulong> replicas)
+    {
+        var successorId = replicas.FirstOrDefault(id => Members.Contains(id) && IsRunning(id));
+        if (successorId != 0)
+        {
+            LeaderId = successorId;
+            Append(1);
+        }
+    }
+
+    private void ChangeMembers(ImmutableSortedSet<ulong> newMembers, bool catchesUp)
+    {
+        // An earlier change may have cost the group its majority.
+        if (LeaderId != 0)
+        {
+            Members = newMembers;
+            ConfigChangeId = LastIndex + 1;
+            Append(1, catchesUp);
+        }
+    }
 
     // Running members receive the entries one by one, so they never need a snapshot.
     private void Append(ulong count, bool catchesUp = true)
     {
-        foreach (var worker in Workers.Where(worker => worker.IsActive && Members.Contains(worker.Id) && worker.LogIndex == LastIndex))
+        foreach (var worker in Workers.Where(worker => TakesPart(worker) && worker.LogIndex == LastIndex))
         {
             ReceiveEntries(worker, LastIndex + count);
         }
@@ -184,47 +224,68 @@ internal sealed record ModelGroup
             return;
         }
 
-        worker.SkippedBatches |= FindBatchesToSkip(worker);
+        MarkSkipped(worker, FindBatchesToSkip(worker));
         ReceiveEntries(worker, LastIndex);
     }
 
+    private bool LacksCompactedEntries(ModelWorker worker) => worker.LogIndex + EntriesKept < SnapshotIndex;
+
     private bool NeedsSnapshot(ModelWorker worker) => worker.Id != LeaderId
-        && (worker.LogIndex + EntriesKept < SnapshotIndex || worker.LogIndex < Find(LeaderId)?.LogStart);
+        && (LacksCompactedEntries(worker) || worker.LogIndex < Find(LeaderId)?.LogStart);
 
     private void ReceiveFullSnapshot(ModelWorker worker, ModelWorker sender)
     {
         // The driver knows that a new member needs a snapshot. No heartbeat shows that another member got one.
         var isNewMember = worker.LogIndex == 0;
         var isUnsuspected = !isNewMember && (worker.IsGapHidden || !worker.HasGap);
-        if (sender.ReportedIndex > worker.ReportedIndex)
+        var loadsVectors = sender.ReportedIndex > worker.ReportedIndex;
+        var missedBatches = FindMissedBatches(worker, upToIndex: LastIndex).ToArray();
+        if (loadsVectors)
         {
             worker.ReportedIndex = sender.ReportedIndex;
             worker.SkippedBatches = sender.SkippedBatches;
             worker.IsGapHidden = sender.HasGap && (sender.IsGapHidden || isUnsuspected);
         }
-        else if (FindMissedBatches(worker, upToIndex: LastIndex) is var missed and not 0)
+        else if (missedBatches.Length > 0)
         {
             worker.IsGapHidden = isUnsuspected;
-            worker.SkippedBatches |= missed;
+            MarkSkipped(worker, missedBatches);
         }
 
-        (worker.LogStart, worker.LogIndex) = (LastIndex, LastIndex);
+        worker.LogStart = LastIndex;
+        worker.LogIndex = LastIndex;
     }
 
     // A replica reports the index of the last write even if it got only an empty snapshot.
     private void ReceiveEntries(ModelWorker worker, ulong lastIndex)
     {
-        worker.ReportedIndex = !Writes.IsEmpty && Writes[^1].LastIndex > worker.LogIndex ? Writes[^1].LastIndex : worker.ReportedIndex;
+        if (Writes is [.., var lastBatch] && lastBatch.LastIndex > worker.LogIndex)
+        {
+            worker.ReportedIndex = lastBatch.LastIndex;
+        }
+
         worker.LogIndex = lastIndex;
     }
 
-    private uint FindBatchesToSkip(ModelWorker worker) => HasFullSnapshots || worker.LogIndex + EntriesKept >= SnapshotIndex
-        ? 0
-        : FindMissedBatches(worker, upToIndex: SnapshotIndex);
+    // A snapshot without vectors replaces the writes up to its index, so a worker that needs one never gets them.
+    private IEnumerable<WriteBatch> FindBatchesToSkip(ModelWorker worker)
+    {
+        var needsEmptySnapshot = !HasFullSnapshots && LacksCompactedEntries(worker);
+        return needsEmptySnapshot ? FindMissedBatches(worker, upToIndex: SnapshotIndex) : [];
+    }
 
-    private uint FindMissedBatches(ModelWorker worker, ulong upToIndex) => Writes.Index()
-        .Where(each => each.Item.LastIndex > worker.LogIndex && each.Item.FirstIndex <= upToIndex)
-        .Aggregate(0u, (bits, each) => bits | (1u << each.Index));
+    // The batches of which the worker lacks a write at or below the given index.
+    private IEnumerable<WriteBatch> FindMissedBatches(ModelWorker worker, ulong upToIndex) =>
+        Writes.Where(batch => batch.LastIndex > worker.LogIndex && batch.FirstIndex <= upToIndex);
+
+    // Bit N of SkippedBatches stands for Writes[N].
+    private void MarkSkipped(ModelWorker worker, IEnumerable<WriteBatch> batches)
+    {
+        foreach (var batch in batches)
+        {
+            worker.SkippedBatches |= 1u << Writes.IndexOf(batch);
+        }
+    }
 
     internal readonly record struct WriteBatch(ulong FirstIndex, ulong LastIndex);
 }

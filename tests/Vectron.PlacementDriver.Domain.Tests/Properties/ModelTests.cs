@@ -20,137 +20,199 @@ public sealed class ModelTests
         var index = 0L;
         foreach (var step in steps)
         {
-            var command = step(machine.Current);
             var before = machine.Current;
-            var outcome = machine.Apply(
-                new CommandBatch(1_000 * index, [new Proposal(Guid.Empty, command)]), ++index).Single();
-            var expected = model.Expect(command, before, outcome);
+            var command = step(before);
+            var batch = new CommandBatch(1_000 * index, [new Proposal(Guid.Empty, command)]);
+            index++;
 
-            if (command is LeaveFreeze && outcome.IsAccepted)
+            var outcome = machine.Apply(batch, index).Single();
+
+            var after = machine.Current;
+            if (model.Apply(command, before) is { } expected)
             {
-                machine.Current.NextWorkerId.Should().BeGreaterThan(model.NextWorkerId);
-                machine.Current.NextShardId.Should().BeGreaterThan(model.NextShardId);
-                model.CopyCounters(machine.Current);
+                outcome.Reason.Should().Be(
+                    expected.Reason, "the model predicts this for {0} (actual message: {1})", command, outcome.Message);
+                outcome.Id.Should().Be(expected.Id);
             }
 
-            outcome.Reason.Should().Be(expected.Reason, "the model predicts this for {0} (actual message: {1})", command, outcome.Message);
-            outcome.Id.Should().Be(expected.Id);
-            machine.Current.Collections.Keys.Should().Equal(model.ShardCountsByCollection.Keys);
-            machine.Current.NextShardId.Should().Be(model.NextShardId);
-            machine.Current.NextWorkerId.Should().Be(model.NextWorkerId);
+            // The id counters jump when a freeze ends. The model does not predict how far.
+            if (command is LeaveFreeze && outcome.IsAccepted)
+            {
+                after.NextWorkerId.Should().BeGreaterThan(model.NextWorkerId);
+                after.NextShardId.Should().BeGreaterThan(model.NextShardId);
+                model.NextWorkerId = after.NextWorkerId;
+                model.NextShardId = after.NextShardId;
+            }
+
+            after.Collections.Keys.Should().Equal(model.CollectionNames);
+            after.NextShardId.Should().Be(model.NextShardId);
+            after.NextWorkerId.Should().Be(model.NextWorkerId);
         }
     });
 
+    private sealed record Prediction(RejectionReason? Reason, ulong Id);
+
+    /// <summary>Keeps the settings, collection names and id counters. It reads all else from the real state.</summary>
     private sealed class Model
     {
         private ClusterSettings settings = ClusterSettings.Default;
 
-        public SortedDictionary<string, int> ShardCountsByCollection { get; } = new(StringComparer.Ordinal);
+        public SortedSet<string> CollectionNames { get; } = new(StringComparer.Ordinal);
 
-        public ulong NextWorkerId { get; private set; } = 1;
+        public ulong NextWorkerId { get; set; } = 1;
 
-        public ulong NextShardId { get; private set; } = 1;
+        public ulong NextShardId { get; set; } = 1;
 
-        // The model accepts the actual outcome of any command that it does not cover.
-        public (RejectionReason? Reason, ulong Id) Expect(Command command, PlacementSnapshot state, CommandOutcome actual) => command switch
+        /// <summary>Updates the model and predicts the outcome. Returns null if it does not cover a command.</summary>
+        public Prediction? Apply(Command command, PlacementSnapshot before) => command switch
         {
-            RegisterWorker register => ExpectRegister(register, state),
-            RecordHeartbeat heartbeat => AcceptsHeartbeats(state, heartbeat.WorkerId) ? (null, heartbeat.WorkerId) : (RejectionReason.NotFound, 0),
-            CreateCollection create => (ExpectCreate(create, state), 0),
-            DeleteCollection delete => (ExpectDelete(delete, state), 0),
-            UpdateSettings update => ExpectUpdate(update, state),
-            UndrainWorker { WorkerId: var id } => (ExpectWorkerExists(state, id), state.Workers.ContainsKey(id) ? id : 0),
-            _ => (actual.Reason, actual.Id),
+            RegisterWorker register => Register(register, before),
+            RecordHeartbeat heartbeat => Heartbeat(heartbeat.WorkerId, before),
+            UndrainWorker undrain => Undrain(undrain.WorkerId, before),
+            CreateCollection create => Create(create, before),
+            DeleteCollection delete => Delete(delete, before),
+            UpdateSettings update => Update(update, before),
+            _ => null,
         };
 
-        // The owner of an address is read from the state. StateInvariantTests checks that each address has only one
-        // owner.
-        private (RejectionReason?, ulong) ExpectRegister(RegisterWorker register, PlacementSnapshot state)
+        private static Prediction Accepted(ulong id = 0) => new(Reason: null, id);
+
+        private static Prediction Rejected(RejectionReason reason) => new(reason, Id: 0);
+
+        private static Prediction Heartbeat(ulong workerId, PlacementSnapshot state)
         {
-            var existingWorker = state.WorkerIdsByRaftAddress.TryGetValue(register.RaftAddress, out var ownerId) ? GetWorker(state, ownerId) : null;
-            if (existingWorker is null || (register.DataIncarnation.Length > 0 && existingWorker.DataIncarnation.Length > 0 && existingWorker.DataIncarnation != register.DataIncarnation))
+            var isKnown = state.Workers.TryGetValue(workerId, out var worker)
+                ? !worker.IsRetired
+                : state.AbsentWorkers.TryGetValue(workerId, out var absent) && !absent.Removed;
+            return isKnown ? Accepted(workerId) : Rejected(RejectionReason.NotFound);
+        }
+
+        private static Prediction Undrain(ulong workerId, PlacementSnapshot state) =>
+            state.Workers.ContainsKey(workerId) ? Accepted(workerId) : Rejected(RejectionReason.NotFound);
+
+        // StateInvariantTests checks that each address has only one owner.
+        private static Worker? FindOwner(string raftAddress, PlacementSnapshot state) =>
+            state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var id)
+                ? state.Workers.GetValueOrDefault(id) ?? state.AbsentWorkers[id].Worker
+                : null;
+
+        // A registration belongs to the owner of its address, unless their disks differ. It may then belong to a
+        // retired worker whose disk has come back.
+        private static Worker? FindReturningWorker(RegisterWorker register, PlacementSnapshot state)
+        {
+            var owner = FindOwner(register.RaftAddress, state);
+            var diskId = register.DataIncarnation;
+            if (diskId.Length == 0)
             {
-                existingWorker = register.DataIncarnation.Length == 0 ? null : state.Workers.Values
-                    .Concat(state.AbsentWorkers.Values.Select(absent => absent.Worker))
-                    .FirstOrDefault(candidate => candidate.IsRetired && candidate.RaftAddress == register.RaftAddress && candidate.DataIncarnation == register.DataIncarnation);
+                return owner;
             }
 
-            if (existingWorker is not null)
+            if (owner is not null && (owner.DataIncarnation.Length == 0 || owner.DataIncarnation == diskId))
             {
-                var wouldLoseReplicas = register.Capabilities.Contains("search_only") && !existingWorker.Shards.IsEmpty;
-                return wouldLoseReplicas ? (RejectionReason.FailedPrecondition, 0) : (null, existingWorker.Id);
+                return owner;
+            }
+
+            return state.Workers.Values
+                .Concat(state.AbsentWorkers.Values.Select(absent => absent.Worker))
+                .Where(worker => worker.IsRetired && worker.RaftAddress == register.RaftAddress)
+                .FirstOrDefault(worker => worker.DataIncarnation == diskId);
+        }
+
+        private static bool TakesReplicas(Worker worker) => worker is
+        {
+            IsServing: true, IsSearchOnly: false, StrangeShardId: 0, IsDraining: false, IsInMaintenance: false,
+        };
+
+        private Prediction Register(RegisterWorker register, PlacementSnapshot state)
+        {
+            if (FindReturningWorker(register, state) is { } worker)
+            {
+                var wouldLoseReplicas = register.Capabilities.Contains("search_only") && !worker.Shards.IsEmpty;
+                return wouldLoseReplicas ? Rejected(RejectionReason.FailedPrecondition) : Accepted(worker.Id);
             }
 
             if (state.Freeze is not null)
             {
-                return (RejectionReason.FailedPrecondition, 0);
+                return Rejected(RejectionReason.FailedPrecondition);
             }
 
-            return state.Workers.Count >= settings.MaxWorkers ? (RejectionReason.LimitReached, 0) : (null, NextWorkerId++);
+            if (state.Workers.Count >= settings.MaxWorkers)
+            {
+                return Rejected(RejectionReason.LimitReached);
+            }
+
+            return Accepted(NextWorkerId++);
         }
 
-        // The id counters jump when a freeze ends.
-        public void CopyCounters(PlacementSnapshot state) => (NextWorkerId, NextShardId) = (state.NextWorkerId, state.NextShardId);
-
-        private RejectionReason? ExpectDelete(DeleteCollection delete, PlacementSnapshot state) =>
-            !ShardCountsByCollection.ContainsKey(delete.Name) ? RejectionReason.NotFound
-            : state.Freeze is not null ? RejectionReason.FailedPrecondition
-            : ShardCountsByCollection.Remove(delete.Name) ? null : RejectionReason.NotFound;
-
-        private static Worker GetWorker(PlacementSnapshot state, ulong id) =>
-            state.Workers.GetValueOrDefault(id) ?? state.AbsentWorkers[id].Worker;
-
-        private static bool AcceptsHeartbeats(PlacementSnapshot state, ulong id) => state.Workers.TryGetValue(id, out var worker)
-            ? !worker.IsRetired
-            : state.AbsentWorkers.TryGetValue(id, out var absent) && !absent.Removed;
-
-        private static RejectionReason? ExpectWorkerExists(PlacementSnapshot state, ulong id) =>
-            state.Workers.ContainsKey(id) ? null : RejectionReason.NotFound;
-
-        private RejectionReason? ExpectCreate(CreateCollection create, PlacementSnapshot state)
+        private Prediction Create(CreateCollection create, PlacementSnapshot state)
         {
             if (create.Name.Length == 0 || create.Dimension < 1)
             {
-                return RejectionReason.InvalidArgument;
+                return Rejected(RejectionReason.InvalidArgument);
             }
 
-            if (ShardCountsByCollection.ContainsKey(create.Name))
+            if (CollectionNames.Contains(create.Name))
             {
-                return RejectionReason.AlreadyExists;
+                return Rejected(RejectionReason.AlreadyExists);
             }
 
             if (state.Freeze is not null)
             {
-                return RejectionReason.FailedPrecondition;
+                return Rejected(RejectionReason.FailedPrecondition);
             }
 
             if (state.Shards.Count + settings.ShardsPerCollection > settings.MaxShards)
             {
-                return RejectionReason.LimitReached;
+                return Rejected(RejectionReason.LimitReached);
             }
 
-            if (!state.Workers.Values.Any(candidate => candidate.IsServing && !candidate.IsSearchOnly && candidate.StrangeShardId == 0 && !candidate.IsDraining && !candidate.IsInMaintenance))
+            if (!state.Workers.Values.Any(TakesReplicas))
             {
-                return RejectionReason.FailedPrecondition;
+                return Rejected(RejectionReason.FailedPrecondition);
             }
 
-            ShardCountsByCollection.Add(create.Name, settings.ShardsPerCollection);
+            CollectionNames.Add(create.Name);
             NextShardId += (ulong)settings.ShardsPerCollection;
-            return null;
+            return Accepted();
         }
 
-        private (RejectionReason? Reason, ulong Id) ExpectUpdate(UpdateSettings update, PlacementSnapshot state)
+        private Prediction Delete(DeleteCollection delete, PlacementSnapshot state)
         {
-            var newSettings = update.Values.Aggregate(
-                settings, (current, value) => SettingCatalog.Find(value.Name)!.WithValue(current, value.Value));
-            if (newSettings.ShardsPerCollection < 1 || newSettings.ReplicationFactor % 2 == 0)
+            if (!CollectionNames.Contains(delete.Name))
             {
-                return (RejectionReason.InvalidArgument, 0);
+                return Rejected(RejectionReason.NotFound);
             }
 
-            var hasChanged = settings != newSettings;
+            if (state.Freeze is not null)
+            {
+                return Rejected(RejectionReason.FailedPrecondition);
+            }
+
+            CollectionNames.Remove(delete.Name);
+            return Accepted();
+        }
+
+        private Prediction Update(UpdateSettings update, PlacementSnapshot state)
+        {
+            var newSettings = settings;
+            foreach (var value in update.Values)
+            {
+                newSettings = SettingCatalog.Find(value.Name)!.WithValue(newSettings, value.Value);
+            }
+
+            if (newSettings.ShardsPerCollection < 1 || newSettings.ReplicationFactor % 2 == 0)
+            {
+                return Rejected(RejectionReason.InvalidArgument);
+            }
+
+            if (newSettings == settings)
+            {
+                return Accepted();
+            }
+
+            // The outcome of a change has the new revision in its Id.
             settings = newSettings;
-            return (null, hasChanged ? (ulong)state.Revision + 1 : 0);
+            return Accepted((ulong)state.Revision + 1);
         }
     }
 }

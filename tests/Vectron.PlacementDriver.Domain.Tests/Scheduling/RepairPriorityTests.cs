@@ -21,7 +21,12 @@ public sealed class RepairPriorityTests
     [Trait("Category", "Long")]
     public void SlowNewcomer_IsNamedAndHoldsUpOnlyItsOwnShards(int maxMovesPerLeader, long deathDelayMs)
     {
-        var (cluster, workers) = MoveTestCluster.Create(5, MoveTestCluster.Settings with { ShardsPerCollection = 20, MaxMovesPerLeader = maxMovesPerLeader });
+        var settings = MoveTestCluster.Settings with
+        {
+            ShardsPerCollection = 20,
+            MaxMovesPerLeader = maxMovesPerLeader,
+        };
+        var (cluster, workers) = MoveTestCluster.Create(5, settings);
         cluster.Register(6);
         workers.FallingBehind.Add(6);
         workers.RunFor(5_000 + deathDelayMs);
@@ -45,7 +50,8 @@ public sealed class RepairPriorityTests
         var moves = MovePlanner.Plan(cluster.Current);
 
         moves.Should().HaveCount(6, "a worker takes part in at most 8 moves");
-        moves.CountBy(move => cluster.Shard(move.ShardId).LeaderId).Should().OnlyContain(leader => leader.Value <= 2);
+        var movesByLeader = moves.CountBy(move => cluster.Shard(move.ShardId).LeaderId);
+        movesByLeader.Select(entry => entry.Value).Should().OnlyContain(count => count <= 2);
     }
 
     [Theory]
@@ -55,9 +61,9 @@ public sealed class RepairPriorityTests
     {
         var cluster = CreateClusterWithOneLeader(featureLevel);
 
-        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be((ulong)expectedMoves);
+        StartPlannedMoves(cluster).Should().Be(expectedMoves);
         cluster.Apply(new DrainWorker(3)).IsAccepted.Should().BeTrue();
-        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be(1);
+        StartPlannedMoves(cluster).Should().Be(1, "one slot is left for the drain");
         MovePlanner.Plan(cluster.Current).Should().BeEmpty();
     }
 
@@ -67,7 +73,7 @@ public sealed class RepairPriorityTests
         var cluster = CreateClusterWithOneLeader(FeatureLevels.Newest);
         for (var round = 0; round < 3; round++)
         {
-            cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current)));
+            StartPlannedMoves(cluster);
             foreach (var shard in cluster.Current.MovingShards.Select(cluster.Shard))
             {
                 cluster.SetShard(shard with { Move = shard.Move! with { Phase = MovePhase.CatchingUp } });
@@ -76,23 +82,27 @@ public sealed class RepairPriorityTests
 
         cluster.Current.MovingShards.Should().HaveCount(4);
         cluster.Apply(new DrainWorker(3)).IsAccepted.Should().BeTrue();
-        cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Id.Should().Be(1);
+        StartPlannedMoves(cluster).Should().Be(1, "one slot is left for the drain");
     }
 
     [Fact]
     public void RuleMoves_ThatStall_LeaveRoomForADrain()
     {
-        var fleet = new Fleet("a a a a a").CreateCollection().CreateCollection("news").CreateCollection("other").AddWorkers("b b b");
+        var fleet = new Fleet("a a a a a")
+            .CreateCollection().CreateCollection("news").CreateCollection("other")
+            .AddWorkers("b b b");
         fleet.Workers.FallingBehind.UnionWith([6, 7, 8]);
         foreach (var (name, avoidedZone) in new[] { ("docs", "a"), ("news", "a"), ("other", "b") })
         {
-            fleet.Cluster.Apply(new SetCollectionPlacement(name, 3, new CollectionPlacement([], [], [avoidedZone]), Forced: false)).IsAccepted.Should().BeTrue();
+            var rule = new CollectionPlacement([], [], [avoidedZone]);
+            fleet.Cluster.Apply(new SetCollectionPlacement(name, 3, rule, Forced: false)).IsAccepted.Should().BeTrue();
         }
 
         fleet.RunMinutes(3);
         fleet.Shards.Select(shard => shard.Move?.Kind).Should().Contain(MoveKind.Rule);
 
-        MovePlanner.Plan(MovePlan.CreateHypotheticalState(fleet.State, [1], [])).Select(move => move.Kind).Should().Contain(MoveKind.Drain);
+        var stateWithDrain = MovePlan.CreateHypotheticalState(fleet.State, drainingIds: [1], downIds: []);
+        MovePlanner.Plan(stateWithDrain).Select(move => move.Kind).Should().Contain(MoveKind.Drain);
     }
 
     [Theory]
@@ -101,21 +111,37 @@ public sealed class RepairPriorityTests
     public void Repair_WaitsForABusyTargetOnlyIfTheFreeOnesAreInWorseZones(string locations, int expectedMoves)
     {
         var fleet = new Fleet(locations).CreateCollection();
-        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("max_moves_per_worker", 1), new SettingValue("max_moves_per_leader", 16)]));
-        var state = MovePlan.CreateHypotheticalState(fleet.State, [], [3]);
+        fleet.Cluster.Apply(new UpdateSettings(
+            [new SettingValue("max_moves_per_worker", 1), new SettingValue("max_moves_per_leader", 16)]));
+        var stateAfterLoss = MovePlan.CreateHypotheticalState(fleet.State, drainingIds: [], downIds: [3]);
 
-        var moves = MovePlanner.Plan(state);
+        var moves = MovePlanner.Plan(stateAfterLoss);
 
-        moves.Should().HaveCount(expectedMoves).And.OnlyContain(move => move.Kind == MoveKind.Repair && state.Workers[move.TargetId].Location.Zone == "c");
+        moves.Should().HaveCount(expectedMoves).And.OnlyContain(move => move.Kind == MoveKind.Repair);
+        moves.Should().OnlyContain(move => stateAfterLoss.Workers[move.TargetId].Location.Zone == "c");
     }
 
+    /// <summary>Proposes the planner's moves, and returns how many of them have started.</summary>
+    private static int StartPlannedMoves(TestCluster cluster)
+    {
+        // The outcome of StartMoves has the count in its Id.
+        var outcome = cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current)));
+        return (int)outcome.Id;
+    }
+
+    /// <summary>Creates three workers, of which the first leads all shards, and then adds two empty ones.</summary>
     private static TestCluster CreateClusterWithOneLeader(int featureLevel)
     {
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { NewcomerWaitMs = 0 }, featureLevel);
         cluster.CreateCollection("docs");
+        var shardIds = cluster.Current.Shards.Keys.ToArray();
         foreach (var id in cluster.Current.Workers.Keys)
         {
-            cluster.Apply(TestCluster.Heartbeat(id) with { RunningShards = [.. cluster.Current.Shards.Keys], Leaders = [.. cluster.Current.Shards.Keys.Select(shard => new ShardLeaderReport(shard, 1))] });
+            cluster.Apply(TestCluster.Heartbeat(id) with
+            {
+                RunningShards = [.. shardIds],
+                Leaders = [.. shardIds.Select(shardId => new ShardLeaderReport(shardId, LeaderId: 1))],
+            });
         }
 
         foreach (var number in new[] { 4, 5 })
