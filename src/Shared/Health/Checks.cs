@@ -227,4 +227,16 @@ internal static class Checks
         ByName.Add(check.Name, check);
         return check;
     }
+
+    /// <summary>The checks of <c>verify</c>. They do not count towards the cluster's health.</summary>
+    public static class Verify
+    {
+        public static readonly CheckDefinition NodeSilent = new("node-silent");
+        public static readonly CheckDefinition NodesDiffer = new("nodes-differ");
+        public static readonly CheckDefinition KeyRanges = new("keys");
+        public static readonly CheckDefinition Replicas = new("replicas");
+
+        // The health check of the same name is about the driver's leader.
+        public static readonly CheckDefinition ShardLeader = new("leader");
+    }
 }

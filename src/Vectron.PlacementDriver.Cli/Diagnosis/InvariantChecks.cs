@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
@@ -7,7 +8,6 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 internal static class InvariantChecks
 {
     private const string Remedy = "keep the nodes' data directories and report this";
-    private const string MismatchCheck = "nodes-differ";
 
     /// <summary>Checks the key ranges and replicas in one node's state.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
@@ -35,7 +35,7 @@ internal static class InvariantChecks
         if (picture.ClusterUid != reference.ClusterUid)
         {
             yield return CreateError(
-                MismatchCheck,
+                Checks.Verify.NodesDiffer,
                 $"{nodeName} belongs to cluster {picture.ClusterUid}, "
                 + $"but {referenceName} belongs to {reference.ClusterUid}");
             yield break;
@@ -48,7 +48,7 @@ internal static class InvariantChecks
             if (counterpart is not null && Contradicts(shard, counterpart, isSameRevision))
             {
                 yield return CreateError(
-                    MismatchCheck,
+                    Checks.Verify.NodesDiffer,
                     $"shard {shard.ShardId} at epoch {shard.Epoch} "
                     + $"is not the same on {nodeName} as on {referenceName}");
             }
@@ -65,7 +65,7 @@ internal static class InvariantChecks
             if (counterpart is not null && counterpart.RaftAddress != worker.RaftAddress)
             {
                 yield return CreateError(
-                    MismatchCheck,
+                    Checks.Verify.NodesDiffer,
                     $"worker {worker.WorkerId} is at {worker.RaftAddress} according to {nodeName}, "
                     + $"but at {counterpart.RaftAddress} according to {referenceName}");
             }
@@ -74,7 +74,7 @@ internal static class InvariantChecks
         if (!HaveSameEntities(picture, reference))
         {
             yield return CreateError(
-                MismatchCheck,
+                Checks.Verify.NodesDiffer,
                 $"{nodeName} and {referenceName} do not have the same workers, collections and shards "
                 + $"at revision {picture.Revision}");
         }
@@ -121,7 +121,7 @@ internal static class InvariantChecks
             if (!followsPreviousRange || isReversed)
             {
                 yield return CreateError(
-                    "keys",
+                    Checks.Verify.KeyRanges,
                     $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, "
                     + $"not at {expectedStart:x16}, so there is a gap or an overlap");
             }
@@ -132,7 +132,8 @@ internal static class InvariantChecks
 
         if (!coversLastKey)
         {
-            yield return CreateError("keys", $"the key ranges of {collection.Name} end before the last key");
+            yield return CreateError(
+                Checks.Verify.KeyRanges, $"the key ranges of {collection.Name} end before the last key");
         }
     }
 
@@ -143,12 +144,13 @@ internal static class InvariantChecks
         {
             var workerIds = string.Join(", ", shard.Replicas);
             yield return CreateError(
-                "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{workerIds}]");
+                Checks.Verify.Replicas, $"shard {shard.ShardId} has no replicas, or two on one worker: [{workerIds}]");
         }
 
         foreach (var worker in shard.Replicas.Where(worker => !picture.Workers.ContainsKey(worker)))
         {
-            yield return CreateError("replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist");
+            yield return CreateError(
+                Checks.Verify.Replicas, $"shard {shard.ShardId} is on worker {worker}, which does not exist");
         }
 
         var hasLeader = shard.LeaderId != 0;
@@ -158,10 +160,11 @@ internal static class InvariantChecks
         if (isLedByNonReplica && shard.Move is null)
         {
             yield return CreateError(
-                "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas");
+                Checks.Verify.ShardLeader,
+                $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas");
         }
     }
 
-    private static DoctorFinding CreateError(string check, string problem) =>
-        new(DoctorSeverity.Error, check, problem, Remedy);
+    private static DoctorFinding CreateError(CheckDefinition check, string problem) =>
+        new(DoctorSeverity.Error, check.Name, problem, Remedy);
 }

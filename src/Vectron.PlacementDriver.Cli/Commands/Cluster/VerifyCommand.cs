@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
@@ -134,7 +135,7 @@ internal static class VerifyCommand
     {
         // A node that is down cannot serve a wrong state, but a running node can.
         var severity = IsDown(node) ? DoctorSeverity.Warning : DoctorSeverity.Error;
-        return new DoctorFinding(severity, "node-silent", problem, advice);
+        return new DoctorFinding(severity, Checks.Verify.NodeSilent.Name, problem, advice);
     }
 
     private static string GetAdviceAfterFailedFetch(NodeStatus node)
