@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -31,15 +32,14 @@ internal static class GivenAddressCheck
     /// <summary>Adds a finding to the status if the answers come from different clusters.</summary>
     public static void AddFinding(GetClusterStatusResponse status, AddressSurvey survey)
     {
-        StatusSurvey.Answer[] answers = [.. survey.Answers];
-        if (IsAlreadyReported(status) || FindDifference(answers) is not { } finding)
+        if (IsAlreadyReported(status) || FindDifference(survey.Answers) is not { } finding)
         {
             return;
         }
 
         // The last node of a lost cluster has shards too, but no leader. It must not hide the advice to restore.
         var isStateElsewhere = status.Counts.Shards == 0
-            && answers.Any(answer => answer.Status is { Counts.Shards: > 0, LeaderNodeId: > 0 });
+            && survey.Answers.Any(answer => answer.Status is { Counts.Shards: > 0, LeaderNodeId: > 0 });
         if (isStateElsewhere)
         {
             SecondCluster.ReplaceFindings(status, finding);
@@ -91,7 +91,7 @@ internal static class GivenAddressCheck
     private static bool IsUnreachable(NodeStatus member) =>
         member.CallFailure is NodeCallFailure.ConnectionRefused or NodeCallFailure.NoRoute or NodeCallFailure.TimedOut;
 
-    private static HealthFinding? FindDifference(StatusSurvey.Answer[] answers)
+    private static HealthFinding? FindDifference(ImmutableArray<StatusSurvey.Answer> answers)
     {
         // Nodes of earlier releases do not pass on what such a node tells them.
         if (answers.FirstOrDefault(answer => SecondCluster.IsSourceOf(answer.Status)) is { } founder)
