@@ -24,6 +24,7 @@ public sealed class CodeBlockTests
         ],
         ["needs a registry, three hosts or Kubernetes"] =
         [
+            ("getting-started.md", "mkdir tls/proxy"),
             ("README.md", "kubectl create secret"),
             ("README.md", "kubectl apply --kustomize"),
             ("hosts.md", "docker push"),
