@@ -210,12 +210,13 @@ public sealed class AssignmentChecksTests
 
     // In a silent restore, the driver's state is replaced by an older copy without the driver's knowledge.
     [Fact]
-    public void AssignmentsEpoch_DecreasesAfterASilentRestore_IsAcceptedOnlyWithAnEmptyList()
+    public void AssignmentsEpoch_DecreasesAfterASilentRestore_IsABreachOnceTheDriverHasNoticed()
     {
         var fixture = ContractFixture.WithCollection();
         fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 5);
         fixture.RecordSilentRestore();
 
+        fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 4);
         fixture.ObserveHeartbeat(1, [], epoch: 4);
         fixture.Breaches.Should().BeEmpty();
         fixture.ObserveHeartbeat(1, ContractFixture.CreateAssignments(), epoch: 4);
