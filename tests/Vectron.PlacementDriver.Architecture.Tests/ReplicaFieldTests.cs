@@ -25,7 +25,7 @@ public sealed class ReplicaFieldTests
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
-                "RegisterWorker.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
+                "CopyRules.Events.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
                 "Level4Records.cs", "Level4Upgrade.cs", "ShardLineWriter.cs", "SteadyHeartbeatShortcut.cs");
 
     [Fact]
@@ -36,6 +36,18 @@ public sealed class ReplicaFieldTests
                 .Any(name => name.Identifier.Text
                     is "HasDiskAndIsRecordedAsComplete" or "IsRecordedAsComplete" or "IsRecordedAsProven"))
             .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
+
+    [Fact]
+    public void LevelsOfEarlierCopyRules_AreComparedOnlyInLegacy() =>
+        SourceFile.ProductFiles
+            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
+            .Where(file => file.Nodes.OfType<BinaryExpressionSyntax>().Any(ComparesWithEarlierCopyRules))
+            .Select(file => file.Path)
+            .Should().NotBeEmpty().And.OnlyContain(path => path.Contains("/Legacy/", StringComparison.Ordinal));
+
+    private static bool ComparesWithEarlierCopyRules(BinaryExpressionSyntax comparison) =>
+        comparison.Right.ToString() is "FeatureLevels.CompleteCopies" or "FeatureLevels.MarkedCopies"
+            or "FeatureLevels.SearchCopies" or "FeatureLevels.ScrubRecords" or "FeatureLevels.CopyReasons";
 
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch
     {

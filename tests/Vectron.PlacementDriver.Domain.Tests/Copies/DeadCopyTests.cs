@@ -64,11 +64,11 @@ public sealed class DeadCopyTests
     public void SourceOfAMove_StaysIfItsProvenTargetIsDead()
     {
         var move = MoveScenario.CreateInRemovalDuePhase().Shard(1).Move! with { SourceId = 1, TargetId = 3 };
-        CopyRule.FindObstacleToLeaving(fixture.State, fixture.Shard, move).Should().BeNull();
+        fixture.State.CopyRules.FindObstacleToLeaving(fixture.State, fixture.Shard, move).Should().BeNull();
 
         fixture.Cluster.MarkDown(3);
 
-        var obstacle = CopyRule.FindObstacleToLeaving(fixture.State, fixture.Shard, move);
+        var obstacle = fixture.State.CopyRules.FindObstacleToLeaving(fixture.State, fixture.Shard, move);
         (obstacle?.Code).Should().Be(MessageCode.NewCopyIncomplete);
     }
 

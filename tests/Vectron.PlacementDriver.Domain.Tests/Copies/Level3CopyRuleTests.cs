@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -47,6 +48,6 @@ public sealed class Level3CopyRuleTests
             DeadlineUnixMs = long.MaxValue,
         };
         var state = cluster.Current with { Settings = cluster.Current.Settings with { TrustReplicas = null } };
-        return Level3CopyRule.FindObstacleToLeaving(state, shard, move);
+        return state.CopyRules.FindObstacleToLeaving(state, shard, move);
     }
 }

@@ -106,10 +106,11 @@ public sealed class MarkCopiesTests
                 };
                 foreach (var (kind, source) in from kind in Enum.GetValues<MoveKind>() from source in MoveScenario.InitialMembers select (kind, source))
                 {
-                    if (CopyRule.MayReplace(fixture.State, markedShard, kind, source, target: null))
+                    if (fixture.State.CopyRules.MayReplace(fixture.State, markedShard, kind, source, target: null))
                     {
                         allowedCount++;
-                        CopyRule.MayReplace(fixture.State, fixture.Shard, kind, source, target: null).Should().BeTrue();
+                        fixture.State.CopyRules.MayReplace(fixture.State, fixture.Shard, kind, source, target: null)
+                            .Should().BeTrue();
                         markedWorkerIds.Should().Contain(source, "only a marked replica may be replaced, since the unmarked ones hold the vectors that it lacks").And.HaveCountLessThan(3, "if all three copies are marked, all must stay, since each may hold vectors that the others lack");
                     }
                 }
@@ -174,6 +175,6 @@ public sealed class MarkCopiesTests
 
         fixture.Cluster.GetAssignments(6)[0].GetProperty("shard_info").GetProperty("leader_id").GetUInt64().Should().Be(1);
         fixture.Cluster.Worker(6).AssignmentsRevision.Should().BeGreaterThan(revisionBefore);
-        CopyRule.NewReplicaMayBeEmpty(fixture.State, fixture.Shard).Should().BeTrue();
+        fixture.State.CopyRules.NewReplicaMayBeEmpty(fixture.State, fixture.Shard).Should().BeTrue();
     }
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -46,7 +47,7 @@ public sealed class MoveWaitTests
     {
         var fixture = new SingleShardFixture(featureLevel: 3);
 
-        CopyRule.FindObstacleToLeaving(fixture.State, fixture.Shard, Removal)
+        fixture.State.CopyRules.FindObstacleToLeaving(fixture.State, fixture.Shard, Removal)
             .Should().Be(MessageCode.CopyUnproven.With(1));
     }
 
@@ -56,8 +57,9 @@ public sealed class MoveWaitTests
         var fixture = new SingleShardFixture(hasFullSnapshots: true);
         var shard = fixture.Shard with { ReplicationFactor = 1, Move = Removal };
 
-        CopyRule.ExplainWhyKept(fixture.State, shard, 1).Should().Be(MessageCode.TooFewProvenCopies.With(1, 1, 2, 1));
-        CopyRule.ExplainWhyKept(fixture.State, shard with { Move = Removal with { TargetId = 3 } }, 1)
+        fixture.State.CopyRules.ExplainWhyKept(fixture.State, shard, 1)
+            .Should().Be(MessageCode.TooFewProvenCopies.With(1, 1, 2, 1));
+        fixture.State.CopyRules.ExplainWhyKept(fixture.State, shard with { Move = Removal with { TargetId = 3 } }, 1)
             .Should().Be(MessageCode.CopyUnproven.With(1));
     }
 }

@@ -47,8 +47,8 @@ public sealed class EarlierLevelTests
         var fixture = new SingleShardFixture(hasFullSnapshots: true, featureLevel: 3);
         var shard = fixture.Shard with { CompleteCopies = [2] };
 
-        CopyRule.MayReplace(fixture.State, shard, MoveKind.Drain, 2, target: null).Should().BeTrue();
-        CopyRule.MayReplace(fixture.State, shard, MoveKind.Trim, 2, target: null).Should().BeFalse();
+        fixture.State.CopyRules.MayReplace(fixture.State, shard, MoveKind.Drain, 2, target: null).Should().BeTrue();
+        fixture.State.CopyRules.MayReplace(fixture.State, shard, MoveKind.Trim, 2, target: null).Should().BeFalse();
     }
 
     [Fact]
@@ -58,8 +58,8 @@ public sealed class EarlierLevelTests
         var counting = fixture.Cluster.Worker(2) with { ShardLoads = [new(1, 10, 0)] };
         var state = fixture.State with { Workers = fixture.State.Workers.SetItem(2, counting) };
 
-        CopyRule.NewReplicaMayBeEmpty(state, fixture.Shard).Should().BeFalse();
-        CopyRule.NewReplicaMayBeEmpty(state, fixture.Shard with { CopyFailedUnixMs = 1 }).Should().BeTrue();
+        state.CopyRules.NewReplicaMayBeEmpty(state, fixture.Shard).Should().BeFalse();
+        state.CopyRules.NewReplicaMayBeEmpty(state, fixture.Shard with { CopyFailedUnixMs = 1 }).Should().BeTrue();
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class EarlierLevelTests
     {
         var fixture = new SingleShardFixture(featureLevel: 4);
 
-        Level4CopyRule.MayRollBack(fixture.State.GetReplica(fixture.Shard, 1)).Should().BeFalse();
+        fixture.State.CopyRules.MayRollBack(fixture.State.GetReplica(fixture.Shard, 1)).Should().BeFalse();
     }
 
     [Fact]
@@ -77,9 +77,9 @@ public sealed class EarlierLevelTests
         var shard = fixture.Shard with { CompleteCopies = [1, 2], ProvenCopies = [2] };
         var counting = fixture.Cluster.Worker(1) with { ShardLoads = [new(1, 10, 0)] };
 
-        Level4CopyRule.NeedsFreshReports(fixture.State.GetReplica(shard, 1)).Should().BeFalse();
-        Level4CopyRule.NeedsFreshReports(fixture.State.GetReplica(shard, counting)).Should().BeTrue();
-        Level4CopyRule.NeedsFreshReports(fixture.State.GetReplica(shard, 3)).Should().BeTrue();
+        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, 1)).Should().BeFalse();
+        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, counting)).Should().BeTrue();
+        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, 3)).Should().BeTrue();
     }
 
     [Fact]

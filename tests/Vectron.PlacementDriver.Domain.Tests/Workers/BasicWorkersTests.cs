@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -94,7 +95,7 @@ public sealed class BasicWorkersTests
     {
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
 
-        CopyRule.NewReplicaMayBeEmpty(cluster.Current, cluster.Shard(1)).Should().BeTrue();
+        cluster.Current.CopyRules.NewReplicaMayBeEmpty(cluster.Current, cluster.Shard(1)).Should().BeTrue();
     }
 
     [Fact]

@@ -121,7 +121,7 @@ internal sealed class MoveBacklog
     private void AddIfAllowed(Shard shard, MoveKind kind, ulong sourceId)
     {
         if (IsUnpausedRepairOrDrain(snapshot, kind)
-            && CopyRule.MayReplace(snapshot, shard, kind, sourceId, target: null))
+            && snapshot.CopyRules.MayReplace(snapshot, shard, kind, sourceId, target: null))
         {
             bottleneck.AddWaitingMove(shard, sourceId);
         }

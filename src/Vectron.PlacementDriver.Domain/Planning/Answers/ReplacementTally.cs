@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -35,7 +36,7 @@ internal sealed class ReplacementTally(
     {
         // Each replica on a stopping worker would fall silent, and then be the source of a move.
         var sourceIds = GetStoppingReplicas(shard);
-        if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
+        if (sourceIds.Any(id => snapshot.CopyRules.IsKeptWhileSilent(snapshot, shard, id)))
         {
             KeepingSilentReplicas.Add(shard.Id);
         }
@@ -45,7 +46,7 @@ internal sealed class ReplacementTally(
         }
 
         CanDrain = CanDrain
-            && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
+            && sourceIds.All(id => snapshot.CopyRules.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
     }
 
     private ImmutableArray<ulong> GetStoppingReplicas(Shard shard) => shard.Replicas.RemoveAll(keepsRunning);

@@ -1,8 +1,8 @@
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -85,16 +85,13 @@ internal static class ShardHostDescriber
             return " Its copy is stale: a scrub found old values or deleted vectors.";
         }
 
-        // The copy has its disk and is not marked, so any evidence means that it is late or has a gap.
-        var isUnverified = replica.HasEvidence;
-
-        // Earlier feature levels do not record why a copy is unverified.
-        if (snapshot.FeatureLevel < FeatureLevels.CopyReasons)
+        if (!snapshot.CopyRules.RecordsReasons)
         {
-            return isUnverified ? " Its copy is unverified and might lack vectors." : "";
+            return Level4Wording.DescribeUnmarkedCopy(replica);
         }
 
-        if (isUnverified)
+        // The copy has its disk and is not marked, so any evidence means that it is late or has a gap.
+        if (replica.HasEvidence)
         {
             var cause = replica.Reason == CopyReason.Late ? "it started late" : "it has a gap";
             return $" Its copy is unverified and might lack vectors: {cause}.";

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
@@ -105,7 +106,7 @@ internal static class WaitExplainer
             _ => "is silent",
         };
         var cause = InvariantText.Of($"Worker {worker.Id} {status}. ");
-        if (CopyRule.IsKeptWhileSilent(snapshot, shard, worker.Id))
+        if (snapshot.CopyRules.IsKeptWhileSilent(snapshot, shard, worker.Id))
         {
             return cause + ExplainKeptReplica(snapshot, shard, worker.Id);
         }
@@ -170,7 +171,7 @@ internal static class WaitExplainer
 
     private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        var reason = CopyRule.ExplainWhyKept(snapshot, shard, workerId);
+        var reason = snapshot.CopyRules.ExplainWhyKept(snapshot, shard, workerId);
         var explanation = InvariantText.Of($"The replica on worker {workerId} stays: {reason}.");
         if (snapshot.IsLive(shard, workerId))
         {

@@ -17,7 +17,7 @@ internal static class CopyRemovalRank
     /// <summary>Returns a sort key that is highest for the worst copy.</summary>
     public static IComparable Of(Replica replica)
     {
-        var ranksByMarks = replica.State.FeatureLevel >= FeatureLevels.CopyReasons;
+        var ranksByMarks = replica.State.CopyRules.RecordsReasons;
 
         // The first line in which two copies differ decides. True is worse than false, and a higher value is worse.
         return (

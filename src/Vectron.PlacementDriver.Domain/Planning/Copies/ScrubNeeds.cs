@@ -23,7 +23,7 @@ public static class ScrubNeeds
             return SurplusCheck.Waived;
         }
 
-        var requiresComparison = SurplusRule.RequiresComparison(state, shard);
+        var requiresComparison = state.CopyRules.RequiresComparison(state, shard);
         if (!requiresComparison)
         {
             return SurplusCheck.None;
@@ -53,8 +53,8 @@ public static class ScrubNeeds
         }
 
         var nextToGo = state.GetReplicas(shard).MaxBy(CopyRemovalRank.Of);
-        var mayGo = CopyRule.MayReplace(state, shard, MoveKind.Trim, nextToGo.WorkerId, target: null);
-        return mayGo ? null : CopyRule.ExplainWhyKept(state, shard, nextToGo.WorkerId);
+        var mayGo = state.CopyRules.MayReplace(state, shard, MoveKind.Trim, nextToGo.WorkerId, target: null);
+        return mayGo ? null : state.CopyRules.ExplainWhyKept(state, shard, nextToGo.WorkerId);
     }
 
     /// <summary>

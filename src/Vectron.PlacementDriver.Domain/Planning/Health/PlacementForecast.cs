@@ -174,7 +174,7 @@ internal static class PlacementForecast
     {
         var scrubbedShardsById = snapshot.MisreplicatedShards
             .Select(id => snapshot.Shards[id])
-            .Where(shard => SurplusRule.RequiresComparison(snapshot, shard))
+            .Where(shard => snapshot.CopyRules.RequiresComparison(snapshot, shard))
             .Select(shard => KeyValuePair.Create(shard.Id, WithFreshScrub(shard, snapshot.ClockUnixMs)));
         return snapshot with { Shards = snapshot.Shards.SetItems(scrubbedShardsById) };
     }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -140,7 +141,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     private bool HasOnlyBasicReplicas(Shard shard) => shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
 
     private bool MayGetEmptyReplicaNow(Shard shard) =>
-        newReplicasMayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard);
+        newReplicasMayStartEmpty && shard.Bootstrapped && snapshot.CopyRules.NewReplicaMayBeEmpty(snapshot, shard);
 
     // Skips unknown ids, and shards that are retiring or forming.
     private IEnumerable<Shard> GetActiveShards(IEnumerable<ulong> shardIds) =>

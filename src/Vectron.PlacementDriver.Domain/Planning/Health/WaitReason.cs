@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 
@@ -30,7 +31,7 @@ internal enum WaitReason
     /// <summary>The replica is running, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>
     NeedsOperator,
 
-    /// <summary>The existing copy is kept because its replacement might be empty, see <see cref="CopyRule"/>.</summary>
+    /// <summary>The existing copy is kept because its replacement might be empty (<see cref="CopyRules"/>).</summary>
     CopyKept,
 
     /// <summary>The shard's leader reports no applied index, see <see cref="LeaderIndexRule"/>.</summary>

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -32,7 +33,7 @@ internal sealed partial class MovePlanning
 
     private bool ComputeCanCopySafely(ulong shardId) =>
         Snapshot.FindShard(shardId) is { } shard
-        && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard)
+        && !Snapshot.CopyRules.NewReplicaMayBeEmpty(Snapshot, shard)
         && LeaderIndexRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>

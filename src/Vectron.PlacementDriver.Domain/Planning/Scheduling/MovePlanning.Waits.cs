@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -67,7 +68,7 @@ internal sealed partial class MovePlanning
     private Wait? FindWaitToStart(Shard shard, MoveKind kind, ulong sourceId, bool hasTarget)
     {
         // The source replica must stay if its replacement might be empty.
-        if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        if (!Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
         {
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
         }

@@ -129,8 +129,7 @@ internal static class RouteRanking
             return RouteTier.PoorIndex;
         }
 
-        // Below feature level 5, routes avoid even a complete copy after its worker restarts, until the driver knows
-        // which writes it missed. Replica.IsComplete is false during that wait.
+        // Only the rules in Legacy/ make a copy without evidence wait after a restart.
         var awaitsCheckAfterRestart = !replica.IsComplete;
         return awaitsCheckAfterRestart ? RouteTier.Restarted : RouteTier.Complete;
     }

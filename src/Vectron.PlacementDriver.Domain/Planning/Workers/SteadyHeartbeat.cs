@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -133,7 +132,7 @@ public static class SteadyHeartbeat
     {
         foreach (var replica in state.GetReplicas(shard))
         {
-            if (replica.Worker is null || replica.HasJustRestarted)
+            if (replica.Worker is null || state.CopyRules.NeedsFreshReports(replica))
             {
                 return false;
             }
@@ -144,30 +143,17 @@ public static class SteadyHeartbeat
             {
                 return false;
             }
-
-            // With the setting trust_replicas, no copy has to be proven.
-            var needsProofs = !state.Settings.TrustsReplicas;
-            if (needsProofs && NeedsFreshReports(replica))
-            {
-                return false;
-            }
         }
 
         return true;
     }
-
-    // A replica that started late is proven once it reports as many vectors as a proven replica at the same index. That
-    // comparison needs current counts in the state, so the heartbeats of all members must go through the log.
-    private static bool NeedsFreshReports(in Replica replica) => replica.State.FeatureLevel < FeatureLevels.CopyReasons
-        ? Level4CopyRule.NeedsFreshReports(replica)
-        : replica is { Reason: CopyReason.Late, VectorCount: not null };
 
     // Suppose that worker 3 is away while workers 1 and 2 keep writing. One of their heartbeats is the first to show
     // that 3 can no longer catch up from the shard's log. That heartbeat needs a log entry at once, so that the driver
     // knows to distrust the copy when 3 returns.
     private static bool ShowsThatMemberFellBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
-        if (before.FeatureLevel < FeatureLevels.CopyReasons)
+        if (!before.CopyRules.RecordsReasons)
         {
             return false;
         }

@@ -25,7 +25,7 @@ internal static class SteadyHeartbeatShortcut
     /// <param name="unixMs">The current time, by the cluster clock.</param>
     public static Worker? TryEvaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker before, long unixMs)
     {
-        var isOrdinaryCluster = state.FeatureLevel >= FeatureLevels.CopyReasons && state.Reshapes.IsEmpty;
+        var isOrdinaryCluster = state.CopyRules.RecordsReasons && state.Reshapes.IsEmpty;
         var isOrdinarySender =
             before is { Protocol: WorkerProtocol.Extended, IsSearchOnly: false, LastShard: null, OutdatedEpoch: null };
         if (!isOrdinaryCluster || !isOrdinarySender)

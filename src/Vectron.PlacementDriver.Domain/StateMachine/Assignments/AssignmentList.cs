@@ -142,7 +142,7 @@ public static class AssignmentList
     // the leader_id field names.
     private static void WriteSearchOnlyCopy(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        WriteShardInfo(ref json, shard, leaderId: SearchCopies.FindCopySource(snapshot, shard));
+        WriteShardInfo(ref json, shard, leaderId: snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
         json.Write(",\"initial_members\":{},\"bootstrap\":false}"u8);
     }
 

@@ -64,7 +64,7 @@ public sealed record SetCollectionPlacement(
             {
                 // Scrubs from before this change cannot justify the removal of a surplus replica.
                 var withNewFactor = shard with { ReplicationFactor = ReplicationFactor };
-                draft.Put(SurplusConditions.RequireNewScrub(draft, withNewFactor));
+                draft.Put(draft.CopyRules.RequireNewScrub(draft, withNewFactor));
             }
         }
 
@@ -93,7 +93,7 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                draft.Put(SurplusConditions.RequireNewScrubOrAcceptLoss(draft, shard, acceptsLoss));
+                draft.Put(draft.CopyRules.WithSurplusConditions(draft, shard, acceptsLoss));
                 updatedShardCount++;
             }
         }

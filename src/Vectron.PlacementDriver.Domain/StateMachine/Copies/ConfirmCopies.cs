@@ -123,9 +123,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return true;
         }
 
-        // A search-only worker also loses vectors when a replica of one of its shards restarts.
-        var dependsOnReplicas = worker.IsSearchOnly && draft.FeatureLevel >= FeatureLevels.SearchCopies;
-        return dependsOnReplicas && IsReplicaOfAny(heldShards, entry.WorkerId);
+        return draft.CopyRules.DependsOnReplicas(worker) && IsReplicaOfAny(heldShards, entry.WorkerId);
     }
 
     private static bool IsReplicaOfAny(ImmutableArray<Shard> shards, ulong workerId)
@@ -191,7 +189,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         // A search-only worker is no member of the group, so SearchCopies tracks its copy instead of copy.Reason.
         if (worker.IsSearchOnly)
         {
-            var mayHaveMissedWrites = !SearchCopies.CanBeComplete(draft, shard, worker);
+            var mayHaveMissedWrites = !draft.CopyRules.CanSearchCopyBeComplete(draft, shard, worker);
             return mayHaveMissedWrites;
         }
 
@@ -200,7 +198,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
     private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
     {
-        var unmarked = shard.WithoutReason(worker.Id);
+        var unmarked = draft.CopyRules.WithoutReason(shard, worker.Id);
         return worker.IsSearchOnly
             ? SearchCopies.WithCopyCountedComplete(draft, unmarked, worker)
             : unmarked.WithProof(draft, worker.Id);

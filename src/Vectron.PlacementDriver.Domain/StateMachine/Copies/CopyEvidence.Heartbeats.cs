@@ -1,7 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -17,12 +15,6 @@ internal static partial class CopyEvidence
     /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBefore, RecordHeartbeat heartbeat)
     {
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            Level4Evidence.ApplyHeartbeat(draft, workerBefore, heartbeat.RunningShards);
-            return;
-        }
-
         var worker = draft.FindWorker(workerBefore.Id)!;
         JudgeLags(draft, worker, workerBefore, out var shardIdsWithOutdatedIndex);
 

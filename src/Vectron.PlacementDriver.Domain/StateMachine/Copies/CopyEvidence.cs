@@ -1,7 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -26,11 +24,6 @@ internal static partial class CopyEvidence
     /// </summary>
     public static void HandleRestart(PlacementDraft draft, Worker worker)
     {
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            return;
-        }
-
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
             // The new process has sent no heartbeat yet. If the old one reported neither a write nor a leader, the
@@ -38,7 +31,7 @@ internal static partial class CopyEvidence
             var isFirstStart = replica is { AppliedIndex: 0, LeaderView: 0 };
             var proposedReason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
             var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, replica.AppliedIndex, proposedReason);
-            PutIfChanged(draft, replica.Shard, SurplusConditions.RequireNewScrub(draft, shard));
+            PutIfChanged(draft, replica.Shard, draft.CopyRules.RequireNewScrub(draft, shard));
         }
     }
 
@@ -48,12 +41,6 @@ internal static partial class CopyEvidence
     /// </summary>
     public static void HandleGainOfFullSnapshots(PlacementDraft draft, Worker before)
     {
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            Level4Evidence.HandleGainOfFullSnapshots(draft, before);
-            return;
-        }
-
         foreach (var upgraded in GetNonRetiringReplicas(draft, before))
         {
             var shard = upgraded.Shard;

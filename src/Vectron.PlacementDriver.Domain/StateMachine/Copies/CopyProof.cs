@@ -1,8 +1,6 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -17,9 +15,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </remarks>
 internal static partial class CopyProof
 {
-    /// <summary>Whether replicas have to be proven at all.</summary>
-    public static bool IsRequired(IPlacementState state) =>
-        state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
+    /// <inheritdoc cref="CopyRules.IsProofRequired"/>
+    public static bool IsRequired(IPlacementState state) => state.CopyRules.IsProofRequired(state);
 
     /// <summary>
     /// Proves a replica that has caught up, if its move sent it all vectors, or if it joined late and vector counts
@@ -27,11 +24,6 @@ internal static partial class CopyProof
     /// </summary>
     public static Shard ProveIfPossible(in Replica replica)
     {
-        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            return Level4Proof.ProveIfPossible(replica);
-        }
-
         if (!IsProvable(replica))
         {
             return replica.Shard;

@@ -43,7 +43,7 @@ public static class CopyRecords
     {
         if (shard.CopyRecords is not { } records)
         {
-            // Either no copy is distrusted, or the cluster is below feature level 5 and keeps its marks in this list.
+            // Either no copy is distrusted, or this is an old state, which keeps its marks in a list of their own.
             return shard.MarkedCopies ?? [];
         }
 

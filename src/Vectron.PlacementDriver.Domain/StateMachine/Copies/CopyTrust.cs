@@ -1,19 +1,11 @@
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Records in a shard that a copy has lost trust, or has gained it.</summary>
 /// <remarks>
-/// <para>
 /// A move proves its target if a trusted copy has sent it all vectors (<c>Move.SentVectors</c>). So when a copy that
 /// may have been the sender loses trust, the move loses that proof.
-/// </para>
-/// <para>
-/// Below feature level 5 (<see cref="FeatureLevels.CopyReasons"/>), a shard has no reasons, but lists of its complete,
-/// proven and marked copies. The methods with "Legacy" in their names update those lists.
-/// </para>
 /// </remarks>
 internal static class CopyTrust
 {
@@ -59,9 +51,7 @@ internal static class CopyTrust
 
         // The latest verdict always counts. So unlike in WithReason, Stale replaces the stronger reason Lacking.
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
-        var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
-            ? shard.WithLegacyMark(workerId, isMarked: true)
-            : shard.WithReasonRecord(workerId, new CopyRecord(workerId, reason, draft.NextRevision, heldMost));
+        var marked = draft.CopyRules.WithMark(shard, new CopyRecord(workerId, reason, draft.NextRevision, heldMost));
 
         // A scrub finds damage only afterwards, so any replica may have led and sent the damaged copy in the meantime.
         var mayHaveBeenSender = shard.Replicas.Contains(workerId);
@@ -69,69 +59,11 @@ internal static class CopyTrust
         return updated.WithMissingVector(workerId, finding.VectorId);
     }
 
-    /// <summary>
-    /// Returns the shard with <see cref="CopyReason.Late"/> recorded against a replica that is about to be added.
-    /// Below feature level 5, no reason is recorded: the replica is unproven because no list names it as proven.
-    /// </summary>
-    /// <param name="shard">The shard.</param>
-    /// <param name="draft">The state.</param>
-    /// <param name="workerId">The replica's worker.</param>
-    /// <param name="isNewcomer">Whether the replica is expendable, because nothing has ever relied on it.</param>
-    public static Shard WithUnprovenCopy(
-        this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
-    {
-        var updated = shard;
-        if (draft.FeatureLevel >= FeatureLevels.CopyReasons)
-        {
-            updated = updated.WithReason(draft, workerId, CopyReason.Late);
-        }
-
-        // Newcomers are recorded from feature level 4 on.
-        var recordsNewcomers = draft.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        return isNewcomer && recordsNewcomers ? updated.WithNewcomer(workerId) : updated;
-    }
-
     /// <summary>Returns the shard with a move that no longer proves its target.</summary>
     public static Shard WithoutProofByMove(this Shard shard) =>
         shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 
-    /// <summary>
-    /// Returns the shard without a copy's reason, even if it is a mark, and without the vector that the copy lacked.
-    /// </summary>
-    public static Shard WithoutReason(this Shard shard, ulong workerId) =>
-        shard.WithReasonRecord(workerId, record: null)
-            .WithLegacyMark(workerId, isMarked: false)
-            .WithMissingVector(workerId, vectorId: null);
-
-    /// <summary>
-    /// Returns the shard with a replica recorded as proven, and so no longer as a newcomer. For a marked replica, call
-    /// <see cref="WithoutReason"/> first: this method clears neither a legacy mark nor the missing vector.
-    /// </summary>
-    public static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId)
-    {
-        if (state.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            return shard.WithLegacyProof(state, workerId);
-        }
-
-        // A member's copy is proven by having no record against it.
-        return shard.WithReasonRecord(workerId, record: null).WithoutNewcomer(workerId);
-    }
-
-    /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
-    public static Shard WithoutCopy(this Shard shard, ulong workerId)
-    {
-        var cleared = shard.WithoutReason(workerId)
-            .WithoutLegacyEntries(workerId)
-            .WithPoorIndex(workerId, isPoor: false)
-            .WithoutNewcomer(workerId)
-            .WithoutMemberLackingWrites(workerId);
-
-        // Replicas still includes the leaving replica.
-        var remainingCount = shard.Replicas.Length - 1;
-        var stillHasSurplus = remainingCount > shard.ReplicationFactor;
-
-        // Shard.Surplus says which scrub a trim needs. It is cleared once no replica is left to trim.
-        return stillHasSurplus ? cleared : cleared with { Surplus = null };
-    }
+    /// <inheritdoc cref="CopyRules.WithProof"/>
+    public static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) =>
+        state.CopyRules.WithProof(state, shard, workerId);
 }

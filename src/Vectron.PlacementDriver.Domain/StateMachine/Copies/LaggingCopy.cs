@@ -33,7 +33,7 @@ internal static class LaggingCopy
 
         var reason = ChooseReason(replica, index, proposedReason);
         var shard = replica.Shard.WithReason(draft, replica.WorkerId, reason);
-        return SurplusConditions.RequireNewScrub(draft, shard);
+        return draft.CopyRules.RequireNewScrub(draft, shard);
     }
 
     /// <summary>True unless the replica is certain to get a full snapshot from a proven copy.</summary>

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="PoorIndexWorkerIds">
 /// The checked workers whose searches miss too many of the vectors that they hold.
 /// </param>
-/// <param name="Result">What the scrub found; null from command lines before version 1.1, and below feature level 5.</param>
+/// <param name="Result">What the scrub found; null from old command lines, and in old clusters.</param>
 public sealed record ScrubbedShard(
     ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds, ScrubResult? Result = null)
 {

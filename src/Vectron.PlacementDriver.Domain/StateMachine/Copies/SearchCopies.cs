@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -26,16 +25,11 @@ internal static class SearchCopies
     public static bool IsRoutable(IPlacementState state, Shard shard, Worker worker) =>
         worker is { IsServing: true, IsDraining: false, MayBeStoppedForMaintenance: false }
         && !state.GetReplica(shard, worker).IsMarked
-        && CanBeComplete(state, shard, worker);
+        && state.CopyRules.CanSearchCopyBeComplete(state, shard, worker);
 
     /// <summary>Whether a search-only worker's copy counts as complete: it can have received all writes.</summary>
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
     {
-        if (state.FeatureLevel < FeatureLevels.SearchCopies)
-        {
-            return true;
-        }
-
         // A worker with the Backfill capability also fetches the vectors that were written before it connected.
         if (worker.Capabilities.Contains(WorkerCapability.Backfill))
         {
@@ -54,7 +48,7 @@ internal static class SearchCopies
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
     public static Shard WithCopyCountedComplete(PlacementDraft draft, Shard shard, Worker worker)
     {
-        var countsAlready = CanBeComplete(draft, shard, worker);
+        var countsAlready = draft.CopyRules.CanSearchCopyBeComplete(draft, shard, worker);
         if (countsAlready)
         {
             return shard;
@@ -83,7 +77,7 @@ internal static class SearchCopies
     /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker sender)
     {
-        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty)
+        if (draft.SearchOnlyWorkerIds.IsEmpty)
         {
             return;
         }
@@ -130,11 +124,6 @@ internal static class SearchCopies
     /// <param name="worker">The worker as it was before the restart.</param>
     public static void HandleRestart(PlacementDraft draft, Worker worker)
     {
-        if (draft.FeatureLevel < FeatureLevels.SearchCopies)
-        {
-            return;
-        }
-
         // A search-only worker may have a copy of any shard.
         var shardIds = worker.IsSearchOnly ? draft.ShardIds : worker.ShardIds;
         foreach (var shardId in shardIds)
@@ -169,42 +158,13 @@ internal static class SearchCopies
     }
 
     /// <summary>
-    /// Runs when the cluster reaches the feature level that tracks search-only copies. If a replica has restarted since
-    /// its shard was created, no search-only copy of that shard counts as complete.
-    /// </summary>
-    public static void HandleUpgrade(PlacementDraft draft)
-    {
-        if (draft.SearchOnlyWorkerIds.IsEmpty)
-        {
-            return;
-        }
-
-        foreach (var shardId in draft.ShardIds)
-        {
-            var shard = draft.FindShard(shardId)!;
-            var mayHaveRestartedReplica = draft.GetReplicas(shard)
-                .Any(replica => replica is { Worker: not null, HasWorkerRunSinceCreation: false });
-            if (mayHaveRestartedReplica)
-            {
-                draft.Put(shard with { SearchCopies = [] });
-            }
-        }
-    }
-
-    /// <summary>
     /// The replica that search-only workers copy from. This is the leader, unless the leader may be incomplete and
-    /// another replica is complete. The result must depend only on the shard and the feature level, because assignment
-    /// lists are cached.
+    /// another replica is complete. The result must depend only on the shard, because assignment lists are cached.
     /// </summary>
     public static ulong FindCopySource(IPlacementState state, Shard shard)
     {
         var hasLeader = shard.LeaderId != 0;
-        if (!hasLeader || state.FeatureLevel < FeatureLevels.CompleteCopies)
-        {
-            return shard.LeaderId;
-        }
-
-        if (IsAtWorstInDoubt(state, shard, shard.LeaderId))
+        if (!hasLeader || IsAtWorstInDoubt(state, shard, shard.LeaderId))
         {
             return shard.LeaderId;
         }

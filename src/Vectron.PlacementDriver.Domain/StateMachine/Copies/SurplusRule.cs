@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// of all copies must show that the remaining replicas hold everything that the leaving replicas hold. The scrub is
 /// needed because a copy can lose vectors without any heartbeat showing it.
 /// </summary>
-/// <remarks><see cref="SurplusConditions"/> stores which scrubs count, and whether the scrub is waived.</remarks>
+/// <remarks><see cref="Shard.Surplus"/> says which scrubs count, and whether the scrub is waived.</remarks>
 internal static class SurplusRule
 {
     // How long a scrub of a busy shard stays fresh. This is enough for one removal, which needs a plan, a heartbeat
@@ -26,7 +26,7 @@ internal static class SurplusRule
     {
         var state = leaving.State;
         var shard = leaving.Shard;
-        if (!RequiresComparison(state, shard))
+        if (!state.CopyRules.RequiresComparison(state, shard))
         {
             return null;
         }
@@ -43,7 +43,7 @@ internal static class SurplusRule
     /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
     public static bool RequiresComparison(IPlacementState state, Shard shard)
     {
-        if (!HasSurplus(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
+        if (!HasSurplus(shard))
         {
             return false;
         }

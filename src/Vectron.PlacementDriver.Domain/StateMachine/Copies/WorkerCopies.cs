@@ -1,7 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -63,25 +61,11 @@ public static class WorkerCopies
         return workers.Where(worker => worker.Copies.Contains(shardId));
     }
 
-    /// <summary>
-    /// Whether a copy is complete. It need not be proven: from feature level 5 on, it may be in doubt. Ignores
-    /// <c>trust_replicas</c>.
-    /// </summary>
+    /// <summary>Whether a copy is complete, even if it is in doubt. Ignores <c>trust_replicas</c>.</summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {
         var replica = state.GetReplica(shard, worker);
-        if (replica.IsDiskLost)
-        {
-            return false;
-        }
-
-        if (state.FeatureLevel >= FeatureLevels.CopyReasons)
-        {
-            return replica.Reason is CopyReason.None or CopyReason.Doubt;
-        }
-
-        // Earlier levels allow no doubt. After a restart, the driver must also first learn which writes were missed.
-        return !replica.HasJustRestarted && replica.Reason == CopyReason.None;
+        return !replica.IsDiskLost && state.CopyRules.IsCompleteWithoutTrust(replica);
     }
 
     /// <inheritdoc cref="ScrubProof.CanProveTargetWithout"/>

@@ -112,7 +112,7 @@ internal static class MembershipAdoption
             // The removal rules readily give up a newcomer's copy. That is safe here only if a snapshot can rebuild the
             // copy, because the unknown move that added this member may have relied on it.
             var mayBeGivenUpReadily = draft.FindWorker(member)!.HasFullSnapshots;
-            updated = updated.WithUnprovenCopy(draft, member, isNewcomer: mayBeGivenUpReadily);
+            updated = draft.CopyRules.WithUnprovenCopy(draft, updated, member, isNewcomer: mayBeGivenUpReadily);
         }
 
         return updated;

@@ -23,7 +23,7 @@ public enum Permission
     Route = 8,
 
     /// <summary>
-    /// The replica is a preferred candidate for removal. <see cref="Placement.CopyRule"/> may still keep it to protect
+    /// The replica is a preferred candidate for removal. <see cref="Copies.CopyRules"/> may still keep it to protect
     /// data.
     /// </summary>
     Remove = 16,

@@ -80,22 +80,10 @@ public readonly partial struct Replica
     public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
 
     /// <summary>
-    /// The number of vectors that the replica reported; null if it reports none. From feature level 4 on, a count of 0
-    /// is returned as null too, because protocol buffers send a missing count as 0.
+    /// The number of vectors that the replica reported; null if it reports none. A count of 0 is returned as null too,
+    /// because protocol buffers send a missing count as 0.
     /// </summary>
-    public long? VectorCount
-    {
-        get
-        {
-            var count = Worker?.CountVectors(Shard.Id);
-            if (State.FeatureLevel < FeatureLevels.ProvenRemovals)
-            {
-                return count;
-            }
-
-            return count is > 0 ? count : null;
-        }
-    }
+    public long? VectorCount => Worker is null ? null : State.CopyRules.GetVectorCount(Worker, Shard);
 
     /// <summary>
     /// Whether the worker has not registered again since the shard's collection was created. The replica itself need
@@ -141,7 +129,7 @@ public readonly partial struct Replica
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
     public bool IsMarked => Shard.FindReasonRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
 
-    // Below feature level 5, marks are kept in a list of their own.
+    // An old state keeps its marks in a list of their own, also while a restore converts it.
     private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
     /// <summary>

@@ -16,6 +16,29 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </remarks>
 internal static class Level3Copies
 {
+    /// <summary>
+    /// Runs just before the cluster reaches level 4, which tracks search-only copies. If a replica has restarted since
+    /// its shard was created, no search-only copy of that shard counts as complete.
+    /// </summary>
+    public static void ReviewSearchCopies(PlacementDraft draft)
+    {
+        if (draft.SearchOnlyWorkerIds.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var shardId in draft.ShardIds)
+        {
+            var shard = draft.FindShard(shardId)!;
+            var mayHaveRestartedReplica = draft.GetReplicas(shard)
+                .Any(replica => replica is { Worker: not null, HasWorkerRunSinceCreation: false });
+            if (mayHaveRestartedReplica)
+            {
+                draft.Put(shard with { SearchCopies = [] });
+            }
+        }
+    }
+
     /// <summary>Proves further copies where that is safe. The draft must already be at level 4.</summary>
     public static void ConvertToLevel4(PlacementDraft draft)
     {

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
@@ -22,11 +21,6 @@ internal static class Level4Evidence
     /// <param name="runningShardIds">The shards that the worker reports as running.</param>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> runningShardIds)
     {
-        if (draft.FeatureLevel < FeatureLevels.CompleteCopies)
-        {
-            return;
-        }
-
         var after = draft.FindWorker(before.Id);
         if (after is null || IsSettled(draft, before, after, runningShardIds))
         {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
@@ -36,6 +37,22 @@ internal static class Level4Upgrade
                 draft.Put(converted);
             }
         }
+    }
+
+    /// <summary>Converts a backup that was just installed, if it has lists and the cluster has reasons.</summary>
+    public static void ConvertRestoredCopies(PlacementDraft draft, int backupLevel, int clusterLevel)
+    {
+        if (backupLevel < FeatureLevels.CopyReasons && clusterLevel >= FeatureLevels.CopyReasons)
+        {
+            ConvertToReasons(draft);
+        }
+    }
+
+    /// <summary>Returns a shard as a snapshot of the given level stores it.</summary>
+    public static Shard ConvertForSnapshot(Shard shard, int stateLevel, int formatLevel)
+    {
+        var needsLists = stateLevel >= FeatureLevels.CopyReasons && formatLevel < FeatureLevels.CopyReasons;
+        return needsLists ? ConvertToLists(shard) : shard;
     }
 
     /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>

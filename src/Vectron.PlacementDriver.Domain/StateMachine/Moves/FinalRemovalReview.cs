@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -61,7 +62,7 @@ internal static class FinalRemovalReview
             return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId));
         }
 
-        var mayRemoveDeadCopy = CopyRule.MayReplace(state, shard, MoveKind.Repair, deadId, target: null);
+        var mayRemoveDeadCopy = state.CopyRules.MayReplace(state, shard, MoveKind.Repair, deadId, target: null);
         if (mayRemoveDeadCopy)
         {
             var reason = MessageCode.ReplicaDiedInstead.With(deadId, move.SourceId);
@@ -74,12 +75,12 @@ internal static class FinalRemovalReview
     private static MoveVerdict? AbortIfSourceIsNeeded(IPlacementState state, Shard shard, ShardMove move)
     {
         // A rollback would lose the target's copy for good, so a copy that can still replace the source is awaited.
-        if (move.HasTarget && CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
+        if (move.HasTarget && state.CopyRules.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
         {
             return null;
         }
 
-        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } whySourceIsNeeded)
+        if (state.CopyRules.FindObstacleToLeaving(state, shard, move) is { } whySourceIsNeeded)
         {
             var action = move.HasTarget ? MoveAction.RollBack : MoveAction.GiveUp;
             return new MoveVerdict(action, whySourceIsNeeded);

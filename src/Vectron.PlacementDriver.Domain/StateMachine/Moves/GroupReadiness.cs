@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -62,7 +63,7 @@ internal static class GroupReadiness
     {
         var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
         var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
-            ?? CopyRule.FindObstacleToLeaving(state, shard, move)
+            ?? state.CopyRules.FindObstacleToLeaving(state, shard, move)
             ?? FindParticipationObstacle(state, shard, move)
             ?? FindUnheardMembersObstacle(state, shard, move);
         if (obstacle is not null)

@@ -53,20 +53,10 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = ShardLeadership.AddView(shard);
-        updated = updated.WithUnprovenCopy(draft, move.TargetId);
-        if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
-        {
-            // SentVectors means that the target is certain to receive all vectors. This requires the target to
-            // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
-            var getsAllVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
-                && draft.FindWorker(move.TargetId) is { HasFullSnapshots: true };
-            long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;
-            updated = updated with
-            {
-                Move = move with { SentVectors = getsAllVectors, TargetAddedUnixMs = addedUnixMs },
-            };
-        }
-
+        updated = draft.CopyRules.WithUnprovenCopy(draft, updated, move.TargetId, isNewcomer: true);
+        var getsAllVectors = draft.CopyRules.WillGetAllVectors(draft, shard, move.TargetId);
+        long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;
+        updated = updated with { Move = move with { SentVectors = getsAllVectors, TargetAddedUnixMs = addedUnixMs } };
         ChangeMembership(draft, updated, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
     }
 
@@ -78,7 +68,7 @@ internal static class MoveSteps
         var move = shard.Move!;
 
         // Now that the target has caught up, its copy may be proven.
-        var updated = CopyProof.ProveIfPossible(draft.GetReplica(shard, move.TargetId));
+        var updated = draft.CopyRules.ProveIfPossible(draft.GetReplica(shard, move.TargetId));
         var isSourceYetToLeave = move.HasSource && updated.Replicas.Contains(move.SourceId);
         if (isSourceYetToLeave)
         {
@@ -97,7 +87,7 @@ internal static class MoveSteps
 
         // The source keeps its view until ReleaseSource. If B leaves [A, B, C], the views are those of [A, C, B].
         var updated = ShardLeadership.MoveViewToEnd(shard, sourceId);
-        updated = updated.WithoutCopy(sourceId);
+        updated = draft.CopyRules.WithoutCopy(updated, sourceId);
         ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
@@ -214,7 +204,7 @@ internal static class MoveSteps
         AddHistoryEntry(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
 
         // A copy has failed if the target caught up, but could not be proven. Later plans take that into account.
-        var hasCopyFailed = CopyRule.HasCopyFailed(draft, shard, move);
+        var hasCopyFailed = draft.CopyRules.HasCopyFailed(draft, shard, move);
         var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
 
         // The move turns into a plain removal, whose source is the former target.
@@ -243,13 +233,7 @@ internal static class MoveSteps
             SourceId = deadWorkerId,
             Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(move.Reason, cause)),
         };
-        if (repair.IsRollBack && draft.FeatureLevel >= FeatureLevels.CompleteCopies)
-        {
-            // The dead replica's copy may be complete. It needs the checks before a removal, which a rollback skips.
-            repair = repair with { IsRollBack = false };
-        }
-
-        EnterPhase(draft, shard with { Move = repair }, MovePhase.RemovalDue);
+        EnterPhase(draft, shard with { Move = draft.CopyRules.WithRemovalChecks(repair) }, MovePhase.RemovalDue);
     }
 
     /// <summary>Enters another phase.</summary>

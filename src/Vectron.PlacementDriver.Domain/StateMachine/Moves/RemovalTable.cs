@@ -1,7 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -59,32 +57,8 @@ internal static class RemovalTable
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
         var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
-        if (!isBeingRolledBack)
-        {
-            return false;
-        }
-
-        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            return Level4CopyRule.MayRollBack(replica);
-        }
-
-        return replica.Reason switch
-        {
-            // A rollback is no excuse to drop a copy that has no reason against it.
-            CopyReason.None => false,
-
-            // A copy that is merely in doubt could be the only complete one.
-            CopyReason.Doubt => HasCompleteOther(replica),
-
-            // There is evidence against the copy, and the members from before the move remain.
-            _ => true,
-        };
+        return isBeingRolledBack && replica.State.CopyRules.MayRollBack(replica);
     }
-
-    // A copy is complete if there is no evidence against it.
-    private static bool HasCompleteOther(in Replica replica) =>
-        replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId);
 
     private static bool IsKeptForMark(in Replica replica)
     {

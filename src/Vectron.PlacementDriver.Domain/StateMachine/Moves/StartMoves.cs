@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -155,9 +156,9 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return limit;
         }
 
-        return CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
+        return context.State.CopyRules.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
-            : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId);
+            : context.State.CopyRules.ExplainWhyKept(context.State, shard, start.SourceId);
     }
 
     private static CodedMessage? FindTargetRefusal(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -95,7 +96,7 @@ internal static class DrainCheck
         PlacementDraft draft, PlacementContext context, Worker worker, Shard firstStuckShard, int stuckCount)
     {
         var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
-            ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
+            ?? draft.CopyRules.FindMarkObstacle(draft, firstStuckShard, worker.Id);
         if (obstacle is not null)
         {
             return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);

@@ -88,12 +88,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         // rerankers with those ids are dropped, and will register again.
         collidingRerankers.ForEach(draft.RemoveReranker);
 
-        // A backup from an earlier feature level describes its copies in an older form.
-        if (backup.FeatureLevel < FeatureLevels.CopyReasons && clusterLevel >= FeatureLevels.CopyReasons)
-        {
-            Level4Upgrade.ConvertToReasons(draft);
-        }
-
+        Level4Upgrade.ConvertRestoredCopies(draft, backup.FeatureLevel, clusterLevel);
         draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, operatorReason));
         draft.AddHistoryEntry(
             HistorySubject.Cluster,

@@ -144,10 +144,8 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         }
 
         // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
-        var stateHasCopyRecords = snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
-        var formatHasCopyRecords = level >= FeatureLevels.CopyReasons;
-        var needsLists = stateHasCopyRecords && !formatHasCopyRecords;
-        WriteLine(new SnapshotLine { Shard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard }, lineTypeInfo);
+        var stored = Level4Upgrade.ConvertForSnapshot(shard, snapshot.FeatureLevel, level);
+        WriteLine(new SnapshotLine { Shard = stored }, lineTypeInfo);
     }
 
     private void WriteLine<T>(T line, JsonTypeInfo<T> type)

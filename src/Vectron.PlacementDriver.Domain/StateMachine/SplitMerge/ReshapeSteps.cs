@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
@@ -169,7 +169,6 @@ internal static class ReshapeSteps
     private static Shard CreateSuccessor(
         PlacementDraft draft, ReshapeStart start, Shard firstOrigin, KeyRange range, ImmutableArray<ulong> hosts)
     {
-        var tracksSearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies;
         return new Shard
         {
             Id = draft.AllocateShardId(),
@@ -177,9 +176,7 @@ internal static class ReshapeSteps
             Dimension = firstOrigin.Dimension,
             Distance = firstOrigin.Distance,
             Range = range,
-            // The empty list says that no search-only worker has a complete copy. Such workers do not get the vectors
-            // that a successor copies from its origins.
-            SearchCopies = tracksSearchCopies ? [] : null,
+            SearchCopies = draft.CopyRules.SearchCopiesOfSuccessor,
             Epoch = 1,
             ReplicationFactor = firstOrigin.ReplicationFactor,
             Replicas = hosts,

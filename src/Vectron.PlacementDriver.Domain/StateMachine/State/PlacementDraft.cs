@@ -325,8 +325,8 @@ internal sealed partial class PlacementDraft : IPlacementState
             return;
         }
 
-        var oldSourceId = SearchCopies.FindCopySource(this, before);
-        var newSourceId = SearchCopies.FindCopySource(this, after);
+        var oldSourceId = this.CopyRules.FindSearchCopySource(this, before);
+        var newSourceId = this.CopyRules.FindSearchCopySource(this, after);
         shouldUpdateSearchOnlyWorkers |= oldSourceId != newSourceId;
     }
 

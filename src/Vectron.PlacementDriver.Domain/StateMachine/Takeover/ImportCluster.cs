@@ -174,7 +174,7 @@ public sealed record ImportCluster(
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };
-            shard = WithTrustInCopies(shard, imported, draft.FeatureLevel);
+            shard = WithTrustInCopies(draft, shard, imported);
             draft.Put(shard);
             draft.MarkHostListsChanged(shard, requiresAction: true);
         }
@@ -190,14 +190,8 @@ public sealed record ImportCluster(
         });
     }
 
-    // Stores which copies can be trusted, in the form that the feature level uses.
-    private static Shard WithTrustInCopies(Shard shard, ImportedShard imported, int featureLevel)
+    private static Shard WithTrustInCopies(PlacementDraft draft, Shard shard, ImportedShard imported)
     {
-        if (featureLevel < FeatureLevels.CompleteCopies)
-        {
-            return shard;
-        }
-
         // The other driver starts a shard at epoch 1, and increments the epoch for each membership change.
         var hasOnlyOriginalMembers = imported.Epoch <= 1;
         if (hasOnlyOriginalMembers || imported.Replicas.Length == 1)
@@ -207,31 +201,12 @@ public sealed record ImportCluster(
         }
 
         // A member that was added later might hold no vectors, so only the original members count as complete.
-        var completeIds = FindOriginalMembers(imported);
-        if (featureLevel >= FeatureLevels.CopyReasons)
-        {
-            return shard with { CopyRecords = RecordOthersAsLate(imported, completeIds) };
-        }
-
-        if (featureLevel >= FeatureLevels.ProvenRemovals)
-        {
-            return shard with { CompleteCopies = completeIds, ProvenCopies = completeIds };
-        }
-
-        return shard with { CompleteCopies = completeIds };
+        return draft.CopyRules.WithOriginalMembers(shard, FindOriginalMembers(imported));
     }
 
     // The other driver lists new members last.
     private static ImmutableArray<ulong> FindOriginalMembers(ImportedShard shard) =>
         [.. shard.Replicas.SkipLast(ImportRule.CountPossiblyAddedMembers(shard)).Order()];
-
-    private static ImmutableArray<CopyRecord> RecordOthersAsLate(ImportedShard shard, ImmutableArray<ulong> completeIds)
-    {
-        var lateIds = shard.Replicas.Except(completeIds).Order();
-
-        // With revision 0, no scrub is too old to clear the record.
-        return [.. lateIds.Select(id => new CopyRecord(id, CopyReason.Late, Revision: 0))];
-    }
 
     private void Finish(PlacementDraft draft)
     {

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -44,7 +43,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
 
         if (draft.FeatureLevel < Level4 && Level >= Level4)
         {
-            SearchCopies.HandleUpgrade(draft);
+            Level3Copies.ReviewSearchCopies(draft);
             draft.RaiseFeatureLevel(Level4);
             Level3Copies.ConvertToLevel4(draft);
         }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
 /// Warns about shards whose replicas cannot move, because a new replica might receive a Raft snapshot without vectors.
-/// See <see cref="CopyRule"/>.
+/// See <see cref="CopyRules"/>.
 /// </summary>
 internal sealed class EmptySnapshotChecker : ShardChecker
 {
@@ -27,7 +27,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         }
 
         // Warn about a shard whose replicas cannot move, unless the next election will solve that.
-        var cannotMove = CopyRule.NewReplicaMayBeEmpty(state, shard) || KeepsDeadReplica(state, tally);
+        var cannotMove = state.CopyRules.NewReplicaMayBeEmpty(state, shard) || KeepsDeadReplica(state, tally);
         return cannotMove && !NeedsOnlyAnElection(state, shard);
     }
 
@@ -61,9 +61,9 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         tally.LiveCount < tally.Shard.Replicas.Length && state.GetReplicas(tally.Shard).Any(IsDeadButKept);
 
     private static bool IsDeadButKept(Replica replica) =>
-        replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
+        replica.IsDead && replica.State.CopyRules.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
-    // The leader sends the Raft snapshot, so CopyRule asks whether the leader can send all vectors. If the leader is
+    // The leader sends the Raft snapshot, so CopyRules asks whether the leader can send all vectors. If the leader is
     // gone, the answer may be no only until the next election. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot state, Shard shard)
     {

@@ -55,7 +55,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
             + $"{missingData} on {Wording.FormatWorkers(workerIds)}, in {FormatCollections(shards)}";
 
-        var fullyMarkedShardIds = shardIds.Where(id => CopyRule.AreAllMarked(snapshot, snapshot.Shards[id])).ToArray();
+        var fullyMarkedShardIds = shardIds.Where(id => CopyRules.AreAllMarked(snapshot, snapshot.Shards[id])).ToArray();
         if (fullyMarkedShardIds.Length > 0)
         {
             problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "

@@ -63,7 +63,8 @@ internal static class RepairableShards
             var isDead = health.Allows(Permission.Remove);
             if (isDead && !isRepairable)
             {
-                isRepairable = CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
+                isRepairable =
+                    snapshot.CopyRules.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
             }
         }
 

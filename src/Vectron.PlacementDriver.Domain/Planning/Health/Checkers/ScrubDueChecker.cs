@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -13,21 +13,6 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 internal sealed class ScrubDueChecker : ShardChecker
 {
     public override CheckDefinition Definition => Checks.ScrubDue;
-
-    /// <summary>
-    /// Returns a sentence to append to the advice to scrub if the feature level is too low to record scrubs; otherwise
-    /// an empty string.
-    /// </summary>
-    public static string DescribeLevelLimit(PlacementSnapshot snapshot)
-    {
-        if (snapshot.FeatureLevel >= FeatureLevels.ScrubRecords)
-        {
-            return "";
-        }
-
-        return InvariantText.Of(
-            $". Below feature level {FeatureLevels.ScrubRecords} scrubs are not recorded, so this warning stays");
-    }
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.NeedsScrub && ScrubSchedule.HasSeveralCopies(context.Snapshot, tally.Shard);
@@ -42,6 +27,6 @@ internal sealed class ScrubDueChecker : ShardChecker
         var advice = context.Snapshot.Freeze is null
             ? "run 'vectron-pd scrub --all'"
             : "after the freeze has ended, run 'vectron-pd scrub --all'";
-        return new Violation(Severity.Warning, problem, advice + DescribeLevelLimit(context.Snapshot));
+        return new Violation(Severity.Warning, problem, advice + Level4Wording.DescribeScrubLimit(context.Snapshot));
     }
 }

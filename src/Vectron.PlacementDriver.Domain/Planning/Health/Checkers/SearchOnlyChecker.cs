@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -28,7 +29,7 @@ internal sealed class SearchOnlyChecker : WorkerChecker
 
         var snapshot = context.Snapshot;
         var unroutedIds = WorkerCopies.GetShards(snapshot, worker)
-            .Where(shard => !SearchCopies.CanBeComplete(snapshot, shard, worker))
+            .Where(shard => !snapshot.CopyRules.CanSearchCopyBeComplete(snapshot, shard, worker))
             .Select(shard => shard.Id)
             .ToArray();
         if (unroutedIds.Length > 0)
@@ -50,6 +51,6 @@ internal sealed class SearchOnlyChecker : WorkerChecker
         return new Violation(
             Severity.Warning,
             $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors",
-            "run 'vectron-pd scrub' for a collection that holds vectors" + ScrubDueChecker.DescribeLevelLimit(snapshot));
+            "run 'vectron-pd scrub' for a collection that holds vectors" + Level4Wording.DescribeScrubLimit(snapshot));
     }
 }

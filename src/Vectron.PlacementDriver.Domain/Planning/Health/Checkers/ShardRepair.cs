@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -58,7 +59,7 @@ internal static class ShardRepair
 
     private static WaitReason? FindReasonToKeepDeadReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        if (!CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, workerId, target: null))
+        if (!snapshot.CopyRules.MayReplace(snapshot, shard, MoveKind.Repair, workerId, target: null))
         {
             // The worker's disk may hold vectors that a new replica would not get, and a removed member cannot rejoin.
             return WaitReason.CopyKept;

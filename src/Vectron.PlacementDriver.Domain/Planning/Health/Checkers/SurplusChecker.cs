@@ -105,7 +105,7 @@ internal sealed class SurplusChecker : ShardChecker
     private static string AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)
     {
         var collection = QuotedText.Of(shard.Collection);
-        var remedy = CopyRule.AreAllMarked(snapshot, shard)
+        var remedy = CopyRules.AreAllMarked(snapshot, shard)
             ? $"load a new collection in place of collection {collection}"
             : $"repair and confirm the workers that should keep collection {collection}";
         return $"{remedy}, or repeat 'vectron-pd placement set' with --accept-loss";

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -24,7 +25,7 @@ internal sealed class UnprovenCopyChecker : ShardChecker
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
     {
-        var finding = UsesLegacyWording(snapshot) ? "unproven copy" : "doubt";
+        var finding = snapshot.CopyRules.RecordsReasons ? "doubt" : Level4Wording.Doubt;
         var workerIds = FindWorkersInDoubt(snapshot, tally.Shard).Order().ToArray();
         return $"{finding} on {Wording.FormatWorkers(workerIds)}";
     }
@@ -35,14 +36,9 @@ internal sealed class UnprovenCopyChecker : ShardChecker
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersInDoubt(context.Snapshot, shard)));
         var workers = Wording.FormatWorkers(workerIds);
         var collection = QuotedText.Of(shards[0].Collection);
-        if (UsesLegacyWording(context.Snapshot))
+        if (!context.Snapshot.CopyRules.RecordsReasons)
         {
-            return new Violation(
-                Severity.Warning,
-                $"{Wording.FormatShards(shardIds, "has a copy that is", "have copies that are")} "
-                    + $"not proven to hold all vectors, on {workers}",
-                $"check collection {collection} with 'vectron-pd scrub', "
-                    + "then run 'vectron-pd worker confirm ID' for each of these workers");
+            return Level4Wording.SummarizeDoubts(shardIds, workers, collection);
         }
 
         var advice = $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt";
@@ -52,10 +48,6 @@ internal sealed class UnprovenCopyChecker : ShardChecker
                 + "heartbeats showed a lag in which vectors may have been missed",
             ScrubAdvice.Adapt(context.Snapshot, shardIds, advice));
     }
-
-    // Earlier feature levels call a copy in doubt "unproven".
-    private static bool UsesLegacyWording(PlacementSnapshot snapshot) =>
-        snapshot.FeatureLevel < FeatureLevels.CopyReasons;
 
     private static IEnumerable<ulong> FindWorkersInDoubt(PlacementSnapshot snapshot, Shard shard) =>
         snapshot.GetReplicas(shard)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -15,7 +16,7 @@ internal sealed class UnprovenTargetChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.Move is { Phase: MovePhase.RemovalDue, HasTarget: true } move
-        && CopyRule.AwaitsScrub(context.Snapshot.GetReplica(tally.Shard, move.TargetId));
+        && CopyRules.AwaitsScrub(context.Snapshot.GetReplica(tally.Shard, move.TargetId));
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         InvariantText.Of($"new replica on worker {tally.Shard.Move!.TargetId} needs a scrub");

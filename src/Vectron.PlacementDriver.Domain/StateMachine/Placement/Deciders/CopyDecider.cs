@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
@@ -22,7 +23,7 @@ internal sealed class CopyDecider : IDecider
         }
 
         var state = request.Context.State;
-        var mayReplace = CopyRule.MayReplace(state, request.Shard!, kind, request.SourceId, request.Worker);
+        var mayReplace = state.CopyRules.MayReplace(state, request.Shard!, kind, request.SourceId, request.Worker);
         return mayReplace ? Verdict.Yes : Verdict.No;
     }
 
@@ -31,5 +32,5 @@ internal sealed class CopyDecider : IDecider
         Evaluate(request) == Verdict.Yes
             // The placement is allowed, because it puts no complete copy at risk.
             ? MessageCode.DeciderCopy.With(request.Worker.Id, request.Shard!.Id)
-            : CopyRule.ExplainWhyKept(request.Context.State, request.Shard!, request.SourceId);
+            : request.Context.State.CopyRules.ExplainWhyKept(request.Context.State, request.Shard!, request.SourceId);
 }

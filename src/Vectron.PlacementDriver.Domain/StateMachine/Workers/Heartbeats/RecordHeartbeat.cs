@@ -144,8 +144,8 @@ public sealed record RecordHeartbeat(
         var views = LeaderViews.Of(this);
         IgnoredSnapshots.ApplyHeartbeat(draft, before, views);
         LagTracking.ApplyHeartbeat(draft, before, this);
-        CopyEvidence.ApplyHeartbeat(draft, before, this);
-        SearchCopies.ApplyHeartbeat(draft, after);
+        draft.CopyRules.ApplyHeartbeat(draft, before, this);
+        draft.CopyRules.ApplyHeartbeatToSearchCopies(draft, after);
         RecordLeaderViews(draft, after, views);
         RemovedReplicas.ApplyHeartbeat(draft, this);
         ShardBootstrap.ApplyHeartbeat(draft, after, this);
@@ -165,7 +165,6 @@ public sealed record RecordHeartbeat(
         PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
     {
         var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
-        var tracksIndexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies;
         var indexes = ReplicaIndexes.Merge(before, Progress, out var unreportedIndexes);
         var staysInMaintenance = draft.ClockUnixMs < before.MaintenanceUntilUnixMs;
 
@@ -183,7 +182,7 @@ public sealed record RecordHeartbeat(
             Load = Load.Clamp(),
             DiskWasFull = wasDiskFull ? true : null,
             ShardLoads = ReplicaLoads.Update(before, ShardLoads),
-            Indexes = tracksIndexes ? indexes : null,
+            Indexes = draft.CopyRules.GetIndexesToStore(indexes),
             UnreportedIndexes = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? unreportedIndexes : null,
             StrangeShardId = StrangeShards.FindLowestId(draft, before, RunningShards),
             ShowsLaterState = showsLaterState ? true : null,

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -107,7 +106,7 @@ public sealed record RegisterWorker(
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
         // Every registration counts as a restart: the worker's old process has ended, and a new one has started.
-        var updated = CreateUpdatedWorker(draft, before);
+        var updated = draft.CopyRules.WithIndexesAfterRestart(draft, before, CreateUpdatedWorker(draft, before));
         HandleEndOfOldProcess(draft, before, updated);
         var stored = StoreWithHistory(draft, before, updated);
         HandleStartOfNewProcess(draft, stored);
@@ -127,7 +126,6 @@ public sealed record RegisterWorker(
         var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
         var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
         var hasDataIncarnation = DataIncarnation.Length > 0;
-        var setsIndexesAside = draft.FeatureLevel < FeatureLevels.CopyReasons;
         return before with
         {
             GrpcAddress = GrpcAddress,
@@ -144,11 +142,6 @@ public sealed record RegisterWorker(
             WasScrubbed = null,
             ReturnedWithoutData = MissingData.UpdateOnRegistration(draft, before, this),
             ShardLoads = [],
-
-            // A restarted worker reports no applied log index until the next write, so its last indexes are kept.
-            // They stay in Indexes, except at the older feature levels, which set them aside in EarlierIndexes.
-            EarlierIndexes = setsIndexesAside ? Level4RestartCheck.GetIndexesBeforeRestart(draft, before) : null,
-            Indexes = setsIndexesAside ? null : before.Indexes,
             UnreportedIndexes = null,
 
             // A retired worker that returns with its old disk gets its id back.
@@ -165,13 +158,13 @@ public sealed record RegisterWorker(
         if (hasGainedFullSnapshots && !before.Shards.IsEmpty)
         {
             // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
-            CopyEvidence.HandleGainOfFullSnapshots(draft, before);
+            draft.CopyRules.HandleGainOfFullSnapshots(draft, before);
         }
 
         IgnoredSnapshots.HandleRestart(draft, before);
 
         // A restart may leave search-only copies incomplete.
-        SearchCopies.HandleRestart(draft, before);
+        draft.CopyRules.ApplyRestartToSearchCopies(draft, before);
     }
 
     // Returns the worker as it was stored.
@@ -187,7 +180,7 @@ public sealed record RegisterWorker(
     // Distrusts the worker's copies that are far behind, and discards what its old process reported about moves.
     private static void HandleStartOfNewProcess(PlacementDraft draft, Worker worker)
     {
-        CopyEvidence.HandleRestart(draft, worker);
+        draft.CopyRules.HandleRestart(draft, worker);
         MoveEvidence.ClearEvidence(draft, worker);
     }
 

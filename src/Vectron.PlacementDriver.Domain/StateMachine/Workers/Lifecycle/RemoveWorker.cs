@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
@@ -68,7 +69,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
                 continue;
             }
 
-            if (shard.Replicas.Contains(worker.Id) && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id))
+            if (shard.Replicas.Contains(worker.Id) && draft.CopyRules.IsKeptWhileSilent(draft, shard, worker.Id))
             {
                 return true;
             }

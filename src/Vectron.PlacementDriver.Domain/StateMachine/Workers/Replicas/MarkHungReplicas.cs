@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -45,10 +45,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
             }
 
             StoreHungShards(draft, worker, hung);
-            if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-            {
-                Level4Distrust.DistrustHung(draft, worker, hung);
-            }
+            draft.CopyRules.HandleHungReplicas(draft, worker, hung);
         }
 
         return CommandOutcome.Accepted();

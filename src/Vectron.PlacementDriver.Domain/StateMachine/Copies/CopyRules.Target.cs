@@ -1,29 +1,32 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 
-namespace Vectron.PlacementDriver.Domain.Placement;
+namespace Vectron.PlacementDriver.Domain.Copies;
 
-// Tells an overdue move whether its new replica may still be proven, or has failed.
-internal static partial class CopyRule
+// Tells a move whether its new replica will get all vectors, may still be proven, or has failed.
+internal partial class CopyRules
 {
-    // How often a move's phase may time out while it waits for its new replica to be proven. The proof may never come:
-    // vector counts can be compared only in a pause between writes, which a busy shard may never have.
-    private const int MaxProofTimeouts = 2;
+    /// <summary>
+    /// How often a move's phase may time out while it waits for its new replica to be proven. The proof may never come:
+    /// vector counts can be compared only in a pause between writes, which a busy shard may never have.
+    /// </summary>
+    protected const int MaxProofTimeouts = 2;
+
+    /// <summary>
+    /// Whether a target that is added now is certain to receive all vectors (<see cref="ShardMove.SentVectors"/>). It
+    /// must support full snapshots already. A later upgrade is not enough: an empty snapshot could arrive first.
+    /// </summary>
+    public virtual bool? WillGetAllVectors(IPlacementState state, Shard shard, ulong targetId) =>
+        CopyProof.CanSendAllVectors(state, shard, shard.LeaderId)
+        && state.FindWorker(targetId) is { HasFullSnapshots: true };
 
     /// <summary>
     /// Whether a move's new replica is already proven, or may still be proven. An overdue move then keeps waiting,
     /// because a rollback would remove the replica from its group for good.
     /// </summary>
-    public static bool IsOrMayBecomeProven(in Replica target)
+    public virtual bool IsOrMayBecomeProven(in Replica target)
     {
-        if (IsAtMostLevel4(target.State))
-        {
-            return Level4CopyRule.IsOrMayBecomeProven(target, MaxProofTimeouts);
-        }
-
         if (target.IsDiskLost)
         {
             return false;
@@ -62,14 +65,11 @@ internal static partial class CopyRule
     /// <summary>
     /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.
     /// </summary>
-    public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (!CopyProof.IsRequired(state) || move.Phase != MovePhase.RemovalDue)
-        {
-            return false;
-        }
+    public bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
+        IsProofRequired(state)
+        && move.Phase == MovePhase.RemovalDue
+        && LacksProof(state.GetReplica(shard, move.TargetId));
 
-        var target = state.GetReplica(shard, move.TargetId);
-        return IsAtMostLevel4(state) ? Level4CopyRule.IsUnproven(target) : target.Reason != CopyReason.None;
-    }
+    /// <summary>Whether the state records no proof for a move's new replica.</summary>
+    protected virtual bool LacksProof(in Replica target) => target.Reason != CopyReason.None;
 }

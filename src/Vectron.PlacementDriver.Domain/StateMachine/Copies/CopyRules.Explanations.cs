@@ -1,17 +1,15 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 
-namespace Vectron.PlacementDriver.Domain.Placement;
+namespace Vectron.PlacementDriver.Domain.Copies;
 
 // Explains why a replica is kept.
-internal static partial class CopyRule
+internal partial class CopyRules
 {
     /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
-    public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId)
+    public virtual CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId)
     {
         var replica = state.GetReplica(shard, workerId);
         var obstacle = FindMarkObstacle(state, shard, workerId) ?? SurplusRule.FindObstacle(replica);
@@ -20,7 +18,7 @@ internal static partial class CopyRule
             return obstacle;
         }
 
-        if (!IsAtMostLevel3(state) && HasSurplus(shard))
+        if (HasSurplus(shard))
         {
             var provenCount = RemovalTable.CountProvenOthers(replica);
             return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
@@ -30,14 +28,14 @@ internal static partial class CopyRule
     }
 
     /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
-    public static CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
+    public virtual CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
     {
         if (!IsKeptForMark(state, shard, workerId))
         {
             return null;
         }
 
-        return !IsAtMostLevel4(state) && AreAllMarked(state, shard)
+        return AreAllMarked(state, shard)
             ? MessageCode.AllReplicasMarked.With(shard.Id)
             : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
     }
@@ -52,23 +50,19 @@ internal static partial class CopyRule
         return hasMarkedReplica && !HasUnmarkedReplicaWithDisk(state, shard);
     }
 
+    /// <summary>Whether a scrub's marks prevent a replica's removal.</summary>
+    protected virtual bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
+    {
+        // The table checks the marks before it looks at the replacement, so any rating gives the same answer.
+        var replica = state.GetReplica(shard, workerId);
+        return RemovalTable.Decide(replica, Replacement.None) == RemovalVerdict.KeptForMark;
+    }
+
     private static bool HasSurplus(Shard shard)
     {
         // During a move, the shard may have both the source and the target. That extra replica is not surplus.
         var isMovingToTarget = shard.Move is { HasTarget: true };
         return shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
-    }
-
-    private static bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
-    {
-        if (IsAtMostLevel3(state))
-        {
-            return !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId);
-        }
-
-        // The table checks the marks before it looks at the replacement, so any rating gives the same answer.
-        var replica = state.GetReplica(shard, workerId);
-        return RemovalTable.Decide(replica, Replacement.None) == RemovalVerdict.KeptForMark;
     }
 
     private static bool HasUnmarkedReplicaWithDisk(IPlacementState state, Shard shard) =>

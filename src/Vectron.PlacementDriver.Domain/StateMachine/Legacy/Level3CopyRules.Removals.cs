@@ -7,24 +7,22 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
-/// <summary>
-/// Decides which replicas may be removed below feature level 4. These rules assume that a new replica gets all vectors
-/// if the shard's log seems too short to have been compacted. That assumption can lose data. The rules exist only so
-/// that log entries of these levels have the same effect on every node. Never change them.
-/// </summary>
-/// <remarks>
-/// The rules ask whether the shard can do without the source's copy. If it cannot, <see cref="Level3Replacement"/> says
-/// whether the new replica may be empty. With <c>trust_replicas</c>, or at a level that predates proofs,
-/// <see cref="CopyProof.IsRequired"/> is false, and only a scrub's marks can keep a replica.
-/// <para>
-/// A copy that is <em>recorded as complete</em> is in the shard's list of complete copies. <c>IsComplete</c> asks for
-/// more: it also rules out a mark, a lost disk and a recent restart.
-/// </para>
-/// </remarks>
-internal static class Level3CopyRule
+// Decides which replicas may be removed. These rules assume that a new replica gets all vectors if the shard's log
+// seems too short to have been compacted. That assumption can lose data. The rules exist only so that log entries of
+// these levels have the same effect on every node.
+//
+// The rules ask whether the shard can do without the source's copy. If it cannot, Level3Replacement says whether the
+// new replica may be empty. If no proof is required, only a scrub's marks can keep a replica.
+//
+// A copy that is "recorded as complete" is in the shard's list of complete copies. IsComplete asks for more: it also
+// rules out a mark, a lost disk and a recent restart.
+internal partial class Level3CopyRules
 {
+    public override bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
+        Level3Replacement.MayBeEmptyIfAddedNow(state, shard, target);
+
     /// <summary>Before a move starts: whether it may replace or remove the replica on its source.</summary>
-    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    public override bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
     {
         var removesReplica = sourceId != 0;
         if (!removesReplica)
@@ -59,7 +57,7 @@ internal static class Level3CopyRule
     /// <summary>
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
     /// </summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    public override bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
     {
         if (!DoMarksAllowRemoval(state, shard, workerId))
         {
@@ -71,7 +69,7 @@ internal static class Level3CopyRule
     }
 
     /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
-    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
+    public override CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
         if (move.IsRollBack)
         {
@@ -97,8 +95,13 @@ internal static class Level3CopyRule
         return FindRiskOfEmptyReplacement(state, shard, move);
     }
 
-    /// <summary>Whether the marks on a shard's replicas, if there are any, allow one replica to be removed.</summary>
-    public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId)
+    public override CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
+        FindMarkObstacle(state, shard, workerId) ?? MessageCode.CopyUnproven.With(shard.Id);
+
+    protected override bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId) =>
+        !DoMarksAllowRemoval(state, shard, workerId);
+
+    private static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId)
     {
         var hasMarkedReplica = shard.FindMarkedReplica() != 0;
         if (!hasMarkedReplica)
