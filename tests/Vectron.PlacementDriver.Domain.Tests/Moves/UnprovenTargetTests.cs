@@ -125,7 +125,19 @@ public sealed class UnprovenTargetTests
         var fixture = StartWithDeadSource();
         fixture.Cluster.SetReasons(1, Doubt, 2, 3, 4);
 
-        GetAdvice(fixture).Should().Contain("first bring worker 1 back. Only if a disk is gone");
+        GetAdvice(fixture).Should().Contain("first bring worker 1 back. Only if a disk is gone")
+            .And.EndWith("'vectron-pd worker disk-lost 1' instead");
+    }
+
+    [Fact]
+    public void Doctor_WhenAScrubNeedsADeadWorkerWithoutFullSnapshots_WarnsOfGivingUpItsDisk()
+    {
+        var fixture = new SingleShardFixture();
+        fixture.Cluster.SetReasons(1, Doubt, 2);
+        fixture.Cluster.MarkDown(1);
+
+        fixture.State.GetFinding("copies-unproven")!.Advice.Should()
+            .Contain("disk-lost 1' instead. But without full_snapshots, new replicas start empty");
     }
 
     [Fact]

@@ -12,18 +12,21 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal static class ScrubAdvice
 {
     /// <summary>Returns advice that works for the given shards.</summary>
-    /// <param name="state">The state.</param>
+    /// <param name="context">The state, and the obstacles to its repairs.</param>
     /// <param name="shardIds">The shards whose copies need a proof.</param>
     /// <param name="advice">The advice for shards that have vectors, and whose replicas can all be read.</param>
-    public static string Adapt(PlacementSnapshot state, IReadOnlyList<ulong> shardIds, string advice)
+    public static string Adapt(HealthContext context, IReadOnlyList<ulong> shardIds, string advice)
     {
+        var state = context.Snapshot;
         Shard[] shards = [.. shardIds.Select(id => state.Shards[id])];
         var adapted = AdviseIfEmpty(state, shards, advice);
         if (FindWorkerIds(state, shards, IsNeededButAway) is [_, ..] awayIds)
         {
+            var ifDiskIsGone = context.Advice.AppendObstacle(
+                awayIds.SelectMany(id => state.Workers[id].Shards),
+                $"Only if a disk is gone, run 'vectron-pd worker disk-lost {FormatId(awayIds)}' instead");
             return $"{adapted}. That works only when all replicas answer, so first bring "
-                + $"{Wording.FormatWorkers(awayIds)} back. Only if a disk is gone, "
-                + $"run 'vectron-pd worker disk-lost {FormatId(awayIds)}' instead";
+                + $"{Wording.FormatWorkers(awayIds)} back. {ifDiskIsGone}";
         }
 
         return FindWorkerIds(state, shards, replica => WorkerCopies.IsDispensableSource(replica)) is [_, ..] deadIds

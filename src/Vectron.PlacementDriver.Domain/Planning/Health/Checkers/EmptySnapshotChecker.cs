@@ -38,20 +38,21 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
             + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
-        GetAdvice(context.Snapshot, shardIds))
+        GetAdvice(context, shardIds))
     {
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",
     };
 
-    private static string GetAdvice(PlacementSnapshot state, IReadOnlyList<ulong> shardIds)
+    private static string GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
+        var state = context.Snapshot;
         if (!shardIds.All(id => CopyProof.HaveAllFullSnapshots(state, state.Shards[id])))
         {
             return "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'";
         }
 
         return ScrubAdvice.Adapt(
-            state,
+            context,
             shardIds,
             "run 'vectron-pd scrub --all', because only a leader whose copy is proven can fill a new replica");
     }

@@ -46,7 +46,7 @@ internal sealed class UnprovenCopyChecker : ShardChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "
                 + "heartbeats showed a lag in which vectors may have been missed",
-            ScrubAdvice.Adapt(context.Snapshot, shardIds, advice));
+            ScrubAdvice.Adapt(context, shardIds, advice));
     }
 
     private static IEnumerable<ulong> FindWorkersInDoubt(PlacementSnapshot snapshot, Shard shard) =>

@@ -26,7 +26,7 @@ internal sealed class UnprovenTargetChecker : ShardChecker
         var collections = shardIds.Select(id => context.Snapshot.Shards[id].Collection).Distinct().ToArray();
         var scope = collections.Length == 1 ? collections[0] : "--all";
         var scrub = $"run 'vectron-pd scrub {scope}'; after a clean scrub, the old replica is removed";
-        var advice = ScrubAdvice.Adapt(context.Snapshot, shardIds, scrub);
+        var advice = ScrubAdvice.Adapt(context, shardIds, scrub);
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "keeps its old replica", "keep their old replicas")}, "

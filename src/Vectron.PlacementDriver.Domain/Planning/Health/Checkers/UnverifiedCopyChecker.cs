@@ -44,7 +44,7 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
 
         var advice = $"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', "
             + InvariantText.Of($"then run 'vectron-pd worker confirm {firstWorkerId}'");
-        return new Violation(Severity.Warning, problem, ScrubAdvice.Adapt(snapshot, shardIds, advice));
+        return new Violation(Severity.Warning, problem, ScrubAdvice.Adapt(context, shardIds, advice));
     }
 
     private static ulong[] FindWorkersWithUnverifiedCopy(PlacementSnapshot snapshot, Shard shard) =>
