@@ -37,18 +37,6 @@ public sealed class ReplicaFieldTests
                     is "HasDiskAndIsRecordedAsComplete" or "IsRecordedAsComplete" or "IsRecordedAsProven"))
             .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
 
-    [Fact]
-    public void LevelsOfEarlierCopyRules_AreComparedOnlyInLegacy() =>
-        SourceFile.ProductFiles
-            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
-            .Where(file => file.Nodes.OfType<BinaryExpressionSyntax>().Any(ComparesWithEarlierCopyRules))
-            .Select(file => file.Path)
-            .Should().NotBeEmpty().And.OnlyContain(path => path.Contains("/Legacy/", StringComparison.Ordinal));
-
-    private static bool ComparesWithEarlierCopyRules(BinaryExpressionSyntax comparison) =>
-        comparison.Right.ToString() is "FeatureLevels.CompleteCopies" or "FeatureLevels.MarkedCopies"
-            or "FeatureLevels.SearchCopies" or "FeatureLevels.ScrubRecords" or "FeatureLevels.CopyReasons";
-
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch
     {
         MemberAccessExpressionSyntax access => access.Name == name && !OtherOwners.Contains(access.Expression.ToString()),

@@ -198,7 +198,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
     private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
     {
-        var unmarked = draft.CopyRules.WithoutReason(shard, worker.Id);
+        var unmarked = shard.WithoutReason(worker.Id);
         return worker.IsSearchOnly
             ? SearchCopies.WithCopyCountedComplete(draft, unmarked, worker)
             : unmarked.WithProof(draft, worker.Id);

@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Why a copy may not hold all vectors, weakest first. A stronger reason replaces a weaker one. Every reason above
-/// <see cref="Doubt"/> is <em>evidence</em>: it keeps the copy out of the routes until an operator confirms the copy.
+/// <see cref="Doubt"/> is <em>evidence</em>: it keeps the copy out of the routes until it is proven or confirmed.
 /// </summary>
 public enum CopyReason
 {
@@ -15,7 +15,7 @@ public enum CopyReason
     /// </summary>
     Doubt,
 
-    /// <summary>The replica was added after the first write, or first ran after the log was compacted.</summary>
+    /// <summary>The replica was added later, or first ran after the log was compacted.</summary>
     Late,
 
     /// <summary>

@@ -15,7 +15,7 @@ internal partial class CopyRules
     public virtual Worker WithIndexesAfterRestart(PlacementDraft draft, Worker before, Worker registered) =>
         registered with { Indexes = before.Indexes, EarlierIndexes = null };
 
-    /// <summary>The applied indexes that a worker's record keeps after a heartbeat.</summary>
+    /// <summary>Which of a heartbeat's applied indexes the worker's record keeps: all of them.</summary>
     public virtual ImmutableArray<ReplicaIndex>? GetIndexesToStore(ImmutableArray<ReplicaIndex>? indexes) => indexes;
 
     /// <inheritdoc cref="CopyEvidence.HandleRestart"/>

@@ -31,30 +31,10 @@ internal partial class CopyRules
 
     /// <summary>
     /// Records a replica as proven, and so no longer as a newcomer. A member's copy is proven by having no record
-    /// against it. For a marked replica, call <see cref="WithoutReason"/> first.
+    /// against it. For a marked replica, call <see cref="CopyTrust.WithoutReason"/> first.
     /// </summary>
     public virtual Shard WithProof(IPlacementState state, Shard shard, ulong workerId) =>
         shard.WithReasonRecord(workerId, record: null).WithoutNewcomer(workerId);
-
-    /// <summary>Clears a copy's reason, even if it is a mark, and the vector that the copy lacked.</summary>
-    public virtual Shard WithoutReason(Shard shard, ulong workerId) =>
-        shard.WithReasonRecord(workerId, record: null).WithMissingVector(workerId, vectorId: null);
-
-    /// <summary>Clears every record of a replica that is being removed.</summary>
-    public virtual Shard WithoutCopy(Shard shard, ulong workerId)
-    {
-        var cleared = WithoutReason(shard, workerId)
-            .WithPoorIndex(workerId, isPoor: false)
-            .WithoutNewcomer(workerId)
-            .WithoutMemberLackingWrites(workerId);
-
-        // Replicas still includes the leaving replica.
-        var remainingCount = shard.Replicas.Length - 1;
-        var stillHasSurplus = remainingCount > shard.ReplicationFactor;
-
-        // Shard.Surplus says which scrub a trim needs. It is cleared once no replica is left to trim.
-        return stillHasSurplus ? cleared : cleared with { Surplus = null };
-    }
 
     /// <summary>
     /// Records new conditions for removing surplus replicas: earlier scrubs no longer count, and

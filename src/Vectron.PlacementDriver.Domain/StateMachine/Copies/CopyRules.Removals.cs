@@ -88,7 +88,7 @@ internal partial class CopyRules
     /// Returns a move that now removes a dead replica instead of its source. That replica's copy may be complete, so
     /// the move needs the checks before a removal, which a rollback skips.
     /// </summary>
-    public virtual ShardMove WithRemovalChecks(ShardMove repair) => repair with { IsRollBack = false };
+    public virtual ShardMove WithoutRollBack(ShardMove repair) => repair with { IsRollBack = false };
 
     /// <inheritdoc cref="SurplusRule.RequiresComparison"/>
     public virtual bool RequiresComparison(IPlacementState state, Shard shard) =>

@@ -17,6 +17,7 @@ internal partial class CopyRules
     /// Whether a target that is added now is certain to receive all vectors (<see cref="ShardMove.SentVectors"/>). It
     /// must support full snapshots already. A later upgrade is not enough: an empty snapshot could arrive first.
     /// </summary>
+    /// <returns>The value to store. Only the rules of old clusters return null.</returns>
     public virtual bool? WillGetAllVectors(IPlacementState state, Shard shard, ulong targetId) =>
         CopyProof.CanSendAllVectors(state, shard, shard.LeaderId)
         && state.FindWorker(targetId) is { HasFullSnapshots: true };

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <remarks>
 /// This file says how far a copy is trusted. The other parts record trust, handle events, and decide on removals.
-/// Where a member only calls another class, call the member and not that class, or old log entries change their effect.
+/// A method that a member only forwards to must have no other caller, or old log entries would change their effect.
 /// </remarks>
 internal partial class CopyRules
 {
@@ -19,11 +19,12 @@ internal partial class CopyRules
     {
     }
 
-    /// <summary>The rules of every cluster that is not old.</summary>
+    /// <summary>Today's rules.</summary>
     public static CopyRules Current { get; } = new();
 
     /// <summary>
-    /// Whether the state records why each copy is distrusted, and what scrubs found. Only <c>Planning/</c> asks this.
+    /// Whether the state records why each copy is distrusted, and what scrubs found. Old states do not, so
+    /// <c>Planning/</c> words their findings differently, and leaves out what needs those records.
     /// </summary>
     public virtual bool RecordsReasons => true;
 
@@ -47,7 +48,7 @@ internal partial class CopyRules
     public virtual bool IsComplete(in Replica replica) => !replica.HasEvidence;
 
     /// <summary>Whether a copy that has its disk is complete, regardless of <c>trust_replicas</c>.</summary>
-    public virtual bool IsCompleteWithoutTrust(in Replica replica) =>
+    public virtual bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
         replica.Reason is CopyReason.None or CopyReason.Doubt;
 
     /// <inheritdoc cref="Replica.VectorCount"/>

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -6,6 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <remarks>
 /// A move proves its target if a trusted copy has sent it all vectors (<c>Move.SentVectors</c>). So when a copy that
 /// may have been the sender loses trust, the move loses that proof.
+/// The calls with "Legacy" in their names clear lists that today's shards do not have.
 /// </remarks>
 internal static class CopyTrust
 {
@@ -66,4 +68,29 @@ internal static class CopyTrust
     /// <inheritdoc cref="CopyRules.WithProof"/>
     public static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) =>
         state.CopyRules.WithProof(state, shard, workerId);
+
+    /// <summary>
+    /// Returns the shard without a copy's reason, even if it is a mark, and without the vector that the copy lacked.
+    /// </summary>
+    public static Shard WithoutReason(this Shard shard, ulong workerId) =>
+        shard.WithReasonRecord(workerId, record: null)
+            .WithLegacyMark(workerId, isMarked: false)
+            .WithMissingVector(workerId, vectorId: null);
+
+    /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
+    public static Shard WithoutCopy(this Shard shard, ulong workerId)
+    {
+        var cleared = shard.WithoutReason(workerId)
+            .WithoutLegacyEntries(workerId)
+            .WithPoorIndex(workerId, isPoor: false)
+            .WithoutNewcomer(workerId)
+            .WithoutMemberLackingWrites(workerId);
+
+        // Replicas still includes the leaving replica.
+        var remainingCount = shard.Replicas.Length - 1;
+        var stillHasSurplus = remainingCount > shard.ReplicationFactor;
+
+        // Shard.Surplus says which scrub a trim needs. It is cleared once no replica is left to trim.
+        return stillHasSurplus ? cleared : cleared with { Surplus = null };
+    }
 }

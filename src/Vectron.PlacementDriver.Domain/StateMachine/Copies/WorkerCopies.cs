@@ -65,7 +65,7 @@ public static class WorkerCopies
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {
         var replica = state.GetReplica(shard, worker);
-        return !replica.IsDiskLost && state.CopyRules.IsCompleteWithoutTrust(replica);
+        return !replica.IsDiskLost && state.CopyRules.IsCompleteIgnoringTrustSetting(replica);
     }
 
     /// <inheritdoc cref="ScrubProof.CanProveTargetWithout"/>

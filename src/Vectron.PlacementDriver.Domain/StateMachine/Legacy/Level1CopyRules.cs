@@ -22,7 +22,7 @@ internal sealed class Level1CopyRules : Level3CopyRules
 
     public override bool? WillGetAllVectors(IPlacementState state, Shard shard, ulong targetId) => null;
 
-    public override ShardMove WithRemovalChecks(ShardMove repair) => repair;
+    public override ShardMove WithoutRollBack(ShardMove repair) => repair;
 
     public override ulong FindSearchCopySource(IPlacementState state, Shard shard) => shard.LeaderId;
 }

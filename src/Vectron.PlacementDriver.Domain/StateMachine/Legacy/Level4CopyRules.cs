@@ -27,7 +27,7 @@ internal partial class Level4CopyRules : CopyRules
     }
 
     // These levels allow no doubt here.
-    public override bool IsCompleteWithoutTrust(in Replica replica) =>
+    public override bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
         !replica.HasJustRestarted && replica.Reason == CopyReason.None;
 
     public override bool NeedsFreshReports(in Replica replica)
@@ -53,14 +53,9 @@ internal partial class Level4CopyRules : CopyRules
     public override Shard WithProof(IPlacementState state, Shard shard, ulong workerId) =>
         shard.WithLegacyProof(state, workerId);
 
-    public override Shard WithoutReason(Shard shard, ulong workerId) =>
-        base.WithoutReason(shard, workerId).WithLegacyMark(workerId, isMarked: false);
-
-    public override Shard WithoutCopy(Shard shard, ulong workerId) =>
-        base.WithoutCopy(shard, workerId).WithoutLegacyEntries(workerId);
-
     // A surplus replica leaves without a scrub.
-    public override Shard WithSurplusConditions(PlacementDraft draft, Shard shard, bool acceptsLoss) => shard;
+    public override Shard WithSurplusConditions(PlacementDraft draft, Shard shard, bool acceptsLoss) =>
+        shard.Surplus is null ? shard : shard with { Surplus = null };
 
     // The indexes are set aside until Level4RestartCheck has compared them.
     public override Worker WithIndexesAfterRestart(PlacementDraft draft, Worker before, Worker registered) =>

@@ -87,7 +87,7 @@ internal static class MoveSteps
 
         // The source keeps its view until ReleaseSource. If B leaves [A, B, C], the views are those of [A, C, B].
         var updated = ShardLeadership.MoveViewToEnd(shard, sourceId);
-        updated = draft.CopyRules.WithoutCopy(updated, sourceId);
+        updated = updated.WithoutCopy(sourceId);
         ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
@@ -233,7 +233,7 @@ internal static class MoveSteps
             SourceId = deadWorkerId,
             Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(move.Reason, cause)),
         };
-        EnterPhase(draft, shard with { Move = draft.CopyRules.WithRemovalChecks(repair) }, MovePhase.RemovalDue);
+        EnterPhase(draft, shard with { Move = draft.CopyRules.WithoutRollBack(repair) }, MovePhase.RemovalDue);
     }
 
     /// <summary>Enters another phase.</summary>

@@ -1,0 +1,43 @@
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Vectron.PlacementDriver.Architecture.Tests;
+
+/// <summary>The rules for copies are chosen in one place, <c>state.CopyRules</c>.</summary>
+public sealed class CopyRulesTests
+{
+    private const string DomainFolder = "src/Vectron.PlacementDriver.Domain/";
+
+    private static readonly string[] LevelsOfOldRules =
+    [
+        "FeatureLevels.CompleteCopies", "FeatureLevels.MarkedCopies", "FeatureLevels.SearchCopies",
+        "FeatureLevels.ScrubRecords", "FeatureLevels.ContinuousScrubs", "FeatureLevels.CopyReasons",
+    ];
+
+    [Fact]
+    public void LevelsOfOldRules_AreComparedOnlyInLegacy() =>
+        FindDomainFiles(access => access.Parent is BinaryExpressionSyntax or RelationalPatternSyntax
+                && LevelsOfOldRules.Contains(access.ToString()))
+            .Where(path => !path.Contains("/Legacy/", StringComparison.Ordinal))
+            .Select(Path.GetFileName)
+            .Should().BeEquivalentTo(["CodedMessage.cs"], "it only says which level added which messages");
+
+    [Theory]
+    [InlineData("CopyEvidence.HandleRestart")]
+    [InlineData("CopyEvidence.HandleGainOfFullSnapshots")]
+    [InlineData("CopyEvidence.ApplyHeartbeat")]
+    [InlineData("CopyProof.ProveIfPossible")]
+    [InlineData("SearchCopies.CanBeComplete")]
+    [InlineData("SearchCopies.FindCopySource")]
+    [InlineData("SearchCopies.ApplyHeartbeat")]
+    [InlineData("SearchCopies.HandleRestart")]
+    [InlineData("SurplusRule.RequiresComparison")]
+    public void RuleThatOldClustersLack_IsCalledOnlyByCopyRules(string method) =>
+        FindDomainFiles(access => access.ToString() == method)
+            .Should().ContainSingle().Which.Should().Contain("/Copies/CopyRules.");
+
+    private static IEnumerable<string> FindDomainFiles(Func<MemberAccessExpressionSyntax, bool> matches) =>
+        SourceFile.ProductFiles
+            .Where(file => file.Path.StartsWith(DomainFolder, StringComparison.Ordinal))
+            .Where(file => file.Nodes.OfType<MemberAccessExpressionSyntax>().Any(matches))
+            .Select(file => file.Path);
+}
