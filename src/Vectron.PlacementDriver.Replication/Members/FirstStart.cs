@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
@@ -48,7 +49,7 @@ internal sealed class FirstStart(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var startTimestamp = time.GetTimestamp();
-        long? lastLogTimestamp = null;
+        var throttle = new LogThrottle(options.Timings.WaitingLogInterval, time);
         while (!HasMemberList)
         {
             var queries = options.InitialMembers.Select(member => QueryMemberAsync(member, cancellationToken));
@@ -62,9 +63,8 @@ internal sealed class FirstStart(
 
             var awaitedMembers = string.Join("; ", problems) + local.ListenerHint;
             latestProblem = $"waiting for {awaitedMembers}";
-            if (IsLogMessageDue(lastLogTimestamp))
+            if (throttle.TryReserveLine())
             {
-                lastLogTimestamp = time.GetTimestamp();
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, awaitedMembers);
             }
 
@@ -194,7 +194,4 @@ internal sealed class FirstStart(
             TransportLog.FirstStartDone(logger, list.ToString());
         }
     }
-
-    private bool IsLogMessageDue(long? lastLogTimestamp) =>
-        lastLogTimestamp is null || time.GetElapsedTime(lastLogTimestamp.Value) >= options.Timings.WaitingLogInterval;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Diagnostics;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
@@ -24,11 +25,11 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
 
     // The latest slow writes, oldest first; at most MinSlowWritesToReport. The queue is also its own lock.
     private readonly Queue<(long Timestamp, TimeSpan Duration)> slowWrites = new();
+    private readonly LogThrottle diskWarningThrottle = new(MinWarningInterval, time);
+    private readonly LogThrottle pauseWarningThrottle = new(MinWarningInterval, time);
     private long writeStartTimestamp = NotWriting;
     private ThreadPauses pausesBeforeWrite;
     private long interruptedWriteCount;
-    private long? lastDiskWarningTimestamp;
-    private long? lastPauseWarningTimestamp;
 
     /// <summary>Measures the pauses of the writing thread. A test can replace it.</summary>
     public Func<ThreadPauses> MeasurePauses { get; init; } = ThreadPauses.Measure;
@@ -132,9 +133,8 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
             }
         }
 
-        if (!IsRecent(lastDiskWarningTimestamp))
+        if (diskWarningThrottle.TryReserveLine())
         {
-            lastDiskWarningTimestamp = time.GetTimestamp();
             var limit = options.Timings.SlowWriteThreshold;
             StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)limit.TotalMilliseconds);
         }
@@ -143,15 +143,11 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     private void RecordInterruptedWrite(TimeSpan duration)
     {
         _ = Interlocked.Increment(ref interruptedWriteCount);
-        if (!IsRecent(lastPauseWarningTimestamp))
+        if (pauseWarningThrottle.TryReserveLine())
         {
-            lastPauseWarningTimestamp = time.GetTimestamp();
             StorageLog.InterruptedWrite(logger, (long)duration.TotalMilliseconds);
         }
     }
-
-    private bool IsRecent(long? warningTimestamp) =>
-        warningTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < MinWarningInterval;
 
     // A write blocks a pool thread, and so does each caller that waits for it. Without extra threads, a machine with
     // few cores would have no thread left to answer the other nodes.

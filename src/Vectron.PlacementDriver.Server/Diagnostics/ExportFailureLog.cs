@@ -1,4 +1,5 @@
 using System.Diagnostics.Tracing;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
@@ -10,11 +11,10 @@ internal sealed partial class ExportFailureLog(Uri collector, TimeProvider time,
 
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(5);
 
-    private readonly Lock sync = new();
+    private readonly LogThrottle throttle = new(WarningInterval, time);
 
     // The rest of the URL may hold a password or a token.
     private readonly string address = $"{collector.Host}:{collector.Port}";
-    private long? lastWarningTimestamp;
 
     /// <inheritdoc/>
     protected override void OnEventSourceCreated(EventSource eventSource)
@@ -29,7 +29,9 @@ internal sealed partial class ExportFailureLog(Uri collector, TimeProvider time,
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
         // The event of a failed export begins with the endpoint, and ends with the cause if it has one.
-        if (eventData.Payload is not [string endpoint, ..] payload || !IsCollector(endpoint) || !TryReserveWarning())
+        if (eventData.Payload is not [string endpoint, ..] payload
+            || !IsCollector(endpoint)
+            || !throttle.TryReserveLine())
         {
             return;
         }
@@ -40,20 +42,6 @@ internal sealed partial class ExportFailureLog(Uri collector, TimeProvider time,
 
     private bool IsCollector(string endpoint) =>
         Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && $"{url.Host}:{url.Port}" == address;
-
-    private bool TryReserveWarning()
-    {
-        lock (sync)
-        {
-            if (lastWarningTimestamp is { } last && time.GetElapsedTime(last) < WarningInterval)
-            {
-                return false;
-            }
-
-            lastWarningTimestamp = time.GetTimestamp();
-            return true;
-        }
-    }
 
     [LoggerMessage(
         3050,

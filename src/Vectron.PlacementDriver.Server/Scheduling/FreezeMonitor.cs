@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -12,8 +13,8 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     // Keeps the category name from earlier releases, because operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
 
+    private readonly LogThrottle throttle = new(LogInterval, time);
     private bool hasLoggedFreeze;
-    private long lastLogTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -40,20 +41,17 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
         {
             Log.FrozenNoMore(logger);
             hasLoggedFreeze = false;
+            throttle.Reset();
         }
     }
 
     private void LogFreezeIfDue(PlacementSnapshot state)
     {
-        var hasLoggedRecently = hasLoggedFreeze && time.GetElapsedTime(lastLogTimestamp) < LogInterval;
-        if (hasLoggedRecently)
+        if (throttle.TryReserveLine())
         {
-            return;
+            Log.Frozen(logger, LostState.DescribeFreeze(state));
+            hasLoggedFreeze = true;
         }
-
-        Log.Frozen(logger, LostState.DescribeFreeze(state));
-        hasLoggedFreeze = true;
-        lastLogTimestamp = time.GetTimestamp();
     }
 
     private static partial class Log

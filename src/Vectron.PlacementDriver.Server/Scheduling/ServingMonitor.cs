@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -15,11 +16,11 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
     // Keeps the category name from earlier releases, because operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
 
+    private readonly LogThrottle throttle = new(LogInterval, time);
+
     // When the current outage began; null while the node is serving.
     private long? outageStartTimestamp;
-
-    // When the current outage was last logged; null if it has not been logged.
-    private long? lastLogTimestamp;
+    private bool wasOutageLogged;
 
     /// <summary>Checks whether the node serves. This task only logs, so it never returns a command.</summary>
     public Command? GetNextCommand()
@@ -41,28 +42,26 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
 
     private void EndOutage()
     {
-        var wasOutageLogged = lastLogTimestamp is not null;
         if (wasOutageLogged)
         {
             Log.Serves(logger, (long)GetOutageDuration().TotalSeconds);
         }
 
         outageStartTimestamp = null;
-        lastLogTimestamp = null;
+        wasOutageLogged = false;
+        throttle.Reset();
     }
 
     private void LogOutageIfDue(string reason)
     {
-        if (GetOutageDuration() >= FirstLogDelay && !HasLoggedRecently())
+        if (GetOutageDuration() >= FirstLogDelay && throttle.TryReserveLine())
         {
-            lastLogTimestamp = time.GetTimestamp();
+            wasOutageLogged = true;
             Log.CannotServe(logger, (long)GetOutageDuration().TotalSeconds, reason);
         }
     }
 
     private TimeSpan GetOutageDuration() => time.GetElapsedTime(outageStartTimestamp!.Value);
-
-    private bool HasLoggedRecently() => lastLogTimestamp is { } last && time.GetElapsedTime(last) < LogInterval;
 
     private static partial class Log
     {

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -12,7 +13,7 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
-    private long? lastWarningTimestamp;
+    private readonly LogThrottle expiryThrottle = new(WarningInterval, time);
     private bool wasExpiredAtLastWarning;
 
     /// <inheritdoc/>
@@ -66,13 +67,17 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         }
 
         var isExpired = timeLeft < TimeSpan.Zero;
-        var wouldRepeatLastWarning = isExpired == wasExpiredAtLastWarning;
-        if (wouldRepeatLastWarning && HasWarnedRecently())
+        if (isExpired != wasExpiredAtLastWarning)
+        {
+            // The other of the two warnings is due, and it is logged at once.
+            expiryThrottle.Reset();
+        }
+
+        if (!expiryThrottle.TryReserveLine())
         {
             return;
         }
 
-        lastWarningTimestamp = time.GetTimestamp();
         wasExpiredAtLastWarning = isExpired;
         if (isExpired)
         {
@@ -83,8 +88,6 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
             Log.Expires(logger, timeLeft.TotalHours);
         }
     }
-
-    private bool HasWarnedRecently() => lastWarningTimestamp is { } last && time.GetElapsedTime(last) < WarningInterval;
 
     private static partial class Log
     {
