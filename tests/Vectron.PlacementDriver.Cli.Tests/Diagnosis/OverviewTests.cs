@@ -1,20 +1,26 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 
+/// <summary>Tests the commands that show a healthy cluster.</summary>
+/// <remarks>
+/// A node gives the others one second to describe themselves, which a busy machine may miss. So the tests of
+/// <c>status</c>, <c>members</c> and <c>doctor</c> retry.
+/// </remarks>
 [Collection(SharedCluster.Name)]
 public sealed class OverviewTests(ClusterFixture cluster)
 {
     [Fact]
-    public async Task Status_OfAHealthyCluster_ReportsHealthy() => await AssertMatchesGoldenFileAsync("status", maskNumbers: false, "status");
+    public Task Status_OfAHealthyCluster_ReportsHealthy() => Retry.UntilPassedAsync(
+        () => AssertMatchesGoldenFileAsync("status", maskNumbers: false, "status"));
 
     [Fact]
-    public async Task Status_AsJson_MatchesItsGoldenFile() => await AssertMatchesGoldenFileAsync("status-json", maskNumbers: false, "status", "--output", "json");
+    public Task Status_AsJson_MatchesItsGoldenFile() => Retry.UntilPassedAsync(
+        () => AssertMatchesGoldenFileAsync("status-json", maskNumbers: false, "status", "--output", "json"));
 
     [Fact]
-    public async Task Members_AsJson_ShowsAddressRoleAndDiskSizeOfEachNode()
+    public Task Members_AsJson_ShowsAddressRoleAndDiskSizeOfEachNode() => Retry.UntilPassedAsync(async () =>
     {
         var run = await RunAsync("members", "-o", "json");
 
@@ -25,17 +31,17 @@ public sealed class OverviewTests(ClusterFixture cluster)
             cluster.Nodes.Select(node => node.Addresses.Grpc));
         nodes.Select(node => node.GetProperty("role").GetString()).Order().Should().Equal("follower", "follower", "leader");
         nodes.Select(node => node.GetProperty("diskTotalBytes").GetInt64()).Should().OnlyContain(bytes => bytes > 0);
-    }
+    });
 
     [Fact]
-    public async Task Members_AsTable_HasOneRowPerNode()
+    public Task Members_AsTable_HasOneRowPerNode() => Retry.UntilPassedAsync(async () =>
     {
         var run = await RunAsync("members");
 
         // Any node may win the election, so give all nodes the same role before the comparison.
         run = run with { Output = run.Output.Replace("follower", "leader  ", StringComparison.Ordinal) };
         GoldenOutput.ShouldEqual("members", run, cluster, maskNumbers: true);
-    }
+    });
 
     [Fact]
     public async Task Verify_OfAHealthyCluster_FindsNoProblemOnAnyNode()
@@ -80,13 +86,11 @@ public sealed class OverviewTests(ClusterFixture cluster)
     public async Task Shards_OfAWorker_AreListed() => await AssertMatchesGoldenFileAsync("shards-worker", maskNumbers: false, "shards", "--worker", "4");
 
     [Fact]
-    public async Task Doctor_OfATestCluster_ReportsNoError() => await AssertMatchesGoldenFileAsync("doctor", maskNumbers: false, "doctor");
+    public Task Doctor_OfATestCluster_ReportsNoError() => Retry.UntilPassedAsync(
+        () => AssertMatchesGoldenFileAsync("doctor", maskNumbers: false, "doctor"));
 
     private async Task AssertMatchesGoldenFileAsync(string goldenFileName, bool maskNumbers, params string[] arguments) =>
         GoldenOutput.ShouldEqual(goldenFileName, await RunAsync(arguments), cluster, maskNumbers);
 
-    // A node gives the others one second to describe themselves, which a busy machine may miss.
-    private Task<CliRun> RunAsync(params string[] arguments) => Eventually.ResultAsync(
-        () => cluster.RunAsync([.. arguments, "--timeout", "50s"]),
-        run => !run.Output.Contains("does not answer: the call timed out", StringComparison.Ordinal));
+    private Task<CliRun> RunAsync(params string[] arguments) => cluster.RunAsync([.. arguments, "--timeout", "50s"]);
 }

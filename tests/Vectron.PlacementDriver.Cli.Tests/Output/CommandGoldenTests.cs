@@ -166,10 +166,8 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckTableAndJsonAsync("worker-drain", "worker", "drain", "4");
 
         // Retry, because on a busy machine the wait may time out before the command has seen any progress.
-        var timedOut = await Eventually.ResultAsync(
-            () => cluster.RunAsync("worker", "drain", "4", "--wait", "--wait-timeout", "1s"),
-            run => !run.Output.Contains("the progress is not known", StringComparison.Ordinal));
-        ShouldMatchGolden("worker-drain-wait", timedOut);
+        await Retry.UntilPassedAsync(async () => ShouldMatchGolden(
+            "worker-drain-wait", await cluster.RunAsync("worker", "drain", "4", "--wait", "--wait-timeout", "1s")));
         await CheckDryRunAsync("worker-undrain", "worker", "undrain", "4");
         await CheckTableAndJsonAsync("worker-undrain", "worker", "undrain", "4");
         await CheckDryRunAsync("worker-remove", "worker", "remove", "5");

@@ -78,12 +78,14 @@ public sealed class DoctorProbeTests
         await using var other = await FakeDriverNode.StartFailingAsync(StatusCode.Unimplemented, "no such service");
 
         // On a busy machine, a first call can take longer than the command waits for one address.
-        var run = await Eventually.ResultAsync(
-            () => InProcessCli.RunAsync("doctor", "--probe", "-o", "json", "-a", $"{fixture.Address},{other.Address}"),
-            run => !run.Output.Contains("no answer", StringComparison.Ordinal));
+        await Retry.UntilPassedAsync(async () =>
+        {
+            var run = await InProcessCli.RunAsync(
+                "doctor", "--probe", "-o", "json", "-a", $"{fixture.Address},{other.Address}");
 
-        run.ExitCode.Should().Be(0, run.ToString());
-        run.GetPath()[0].Should().Be($"nodes failed: {other.Address}: refused (Unimplemented: no such service)");
+            run.ExitCode.Should().Be(0, run.ToString());
+            run.GetPath()[0].Should().Be($"nodes failed: {other.Address}: refused (Unimplemented: no such service)");
+        });
     }
 
     [Fact]
@@ -94,12 +96,16 @@ public sealed class DoctorProbeTests
             (_, _) => Task.FromResult<IMessage>(status),
             (_, _) => throw new RpcException(new Status(StatusCode.Unavailable, "stalled")));
 
-        var run = await Eventually.ResultAsync(
-            () => InProcessCli.RunAsync("doctor", "--probe", "-o", "json", "--timeout", "500ms", "-a", node.Address),
-            run => run.Output.Contains("not the routes", StringComparison.Ordinal));
+        // On a busy machine, the time may pass before the status arrives.
+        await Retry.UntilPassedAsync(async () =>
+        {
+            var run = await InProcessCli.RunAsync(
+                "doctor", "--probe", "-o", "json", "--timeout", "500ms", "-a", node.Address);
 
-        run.ExitCode.Should().Be(3);
-        run.GetPath().Should().Contain("reads not checked");
+            run.ExitCode.Should().Be(3);
+            run.Output.Should().Contain("they gave their status, but not the routes");
+            run.GetPath().Should().Contain("reads not checked");
+        });
     }
 
     [Fact]

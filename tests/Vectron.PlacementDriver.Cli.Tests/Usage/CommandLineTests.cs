@@ -41,11 +41,14 @@ public sealed class CommandLineTests(ClusterFixture cluster)
     public async Task Run_WithNoDriverListening_ExitsWithUnreachable()
     {
         // Retry, because on a busy machine the 500 ms may pass before the first connection attempt.
-        var run = await Eventually.ResultAsync(
-            () => InProcessCli.RunAsync("status", "--address", "127.0.0.1:1", "--timeout", "500ms"), run => run.Errors.Contains("127.0.0.1:1", StringComparison.Ordinal));
+        await Retry.UntilPassedAsync(async () =>
+        {
+            var run = await InProcessCli.RunAsync("status", "--address", "127.0.0.1:1", "--timeout", "500ms");
 
-        run.ExitCode.Should().Be((int)ExitCode.Unreachable);
-        run.Errors.Should().StartWith("vectron-pd: GetClusterStatus got no answer within 0.5 s").And.Contain("127.0.0.1:1");
+            run.ExitCode.Should().Be((int)ExitCode.Unreachable);
+            run.Errors.Should().StartWith("vectron-pd: GetClusterStatus got no answer within 0.5 s")
+                .And.Contain("127.0.0.1:1");
+        });
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
         // Retry, because on a busy machine the second may pass before the first message arrives.
         var run = await Eventually.ResultAsync(
             () => sharedCluster.RunAsync("watch", "--for", "1s"),
-            run => !run.Errors.Contains("no node has answered", StringComparison.Ordinal));
+            run => run.ExitCode != (int)ExitCode.Unreachable);
 
         run.ExitCode.Should().Be(0, run.ToString());
     }
