@@ -11,27 +11,35 @@ public sealed class InvariantChecksTests
     public void Run_OfAValidState_FindsNothing() => InvariantChecks.Run(CreateSnapshot(1)).Should().BeEmpty();
 
     [Theory]
-    [InlineData("gap", "a gap or an overlap")]
-    [InlineData("overlap", "a gap or an overlap")]
-    [InlineData("end", "end before the last key")]
-    [InlineData("no-replica", "has no replicas, or two on one worker")]
-    [InlineData("replica-twice", "has no replicas, or two on one worker")]
-    [InlineData("worker-unknown", "which does not exist")]
-    [InlineData("leader-elsewhere", "which is not one of its replicas")]
-    public void Run_OfAnInvalidState_ReportsTheViolation(string violation, string expected) => InvariantChecks.Run(CreateSnapshot(1, state =>
+    [InlineData("gap", "keys", "a gap or an overlap")]
+    [InlineData("overlap", "keys", "a gap or an overlap")]
+    [InlineData("end", "keys", "end before the last key")]
+    [InlineData("no-replica", "replicas", "has no replicas, or two on one worker")]
+    [InlineData("replica-twice", "replicas", "has no replicas, or two on one worker")]
+    [InlineData("worker-unknown", "replicas", "which does not exist")]
+    [InlineData("leader-elsewhere", "leader", "which is not one of its replicas")]
+    public void Run_OfAnInvalidState_ReportsTheViolation(string violation, string check, string problem)
     {
-        var lastShard = state.Shards[1];
-        switch (violation)
+        var picture = CreateSnapshot(1, state =>
         {
-            case "gap": lastShard.KeyRangeStart++; break;
-            case "overlap": lastShard.KeyRangeStart--; break;
-            case "end": lastShard.KeyRangeEnd--; break;
-            case "no-replica": lastShard.Replicas.Clear(); lastShard.LeaderId = 0; break;
-            case "replica-twice": lastShard.Replicas.Add(1); break;
-            case "worker-unknown": lastShard.Replicas.Add(9); break;
-            default: lastShard.LeaderId = 3; break;
-        }
-    })).Should().ContainSingle().Which.What.Should().Contain(expected);
+            var lastShard = state.Shards[1];
+            switch (violation)
+            {
+                case "gap": lastShard.KeyRangeStart++; break;
+                case "overlap": lastShard.KeyRangeStart--; break;
+                case "end": lastShard.KeyRangeEnd--; break;
+                case "no-replica": lastShard.Replicas.Clear(); lastShard.LeaderId = 0; break;
+                case "replica-twice": lastShard.Replicas.Add(1); break;
+                case "worker-unknown": lastShard.Replicas.Add(9); break;
+                default: lastShard.LeaderId = 3; break;
+            }
+        });
+
+        var finding = InvariantChecks.Run(picture).Should().ContainSingle().Subject;
+
+        finding.Check.Should().Be(check);
+        finding.What.Should().Contain(problem);
+    }
 
     [Fact]
     public void Compare_ValidChangesAtALaterRevision_FindsNothing() =>
