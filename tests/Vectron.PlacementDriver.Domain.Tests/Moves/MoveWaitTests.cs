@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 

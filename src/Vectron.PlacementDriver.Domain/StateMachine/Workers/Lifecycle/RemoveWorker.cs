@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
