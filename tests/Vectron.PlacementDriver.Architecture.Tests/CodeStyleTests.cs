@@ -12,6 +12,7 @@ public sealed class CodeStyleTests
         SourceFile.ProductFiles
             .SelectMany(file => file.Nodes.OfType<BaseTypeDeclarationSyntax>()
                 .Where(type => !type.Modifiers.Any(SyntaxKind.PrivateKeyword))
+                .Where(type => type.Identifier.Text.Length > 0) // An extension block has no name.
                 .Select(type => (type.Identifier.Text, Place: GetTypePath(file))))
             .Distinct()
             .GroupBy(type => type.Text)
