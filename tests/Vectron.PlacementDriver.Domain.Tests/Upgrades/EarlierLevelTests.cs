@@ -102,4 +102,14 @@ public sealed class EarlierLevelTests
         WorkerCopies.IsProvenComplete(state, shard, worker with { RetiredSinceUnixMs = 1 }).Should().BeFalse();
         WorkerCopies.IsProvenComplete(state, shard, worker with { EarlierIndexes = [] }).Should().BeFalse();
     }
+
+    [Fact]
+    public void Level3_SilentWorkersOfUnknownSize_GetAHealthReport()
+    {
+        var cluster = TestCluster.WithOneShard(featureLevel: 3);
+        cluster.Worker(1).Resources.MemoryBytes.Should().Be(0);
+        cluster.MarkUnhealthy(1, 2, 3);
+
+        HealthReport.Of(cluster.Current).Findings.Should().NotBeEmpty();
+    }
 }

@@ -53,7 +53,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
         if (!sharesByReplicationFactor.TryGetValue(replicationFactor, out var shares))
         {
             var staying = Known.Workers.RemoveAll(worker => worker.IsDown || worker.IsDraining);
-            shares = new FairShares(staying, context.GetCapacity, replicationFactor, context.State.FeatureLevel);
+
+            // Older levels choose the measure by the eligible workers alone, so another worker's capacity can be 0.
+            ulong GetCapacity(Worker worker) => Math.Max(context.GetCapacity(worker), 1);
+            shares = new FairShares(staying, GetCapacity, replicationFactor, context.State.FeatureLevel);
             sharesByReplicationFactor.Add(replicationFactor, shares);
         }
 
