@@ -59,6 +59,12 @@ internal sealed partial class ShardGroup(
     /// </summary>
     public bool WasLeaderReported { get; set; }
 
+    /// <summary>
+    /// Whether the driver's state has gone back in time. No heartbeat lists former members, so the driver may then ask
+    /// for one. The group still refuses it, but the request is no mistake.
+    /// </summary>
+    public bool MayDriverForgetFormerMembers { get; set; }
+
     /// <summary>The group's actual health.</summary>
     public GroupHealth Health => new(
         Leader,
@@ -178,6 +184,11 @@ internal sealed partial class ShardGroup(
     /// <param name="now">The current time.</param>
     public GroupChangeResult TryAddMember(ulong workerId, string address, ulong epoch, DateTimeOffset now)
     {
+        if (MayDriverForgetFormerMembers && formerMemberIds.Contains(workerId))
+        {
+            return new(IsCommitted: false);
+        }
+
         if (FindMemberConflict(workerId, address) is { } conflict)
         {
             return new(IsCommitted: false, conflict);

@@ -39,6 +39,18 @@ internal sealed partial class ShardGroups
         ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
 
+    /// <summary>Records that the driver's state was replaced by an older copy.</summary>
+    public void RecordSilentRestore()
+    {
+        lock (gate)
+        {
+            foreach (var group in groups.Values)
+            {
+                group.MayDriverForgetFormerMembers = true;
+            }
+        }
+    }
+
     /// <summary>
     /// Removes a member through the leader. The epoch has the same meaning as in <see cref="TryAddMember"/>.
     /// </summary>

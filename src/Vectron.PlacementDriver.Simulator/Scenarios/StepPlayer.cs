@@ -206,6 +206,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         if (step.Fault == DriverFault.SilentRestore)
         {
             cluster.Inspector.RecordSilentRestore();
+            cluster.Groups.RecordSilentRestore();
         }
 
         cluster.Network.InjectFault(step.Fault, step.For);

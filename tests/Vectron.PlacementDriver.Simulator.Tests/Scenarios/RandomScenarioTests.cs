@@ -77,6 +77,16 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_BackupThatMissesTheRemovalOfAMovesTarget_RollsTheMoveBack()
+    {
+        var verdict = PlayWithOperator(RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots));
+
+        verdict.Failures.Should().BeEmpty();
+        verdict.Report.Tally.FailedChanges.Should().BePositive();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
     {
         var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 2);

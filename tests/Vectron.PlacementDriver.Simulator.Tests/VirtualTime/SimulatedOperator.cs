@@ -16,8 +16,9 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </summary>
 internal sealed partial class SimulatedOperator
 {
-    // Advice that was followed this often after the last fault, and is still given, does not work.
-    private const int MaxRounds = 60;
+    // Advice that was followed this often after the last fault, and is still given, does not work. The limit is
+    // above the time after which a move gives up on a member that its group refuses.
+    private const int MaxRounds = 150;
 
     // A machine that is off needs this many rounds of repair, so the driver must first do without it.
     private const int RoundsToRepairMachine = 30;
