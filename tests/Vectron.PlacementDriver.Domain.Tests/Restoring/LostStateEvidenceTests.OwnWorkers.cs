@@ -48,6 +48,25 @@ public sealed partial class LostStateEvidenceTests
         HealthReport.Of(cluster.Current).Findings.Should().NotContain(finding => finding.CheckName == "worker-disk");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void WorkerThatJoinedAfterTheSkip_WithASkippedShard_IsToldToMountTheRightDisk(bool isSkipLate)
+    {
+        cluster = isSkipLate ? TestCluster.WithOneShard() : TestCluster.WithWorkers(0);
+        cluster.Apply(Running(7, LostShard));
+        cluster.Apply(Running(8, LostShard));
+        cluster.UnixMs += 1_000;
+        var workerId = StartWorker(9);
+        cluster.CreateCollection("later").IsAccepted.Should().BeTrue();
+
+        cluster.Apply(Running(workerId, LostShard)).IsAccepted.Should().BeTrue();
+
+        Loss.Should().NotBeNull();
+        HealthReport.Of(cluster.Current).Findings.Should().ContainSingle(finding => finding.CheckName == "worker-disk")
+            .Which.Advice.Should().Contain("mount the right one");
+    }
+
     [Fact]
     public void KnownBasicWorker_WithALostShard_IsRecordedButGetsNoList()
     {

@@ -27,10 +27,8 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return null;
         }
 
-        // After a reset to older data, the disk is the right one, and may hold a later collection's only copies.
         var snapshot = context.Snapshot;
-        var isLostStateReported = LostStateChecker.FindSeverity(snapshot, snapshot.ClockUnixMs) is not null;
-        if (isLostStateReported && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId))
+        if (MayHoldLaterCollection(snapshot, worker))
         {
             return null;
         }
@@ -47,6 +45,14 @@ internal sealed class ForeignDiskChecker : WorkerChecker
                 : "if its data directory belongs to another worker or cluster, mount the right one",
         };
     }
+
+    // After a reset to older data, the disk of a worker from before the skip is the right one. It may hold a later
+    // collection's only copies. A worker that has joined since was never part of the lost state.
+    private static bool MayHoldLaterCollection(PlacementSnapshot snapshot, Worker worker) =>
+        snapshot.LostStateSigns is { LateSkipUnixMs: { } skipUnixMs }
+        && (worker.JoinedUnixMs ?? 0) <= skipUnixMs
+        && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId)
+        && LostStateChecker.FindSeverity(snapshot, snapshot.ClockUnixMs) is not null;
 
     private static string GetAdvice(PlacementSnapshot snapshot, Worker worker)
     {
