@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
@@ -18,9 +17,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
 {
     private const int Shards = 16;
     private const int VectorsPerShard = 1_000;
-    private const int LargeShardVectors = 100_000;
     private const int MissedWrites = 150;
-    private const int VisitsPerRound = 10;
     private const int MaxRestartsOfTarget = 2;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -54,8 +51,6 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
             run.Record(new Figure($"search without a scrub, {name}", quietMs, "ms") { Percentile = percentile });
             run.Record(new Figure($"search during a scrub, {name}", scrubbedMs, "ms") { Percentile = percentile });
         }
-
-        await MeasureLargeShardAsync(run);
 
         // Both take ten minutes and measure no times, so they run side by side.
         var load = ScrubLoad.MeasureAsync(Shards, Shards * VectorsPerShard, 200 * run.Duration, run.Cancellation);
@@ -103,27 +98,6 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
         }
 
         return seconds;
-    }
-
-    private static async Task MeasureLargeShardAsync(ScenarioRun run)
-    {
-        await using var fixture = await ScrubFixture.StartAsync(shards: 1, LargeShardVectors);
-        await fixture.Workers[2].RunCutOffAsync(() => fixture.Docs.Write(MissedWrites));
-        var lost = fixture.Docs.VectorIds.Length - fixture.Workers[2].GetVectorIds(fixture.Docs.Name).Length;
-        var (found, sampled) = (new List<int>(), new List<double>());
-        while (found.Count < VisitsPerRound * run.Rounds)
-        {
-            // A scrub that finds something exits with 7.
-            using var report = JsonDocument.Parse(await Programs.RunAsync(
-                ["sh", "-c", "\"$@\" || [ $? = 7 ]", "sh", Programs.CliPath, "scrub", "--all", "--dry-run", "--output", "json", "--timeout", "1m", "--address", fixture.Address], run.Cancellation));
-            found.Add(report.RootElement.GetProperty("copies").EnumerateArray().Sum(copy => copy.GetProperty("missing").GetInt32()));
-            sampled.Add(report.RootElement.GetProperty("sampled").GetInt32());
-            run.ReportProgress($"visit {found.Count} of a large shard found {found[^1]} of {lost} missing vectors");
-        }
-
-        run.Record(new Figure("vectors in the sample of a shard of 100,000", sampled));
-        run.Record(new Figure($"share of {found.Count} visits that notice its {lost} missing vectors", [100.0 * found.Count(count => count > 0) / found.Count], "%"));
-        run.Record(new Figure("share of these vectors that one visit lists", [100 * found.Average() / lost], "%"));
     }
 
     // With full snapshots, no restart or move loses a vector. So every mark is false, as is every poor index.
