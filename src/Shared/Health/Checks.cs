@@ -123,6 +123,7 @@ internal static class Checks
     public static readonly CheckDefinition RackSpread = Add(new("rack-spread"));
     public static readonly CheckDefinition ZoneSpread = Add(new("zone-spread"));
     public static readonly CheckDefinition ZoneLayout = Add(new("zone-layout"));
+    public static readonly CheckDefinition LocationSpelling = Add(new("location-spelling") { IsAboutSetup = true });
     public static readonly CheckDefinition CollectionSpread = Add(new("collection-spread"));
     public static readonly CheckDefinition CollectionRules = Add(new("collection-rules"));
     public static readonly CheckDefinition RuleTooNarrow = Add(new("rule-too-narrow"));

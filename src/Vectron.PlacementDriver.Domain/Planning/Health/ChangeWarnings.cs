@@ -17,6 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public static class ChangeWarnings
 {
+    private const int MaxSpellingWarnings = 5;
+
     /// <summary>
     /// Returns the warnings for an accepted command. If the command drains a worker or sets placement rules, this
     /// method plans the resulting moves and scans all shards.
@@ -194,6 +196,7 @@ public static class ChangeWarnings
         return
         [
             .. WarnAboutRules(snapshot, collection),
+            .. LocationSpellingChecker.CheckWorkers(context).Take(MaxSpellingWarnings).Select(ToSentences),
             .. weakShards.Describe(context.Advice),
             .. WarnAboutCrowdedWorkers(context, collection),
         ];
@@ -205,9 +208,12 @@ public static class ChangeWarnings
         var hosts = hostIds.Select(context.Snapshot.FindWorker).OfType<Worker>();
         if (CrowdedWorkerChecker.Check(context, hosts) is { } crowded)
         {
-            yield return $"{Wording.ToSentence(crowded.Problem)} {Wording.ToSentence(crowded.Advice)}";
+            yield return ToSentences(crowded);
         }
     }
+
+    private static string ToSentences(Violation violation) =>
+        $"{Wording.ToSentence(violation.Problem)} {Wording.ToSentence(violation.Advice)}";
 
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {
@@ -217,6 +223,7 @@ public static class ChangeWarnings
         if (!rules.IsUnrestricted)
         {
             problems.AddRange(DescribeUnknownNames(context, rules));
+            problems.AddRange(LocationSpellingChecker.CheckRules(context, [collection]).Select(rule => rule.Problem));
         }
 
         if (RestrictiveRuleChecker.Describe(context, rules, collection.ReplicationFactor) is { } shortage)

@@ -52,6 +52,7 @@ internal static class CheckerList
         new LimitChecker(),
         new CrowdedWorkerChecker(),
         new ChangedWorkerChecker(),
+        new LocationSpellingChecker(),
         new ZoneLayoutChecker(),
         new UnknownNameChecker(),
         new UnsteadyWorkerChecker(),
