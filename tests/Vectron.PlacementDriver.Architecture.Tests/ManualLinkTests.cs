@@ -6,6 +6,8 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks that links between Markdown pages, and paths to those pages in code and scripts, are not broken.</summary>
 public sealed partial class ManualLinkTests
 {
+    private const string IndexPage = "docs/README.md";
+
     private static readonly string[] SourceFolders = ["src", "tests", "protos", "docs"];
     private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh", "*.service"];
 
@@ -35,6 +37,17 @@ public sealed partial class ManualLinkTests
             .Except(ManualPage.All[0].RelativeLinks)
             .Except(PointerPages)
             .Should().BeEmpty();
+
+    [Fact]
+    public void Index_LinksToEveryPageBesideIt()
+    {
+        var index = ManualPage.All.Single(page => Repository.GetRelativePath(page.FullPath) == IndexPage);
+        var linkedPages = index.RelativeLinks.Select(link => $"docs/{link.Split('#')[0]}");
+
+        Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md").Select(Repository.GetRelativePath)
+            .Except([IndexPage, .. linkedPages, .. PointerPages])
+            .Should().BeEmpty();
+    }
 
     [Theory]
     [InlineData("docs/connect.md#the-programs-of-the-specification")]

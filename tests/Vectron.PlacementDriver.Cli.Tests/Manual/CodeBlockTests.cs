@@ -65,7 +65,12 @@ public sealed class CodeBlockTests
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
         ["is run by IdleShardLoopTests"] = [("placement.md", "no-such-vector")],
         ["is a diagram or a pattern"] =
-            [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
+        [
+            ("architecture.md", "one of them leads"),
+            ("how-it-works.md", "flowchart"),
+            ("how-it-works.md", "stateDiagram"),
+            ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME"),
+        ],
     };
 
     [Fact]
