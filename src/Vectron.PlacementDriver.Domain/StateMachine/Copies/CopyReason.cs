@@ -15,7 +15,7 @@ public enum CopyReason
     /// </summary>
     Doubt,
 
-    /// <summary>The replica was added later, or first ran after the log was compacted.</summary>
+    /// <summary>The replica was added to an existing shard, or first ran after the log was compacted.</summary>
     Late,
 
     /// <summary>

@@ -5,10 +5,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-// Finds the members that need a snapshot from a leader without an index. That takes two heartbeats:
-// 1. The leader's shows that it has no index. The shard then lists the members that seem to lack writes, and keeps the
-//    highest index of that moment as the goal (Shard.LastWriteIndex).
-// 2. A listed member's next one shows whether it has reached the goal, so that its stored index was merely old.
+// A member that lacks writes never gets them from a leader without an index, because it ignores that leader's
+// snapshots. But a member may only seem to lack writes, because its last report is old. So it is judged in two steps:
+// 1. When a leader's heartbeat shows no index, the shard stores the highest index of any member as the goal
+//    (Shard.LastWriteIndex), and lists the members that are below it.
+// 2. A listed member's next heartbeats show whether it has reached the goal. If it has not, and is not still replaying
+//    its own log, its copy is distrusted.
 internal static partial class IgnoredSnapshots
 {
     // What a listed member's heartbeat shows about its way to the goal.
