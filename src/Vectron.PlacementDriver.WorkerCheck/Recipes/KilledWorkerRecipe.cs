@@ -18,6 +18,9 @@ internal static class KilledWorkerRecipe
     private const int SmallShardWrites = 3;
     private const ulong SmallShardIndex = SmallShardWrites + 2;
 
+    // The Raft library panics with these words if a replica without a log opens with an index.
+    private const string IndexWithoutLogPanic = "new node at non-zero index";
+
     // The timer would flush the store. So would a delete, which is why this recipe has none.
     private static readonly (string, string) NoFlush = ("VECTRON_BACKGROUND_SYNC_MS", "3600000");
 
@@ -38,6 +41,11 @@ internal static class KilledWorkerRecipe
         if (!judge.HasFailed(13))
         {
             await CheckNewMemberAsync(worker, joiner, judge);
+        }
+
+        if (!judge.HasFailed(13))
+        {
+            await CheckRemovedFolderAsync(worker, joiner, judge);
         }
     }
 
@@ -81,6 +89,32 @@ internal static class KilledWorkerRecipe
             13,
             await ReportsSnapshotAsync(joiner),
             "after a restart, a member that got its shard by a snapshot does not report its index");
+    }
+
+    // The saved index must go with the shard's folder. An index that remains was in the shared store.
+    private static async Task CheckRemovedFolderAsync(LabWorker leader, LabWorker member, Judge judge)
+    {
+        // A member that has lost its log would panic at its leader's next message.
+        await leader.KillAsync();
+        await member.KillAsync();
+        member.Home.Remove($"node-{member.Id}", $"shard-{SnapshotShard}");
+        member.PrepareToJoin(SnapshotShard, leader);
+        judge.Expect(13, !await StartsWithIndexAsync(member), "a shard's index is saved outside the shard's folder");
+    }
+
+    private static async Task<bool> StartsWithIndexAsync(LabWorker worker)
+    {
+        try
+        {
+            await worker.StartAsync();
+            await worker.WaitUntilRunningAsync(SnapshotShard);
+            return await worker.WaitForReportedIndexAsync(SnapshotShard) != 0;
+        }
+        catch (WorkerCrashException) when (worker.Home.LogContains(IndexWithoutLogPanic))
+        {
+            await worker.KillAsync();
+            return true;
+        }
     }
 
     private static async Task<bool> ReportsSnapshotAsync(LabWorker worker) =>

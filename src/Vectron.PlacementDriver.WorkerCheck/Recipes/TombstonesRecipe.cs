@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.WorkerCheck.Verdicts;
 namespace Vectron.PlacementDriver.WorkerCheck.Recipes;
 
 /// <summary>Change 7: the tombstone of a deleted id hides it from searches, even after it is written again.</summary>
+/// <remarks>It cannot plant the tombstones of an earlier build, which the change must drop too.</remarks>
 internal static class TombstonesRecipe
 {
     private const ulong Shard = 1;
