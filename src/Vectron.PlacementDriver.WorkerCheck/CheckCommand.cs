@@ -39,10 +39,13 @@ internal sealed class CheckCommand
         Description = "Output format: table for people, or json for scripts, with the table on standard error",
     }.AcceptOnlyFromAmong("table", "json");
 
+    /// <summary>Returns the arguments and options, without an action.</summary>
+    public RootCommand Build() => new(Description) { programArgument, changesArgument, outputOption };
+
     /// <summary>Runs the command, and returns its exit code.</summary>
     public async Task<int> RunAsync(string[] args, CancellationToken stop)
     {
-        var root = new RootCommand(Description) { programArgument, changesArgument, outputOption };
+        var root = Build();
         root.SetAction(async (parsed, _) => (int)await CheckAsync(parsed, stop));
 
         // A path that begins with @ is not a response file.

@@ -13,34 +13,14 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 /// <summary>Given the data that a release stored, this build returns the same responses as that release.</summary>
 public sealed class ReleasedStateTests
 {
-    /// <summary>Each release's data directories and backups.</summary>
-    public static TheoryData<string, string> DataSources
-    {
-        get
-        {
-            var dataSources = new TheoryData<string, string>();
-            foreach (var release in Release.UnderTest)
-            {
-                foreach (var source in ReleasedData.GetSources(release))
-                {
-                    dataSources.Add(release.Commit, source);
-                }
-            }
-
-            return dataSources;
-        }
-    }
-
     /// <summary>The sources in which a collection was created with an idempotency key.</summary>
-    public static IEnumerable<object[]> DataSourcesWithACreation => DataSources
+    public static IEnumerable<object[]> DataSourcesWithACreation => ListSources(Release.All)
         .Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"])
-        .Where(row => row is not ["68308c95" or "45e87240" or "5a21e5f1", _]);
+        .Where(row => row is not ["68308c95" or "45e87240" or "5a21e5f1" or "c6b47936", _]);
 
-    public static IEnumerable<object[]> NewestSources =>
-        DataSources.Where(row => row[0].Equals(Release.Newest.Commit));
+    public static IEnumerable<object[]> NewestSources => ListSources([Release.Newest]);
 
-    public static IEnumerable<object[]> EarlierSources =>
-        DataSources.Where(row => !row[0].Equals(Release.Newest.Commit));
+    public static IEnumerable<object[]> EarlierSources => ListSources(Release.UnderTest.SkipLast(1));
 
     [Theory]
     [MemberData(nameof(EarlierSources))]
@@ -122,6 +102,10 @@ public sealed class ReleasedStateTests
                 },
                 headers).ResponseAsync;
     }
+
+    // Each row has a release's commit, and the name of one of its data directories or backups.
+    private static IEnumerable<object[]> ListSources(IEnumerable<Release> releases) => releases.SelectMany(release =>
+        ReleasedData.GetSources(release).Select(source => new object[] { release.Commit, source }));
 
     // The released versions routed gateways to replicas that were assigned to a worker but not running. That was a bug,
     // so remove those routes from the expected responses.

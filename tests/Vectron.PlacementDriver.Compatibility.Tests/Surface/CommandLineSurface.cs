@@ -3,12 +3,12 @@ using Vectron.PlacementDriver.Cli.Commands;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
-/// <summary>Describes the commands of vectron-pd with their arguments and options.</summary>
+/// <summary>Describes the commands of a program with their arguments and options.</summary>
 internal static class CommandLineSurface
 {
     public static IEnumerable<(string Name, string Description)> Describe() => Describe(CommandTree.Build(), "vectron-pd");
 
-    private static IEnumerable<(string, string)> Describe(Command command, string path)
+    public static IEnumerable<(string Name, string Description)> Describe(Command command, string path)
     {
         // A command that has both an action and subcommands is listed twice: as "command" and as "command with
         // commands". Giving it subcommands later therefore only adds lines, which is a compatible change.

@@ -29,11 +29,13 @@ public sealed class SurfaceTests
 
     [Fact]
     public void ReleasedCommands_AreStillAccepted() =>
-        SurfaceFile.AssertBackwardCompatible("commands", CommandLineSurface.Describe());
+        SurfaceFile.AssertBackwardCompatible(
+            "commands", [.. CommandLineSurface.Describe(), .. WorkerCheckSurface.DescribeCommandLine()]);
 
     [Fact]
     public void ReleasedReports_KeepTheirProperties() =>
-        SurfaceFile.AssertBackwardCompatible("reports", ReportSurface.Describe());
+        SurfaceFile.AssertBackwardCompatible(
+            "reports", [.. ReportSurface.Describe(), .. WorkerCheckSurface.DescribeReport()]);
 
     [Fact]
     public void ReleasedCommandRuns_KeepTheirExitCodesAndJson() =>
@@ -43,6 +45,7 @@ public sealed class SurfaceTests
     public void ReleasedExitCodes_KeepTheirMeaning() => SurfaceFile.AssertBackwardCompatible("exit-codes", [
         .. Enum.GetValues<ExitCode>().Select(code => ($"vectron-pd {(int)code}", code.ToString())),
         .. Enum.GetValues<ServerExitCode>().Select(code => ($"vectron-placementdriver {(int)code}", code.ToString())),
+        .. WorkerCheckSurface.DescribeExitCodes(),
     ]);
 
     [Fact]
