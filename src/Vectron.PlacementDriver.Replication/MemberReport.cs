@@ -73,6 +73,9 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
     /// <summary>The workers and gateways that it has recently refused.</summary>
     public ImmutableArray<ClientRefusal> ClientRefusals { get; init; } = [];
 
+    /// <summary>The callers that its limits have recently refused.</summary>
+    public ImmutableArray<LimitRefusal> LimitRefusals { get; init; } = [];
+
     /// <summary>Its settings that are valid, but probably not meant.</summary>
     public ImmutableArray<NodeRisk> DoubtfulSettings { get; init; } = [];
 

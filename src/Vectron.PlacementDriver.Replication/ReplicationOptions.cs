@@ -74,6 +74,9 @@ public sealed record ReplicationOptions
     /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientRefusals"/>.</summary>
     public Func<ImmutableArray<ClientRefusal>>? GetClientRefusals { get; init; }
 
+    /// <summary>Optional. Returns this node's <see cref="MemberReport.LimitRefusals"/>.</summary>
+    public Func<ImmutableArray<LimitRefusal>>? GetLimitRefusals { get; init; }
+
     /// <summary>This node's <see cref="MemberReport.DoubtfulSettings"/>.</summary>
     public ImmutableArray<NodeRisk> DoubtfulSettings { get; init; } = [];
 

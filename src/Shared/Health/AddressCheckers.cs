@@ -55,10 +55,11 @@ internal static class AddressCheckers
         {
             if (AddressText.IsLoopback(worker.Grpc) || AddressText.IsLoopback(worker.Raft))
             {
-                yield return Findings.Error(
+                yield return CreateWorkerError(
                     $"worker {worker.WorkerId} registered the addresses {worker.Grpc} and {worker.Raft}, "
                         + "but other machines cannot reach a loopback address",
-                    "configure the worker to announce a name that gateways and other workers can resolve");
+                    "configure the worker to announce a name that gateways and other workers can resolve",
+                    worker.WorkerId);
             }
         }
     }
@@ -72,11 +73,19 @@ internal static class AddressCheckers
         var raftDuplicates = AddressText.FindDuplicates(activeWorkers, worker => worker.Raft);
         foreach (var (duplicates, address) in grpcDuplicates.Concat(raftDuplicates))
         {
-            var workerIds = duplicates.Select(worker => worker.WorkerId);
-            yield return Findings.Error(
+            var workerIds = duplicates.Select(worker => worker.WorkerId).ToArray();
+            yield return CreateWorkerError(
                 $"workers {string.Join(" and ", workerIds)} registered the same address {address}",
-                "give each worker its own address; copied containers often share an address");
+                "give each worker its own address; copied containers often share an address",
+                workerIds);
         }
+    }
+
+    private static HealthFinding CreateWorkerError(string problem, string advice, params ulong[] workerIds)
+    {
+        var finding = Findings.Error(problem, advice);
+        finding.Summary.RelatedWorkerIds.AddRange(workerIds);
+        return finding;
     }
 
     private static bool AreOnSeveralHosts(IEnumerable<string> addresses)

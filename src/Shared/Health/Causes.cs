@@ -87,6 +87,12 @@ internal static class Causes
             return !cause.Degrades;
         }
 
+        // The stray call of a stranger does not explain why workers are missing.
+        if (cause.Is(Checks.ClientRefused) && symptom.Is(Checks.ReplicationFactor))
+        {
+            return !cause.Degrades;
+        }
+
         // A client's certificate stops no node, and neither does one that is only about to expire.
         if (cause.Is(Checks.Certificate) && symptom.WorkerIds.Count == 0)
         {
@@ -115,17 +121,14 @@ internal static class Causes
         }
 
         return cause.NodeIds.Intersect(symptom.NodeIds).Any()
-            || GetWorkerIds(cause).Intersect(GetWorkerIds(symptom)).Any();
+            || cause.GetAllWorkerIds().Intersect(symptom.GetAllWorkerIds()).Any();
     }
 
     // One worker's certificate does not explain the silence of another.
     private static bool CoversWorkers(HealthFinding cause, HealthFinding symptom) =>
-        ConcernsWholeCluster(cause) || !symptom.WorkerIds.Except(GetWorkerIds(cause)).Any();
+        ConcernsWholeCluster(cause) || !symptom.WorkerIds.Except(cause.GetAllWorkerIds()).Any();
 
     private static bool ConcernsWholeCluster(HealthFinding finding) =>
         finding.GetDefinition().IsClusterWide
         && finding is { WorkerIds.Count: 0, ShardIds.Count: 0, NodeIds.Count: 0 };
-
-    private static IEnumerable<ulong> GetWorkerIds(HealthFinding finding) =>
-        finding.WorkerIds.Concat(finding.Summary?.RelatedWorkerIds ?? []);
 }

@@ -1,10 +1,13 @@
 namespace Vectron.PlacementDriver.Shared.Health;
 
 /// <summary>An entry of <see cref="Checks"/>: the name of a check, and how its findings relate to others.</summary>
-internal sealed class CheckDefinition(string name)
+internal sealed class CheckDefinition(string name, ClientImpact impact = ClientImpact.Unknown)
 {
     /// <summary>The name in findings and metrics. It never changes, because scripts and alerts match it.</summary>
     public string Name => name;
+
+    /// <summary>Whether what it finds can fail a client's call, even if the finding is only a risk.</summary>
+    public ClientImpact Impact => impact;
 
     /// <summary>
     /// The checks whose findings this one can cause. A summary puts such a finding beneath this one's only if both
@@ -23,9 +26,6 @@ internal sealed class CheckDefinition(string name)
 
     /// <summary>Whether it finds failing reads and writes, data that is about to be lost, or a likely cause.</summary>
     public bool IsUrgent { get; init; }
-
-    /// <summary>Whether clients may be failing even while its findings are only warnings.</summary>
-    public bool WarnsOfOutage { get; init; }
 
     /// <summary>Whether its risks describe how the cluster was set up, so that they can wait in an outage.</summary>
     public bool IsAboutSetup { get; init; }

@@ -1,3 +1,5 @@
+using static Vectron.PlacementDriver.Shared.Health.ClientImpact;
+
 namespace Vectron.PlacementDriver.Shared.Health;
 
 /// <summary>The catalogue of health checks. The state machine, the server and the command line compile it.</summary>
@@ -11,19 +13,38 @@ internal static class Checks
 
     private static readonly OrderedDictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
 
-    // Shards that lack replicas.
-    public static readonly CheckDefinition ReplicationFactor = Add(new("replication-factor") { IsClusterWide = true });
+    // What 'doctor --probe' finds comes first, because these calls have really failed. Only its cause precedes it.
+    // ProbeRead is a cause too, so it is declared among the workers' checks.
 
-    public static readonly CheckDefinition ShardsUnderReplicated = Add(new("shards-under-replicated")
+    public static readonly CheckDefinition ProbeUnreachable = Add(new("probe-unreachable", CanFailCalls)
+    {
+        Precedence = 3,
+    });
+
+    public static readonly CheckDefinition ProbeEpoch = Add(new("probe-epoch", CanFailCalls) { Precedence = 3 });
+    public static readonly CheckDefinition ProbeClock = Add(new("probe-clock", CanFailCalls) { Precedence = 3 });
+
+    // Shards that lack replicas.
+
+    public static readonly CheckDefinition ReplicationFactor = Add(new("replication-factor", CanFailCalls)
+    {
+        IsClusterWide = true,
+    });
+
+    public static readonly CheckDefinition ShardsUnderReplicated = Add(new("shards-under-replicated", Harmless)
     {
         Implies = [ReplicationFactor],
     });
 
-    public static readonly CheckDefinition ShardsAtRisk = Add(new("shards-at-risk"));
-    public static readonly CheckDefinition LastCopy = Add(new("last-copy") { IsUrgent = true });
-    public static readonly CheckDefinition ShardsLeaderless = Add(new("shards-leaderless") { IsUrgent = true });
+    public static readonly CheckDefinition ShardsAtRisk = Add(new("shards-at-risk", Harmless));
+    public static readonly CheckDefinition LastCopy = Add(new("last-copy", CanFailCalls) { IsUrgent = true });
 
-    public static readonly CheckDefinition ShardsNoMajority = Add(new("shards-no-majority")
+    public static readonly CheckDefinition ShardsLeaderless = Add(new("shards-leaderless", CanFailCalls)
+    {
+        IsUrgent = true,
+    });
+
+    public static readonly CheckDefinition ShardsNoMajority = Add(new("shards-no-majority", CanFailCalls)
     {
         Explains = [ShardsLeaderless, ShardsUnderReplicated],
         Implies = [ShardsLeaderless, ShardsUnderReplicated],
@@ -34,113 +55,173 @@ internal static class Checks
         [ShardsNoMajority, ShardsLeaderless, LastCopy, ShardsAtRisk, ShardsUnderReplicated, ReplicationFactor];
 
     // Other findings about shards and their copies.
+    public static readonly CheckDefinition Copies = Add(new("copies", Harmless) { IsAboutSetup = true });
+    public static readonly CheckDefinition CopiesDiffer = Add(new("copies-differ", CanFailCalls));
+    public static readonly CheckDefinition CopiesUnproven = Add(new("copies-unproven", Harmless));
+    public static readonly CheckDefinition IndexPoor = Add(new("index-poor", CanFailCalls));
+    public static readonly CheckDefinition ShardsStarting = Add(new("shards-starting", CanFailCalls));
+    public static readonly CheckDefinition ShardsOverReplicated = Add(new("shards-over-replicated", Harmless));
+    public static readonly CheckDefinition ShardsNeedWrite = Add(new("shards-need-write", Harmless));
+    public static readonly CheckDefinition MovesNeedScrub = Add(new("moves-need-scrub", Harmless));
+    public static readonly CheckDefinition ScrubDue = Add(new("scrub-due", Harmless));
+    public static readonly CheckDefinition ScrubOverdue = Add(new("scrub-overdue", Harmless));
+    public static readonly CheckDefinition TrustReplicas = Add(new("trust-replicas", Harmless));
 
-    public static readonly CheckDefinition ReplicasRemoved = Add(new("replicas-removed")
-    {
-        Explains = MissingReplicas,
-    });
-
-    public static readonly CheckDefinition ReplicasOutsideGroup = Add(new("replicas-outside-group")
-    {
-        WarnsOfOutage = true,
-    });
-
-    public static readonly CheckDefinition CopiesMarked = Add(new("copies-marked")
+    public static readonly CheckDefinition ReplicasBehind = Add(new("replicas-behind", CanFailCalls)
     {
         Explains = [LastCopy, ShardsUnderReplicated],
     });
 
-    public static readonly CheckDefinition Copies = Add(new("copies") { IsAboutSetup = true });
-    public static readonly CheckDefinition CopiesDiffer = Add(new("copies-differ"));
-    public static readonly CheckDefinition CopiesUnproven = Add(new("copies-unproven"));
-    public static readonly CheckDefinition IndexPoor = Add(new("index-poor"));
-    public static readonly CheckDefinition ReplicasBehind = Add(new("replicas-behind"));
-    public static readonly CheckDefinition ShardsStarting = Add(new("shards-starting"));
-    public static readonly CheckDefinition ShardsOverReplicated = Add(new("shards-over-replicated"));
-    public static readonly CheckDefinition ShardsNeedWrite = Add(new("shards-need-write"));
-    public static readonly CheckDefinition MovesNeedScrub = Add(new("moves-need-scrub"));
-    public static readonly CheckDefinition ScrubDue = Add(new("scrub-due"));
-    public static readonly CheckDefinition ScrubOverdue = Add(new("scrub-overdue"));
-    public static readonly CheckDefinition TrustReplicas = Add(new("trust-replicas"));
+    public static readonly CheckDefinition CopiesMarked = Add(new("copies-marked", CanFailCalls)
+    {
+        Explains = [LastCopy, ShardsUnderReplicated],
+    });
 
     // Workers.
+    public static readonly CheckDefinition BasicWorkers = Add(new("basic-workers", Harmless) { IsAboutSetup = true });
+    public static readonly CheckDefinition WorkerSlow = Add(new("worker-slow", Harmless));
+    public static readonly CheckDefinition WorkerChanged = Add(new("worker-changed", Harmless));
+    public static readonly CheckDefinition WorkerCrowded = Add(new("worker-crowded", CanFailCalls));
+    public static readonly CheckDefinition WorkerDraining = Add(new("worker-draining", Harmless));
+    public static readonly CheckDefinition WorkerDrained = Add(new("worker-drained", Harmless));
+    public static readonly CheckDefinition DeletedShardFolders = Add(new("deleted-shard-folders", Harmless));
+    public static readonly CheckDefinition SearchOnly = Add(new("search-only", CanFailCalls));
 
-    private static readonly CheckDefinition[] RepairEffects = [.. MissingReplicas, ShardsNeedWrite];
+    // A worker that gets no assignment lists starts no shards and learns no epochs.
+    private static readonly CheckDefinition[] MissedLists = [.. MissingReplicas, ProbeEpoch];
+    private static readonly CheckDefinition[] SilenceEffects = [.. MissedLists, ShardsNeedWrite, ProbeUnreachable];
 
-    public static readonly CheckDefinition WorkerSuspect = Add(new("worker-suspect")
+    public static readonly CheckDefinition WorkerSuspect = Add(new("worker-suspect", WarnsOfOutage)
     {
+        Explains = [ShardsLeaderless, ProbeUnreachable],
         IsUrgent = true,
-        WarnsOfOutage = true,
     });
 
-    public static readonly CheckDefinition CommonCause = Add(new("common-cause")
+    public static readonly CheckDefinition CommonCause = Add(new("common-cause", CanFailCalls)
     {
-        Explains = RepairEffects,
+        Explains = SilenceEffects,
         IsUrgent = true,
     });
 
-    public static readonly CheckDefinition WorkerDown = Add(new("worker-down") { Explains = RepairEffects });
-    public static readonly CheckDefinition WorkerRetired = Add(new("worker-retired") { Explains = RepairEffects });
-    public static readonly CheckDefinition WorkerJoining = Add(new("worker-joining") { Explains = MissingReplicas });
-    public static readonly CheckDefinition WorkerLater = Add(new("worker-later") { Explains = MissingReplicas });
-    public static readonly CheckDefinition WorkerDisk = Add(new("worker-disk") { Explains = MissingReplicas });
-    public static readonly CheckDefinition WorkerHung = Add(new("worker-hung") { Explains = MissingReplicas });
-    public static readonly CheckDefinition ListTooLong = Add(new("list-too-long") { Explains = MissingReplicas });
-    public static readonly CheckDefinition BasicWorkers = Add(new("basic-workers") { IsAboutSetup = true });
-    public static readonly CheckDefinition WorkerUnknown = Add(new("worker-unknown"));
-    public static readonly CheckDefinition WorkerIgnoresLists = Add(new("worker-ignores-lists"));
-    public static readonly CheckDefinition WorkerSlow = Add(new("worker-slow"));
-    public static readonly CheckDefinition WorkerChanged = Add(new("worker-changed"));
-    public static readonly CheckDefinition WorkerCrowded = Add(new("worker-crowded"));
-    public static readonly CheckDefinition WorkerDraining = Add(new("worker-draining"));
-    public static readonly CheckDefinition WorkerDrained = Add(new("worker-drained"));
-    public static readonly CheckDefinition DeletedShardFolders = Add(new("deleted-shard-folders"));
-    public static readonly CheckDefinition SearchOnly = Add(new("search-only"));
-
-    public static readonly CheckDefinition WorkerDiskFull = Add(new("worker-disk-full")
+    public static readonly CheckDefinition WorkerDown = Add(new("worker-down", CanFailCalls)
     {
-        Explains = [ShardsLeaderless],
+        Explains = SilenceEffects,
+    });
+
+    private static readonly CheckDefinition[] SilentWorkers = [CommonCause, WorkerDown, WorkerSuspect];
+
+    public static readonly CheckDefinition WorkerRetired = Add(new("worker-retired", CanFailCalls)
+    {
+        Explains = [.. MissingReplicas, ShardsNeedWrite],
+    });
+
+    public static readonly CheckDefinition WorkerJoining = Add(new("worker-joining", CanFailCalls)
+    {
+        Explains = [.. MissedLists, ProbeUnreachable],
+    });
+
+    public static readonly CheckDefinition WorkerUnknown = Add(new("worker-unknown", CanFailCalls)
+    {
+        Explains = [ReplicationFactor],
+    });
+
+    public static readonly CheckDefinition WorkerIgnoresLists = Add(new("worker-ignores-lists", CanFailCalls)
+    {
+        Explains = [ProbeEpoch],
+    });
+
+    public static readonly CheckDefinition WorkerLater = Add(new("worker-later", CanFailCalls)
+    {
+        Explains = [.. MissedLists, WorkerIgnoresLists],
+    });
+
+    public static readonly CheckDefinition WorkerDisk = Add(new("worker-disk", CanFailCalls)
+    {
+        Explains = [.. MissedLists, WorkerIgnoresLists],
+    });
+
+    public static readonly CheckDefinition ListTooLong = Add(new("list-too-long", CanFailCalls)
+    {
+        Explains = MissedLists,
+    });
+
+    public static readonly CheckDefinition WorkerHung = Add(new("worker-hung", CanFailCalls)
+    {
+        Explains = [.. MissingReplicas, ReplicasBehind, WorkerSlow],
+    });
+
+    public static readonly CheckDefinition ProbeRead = Add(new("probe-read", CanFailCalls)
+    {
+        Explains = [WorkerHung, ReplicasBehind, .. SilentWorkers],
+        Precedence = 3,
+    });
+
+    public static readonly CheckDefinition ReplicasRemoved = Add(new("replicas-removed", CanFailCalls)
+    {
+        Explains = [.. MissingReplicas, ProbeRead],
+    });
+
+    public static readonly CheckDefinition ReplicasOutsideGroup = Add(new("replicas-outside-group", WarnsOfOutage)
+    {
+        Explains = [ProbeRead],
     });
 
     // The shortage of workers is left out, because a worker that restarts still counts as healthy.
     private static readonly CheckDefinition[] RestartEffects =
     [
-        .. MissingReplicas.Except([ReplicationFactor]), ReplicasOutsideGroup, WorkerSuspect, CommonCause, WorkerDown,
-        WorkerJoining,
+        .. MissedLists.Except([ReplicationFactor]), .. SilentWorkers, ReplicasOutsideGroup, WorkerJoining,
+        ProbeUnreachable, ProbeRead,
     ];
 
-    public static readonly CheckDefinition WorkerUnsteady = Add(new("worker-unsteady") { Explains = RestartEffects });
+    public static readonly CheckDefinition WorkerUnsteady = Add(new("worker-unsteady", CanFailCalls)
+    {
+        Explains = RestartEffects,
+    });
 
-    public static readonly CheckDefinition WorkerDataMissing = Add(new("worker-data-missing")
+    public static readonly CheckDefinition WorkerDiskFull = Add(new("worker-disk-full", CanFailCalls)
+    {
+        Explains = [ShardsLeaderless, WorkerUnsteady, WorkerHung, WorkerDown, WorkerSuspect, ProbeRead],
+    });
+
+    public static readonly CheckDefinition WorkerDataMissing = Add(new("worker-data-missing", CanFailCalls)
     {
         Explains = [WorkerUnsteady, WorkerHung, .. RestartEffects],
         Precedence = 1,
     });
 
     // Placement and scheduling.
-    public static readonly CheckDefinition Room = Add(new("room") { IsClusterWide = true, IsAboutSetup = true });
-    public static readonly CheckDefinition HostSpread = Add(new("host-spread") { IsAboutSetup = true });
-    public static readonly CheckDefinition RackSpread = Add(new("rack-spread"));
-    public static readonly CheckDefinition ZoneSpread = Add(new("zone-spread"));
-    public static readonly CheckDefinition ZoneLayout = Add(new("zone-layout"));
-    public static readonly CheckDefinition LocationSpelling = Add(new("location-spelling") { IsAboutSetup = true });
-    public static readonly CheckDefinition CollectionSpread = Add(new("collection-spread"));
-    public static readonly CheckDefinition CollectionRules = Add(new("collection-rules"));
-    public static readonly CheckDefinition RuleTooNarrow = Add(new("rule-too-narrow"));
-    public static readonly CheckDefinition RuleUnknownName = Add(new("rule-unknown-name"));
-    public static readonly CheckDefinition NoSpare = Add(new("no-spare"));
-    public static readonly CheckDefinition BalancingWaits = Add(new("balancing-waits"));
-    public static readonly CheckDefinition Paused = Add(new("paused"));
-    public static readonly CheckDefinition Limits = Add(new(LimitsName));
+    public static readonly CheckDefinition HostSpread = Add(new("host-spread", Harmless) { IsAboutSetup = true });
+    public static readonly CheckDefinition RackSpread = Add(new("rack-spread", Harmless));
+    public static readonly CheckDefinition ZoneSpread = Add(new("zone-spread", Harmless));
+    public static readonly CheckDefinition ZoneLayout = Add(new("zone-layout", Harmless));
+    public static readonly CheckDefinition CollectionSpread = Add(new("collection-spread", Harmless));
+    public static readonly CheckDefinition CollectionRules = Add(new("collection-rules", Harmless));
+    public static readonly CheckDefinition RuleTooNarrow = Add(new("rule-too-narrow", CanFailCalls));
+    public static readonly CheckDefinition RuleUnknownName = Add(new("rule-unknown-name", Harmless));
+    public static readonly CheckDefinition NoSpare = Add(new("no-spare", Harmless));
+    public static readonly CheckDefinition BalancingWaits = Add(new("balancing-waits", Harmless));
+    public static readonly CheckDefinition Paused = Add(new("paused", Harmless));
+    public static readonly CheckDefinition Limits = Add(new(LimitsName, CanFailCalls));
 
-    public static readonly CheckDefinition Frozen = Add(new("frozen")
+    public static readonly CheckDefinition LocationSpelling = Add(new("location-spelling", Harmless)
     {
-        Explains = MissingReplicas,
+        IsAboutSetup = true,
+    });
+
+    public static readonly CheckDefinition Room = Add(new("room", Harmless)
+    {
+        IsClusterWide = true,
+        IsAboutSetup = true,
+    });
+
+    public static readonly CheckDefinition Frozen = Add(new("frozen", CanFailCalls)
+    {
+        Explains = MissedLists,
         IsClusterWide = true,
     });
 
     // A deliberate reset is reported for a day too, so a worker that fails meanwhile must keep its own advice.
-    public static readonly CheckDefinition LostState = Add(new("lost-state")
+    public static readonly CheckDefinition LostState = Add(new("lost-state", CanFailCalls)
     {
         Explains = [Frozen, WorkerLater, WorkerDisk, WorkerUnknown, ReplicationFactor, Room],
         IsClusterWide = true,
@@ -148,19 +229,22 @@ internal static class Checks
     });
 
     // The driver's nodes.
-    public static readonly CheckDefinition NoAnswer = Add(new("no-answer") { IsClusterWide = true });
-    public static readonly CheckDefinition Lag = Add(new("lag"));
+    public static readonly CheckDefinition NoAnswer = Add(new("no-answer", CanFailCalls) { IsClusterWide = true });
+    public static readonly CheckDefinition Lag = Add(new("lag", CanFailCalls));
+    public static readonly CheckDefinition NodeCount = Add(new("node-count", Harmless) { IsAboutSetup = true });
 
-    public static readonly CheckDefinition NodeRedundancy = Add(new("node-redundancy")
+    public static readonly CheckDefinition NodeRedundancy = Add(new("node-redundancy", Harmless)
     {
         IsClusterWide = true,
         IsAboutSetup = true,
     });
 
-    public static readonly CheckDefinition NodeCount = Add(new("node-count") { IsAboutSetup = true });
-    public static readonly CheckDefinition NodeWaiting = Add(new("node-waiting") { Explains = [NodeRedundancy] });
+    public static readonly CheckDefinition NodeWaiting = Add(new("node-waiting", CanFailCalls)
+    {
+        Explains = [NodeRedundancy],
+    });
 
-    public static readonly CheckDefinition Leader = Add(new("leader")
+    public static readonly CheckDefinition Leader = Add(new("leader", CanFailCalls)
     {
         Explains = [NodeWaiting],
         IsClusterWide = true,
@@ -168,53 +252,56 @@ internal static class Checks
 
     private static readonly CheckDefinition[] MissingNodes = [NoAnswer, Leader, NodeWaiting, NodeRedundancy];
 
-    public static readonly CheckDefinition NodeDown = Add(new("node-down") { Explains = MissingNodes });
-    public static readonly CheckDefinition NodeDirectory = Add(new("node-directory") { Explains = MissingNodes });
+    public static readonly CheckDefinition NodeDown = Add(new("node-down", CanFailCalls) { Explains = MissingNodes });
 
-    public static readonly CheckDefinition SecondCluster = Add(new("second-cluster")
+    public static readonly CheckDefinition NodeDirectory = Add(new("node-directory", CanFailCalls)
+    {
+        Explains = MissingNodes,
+    });
+
+    public static readonly CheckDefinition SecondCluster = Add(new("second-cluster", CanFailCalls)
     {
         Explains = [NodeDown, NodeDirectory, .. MissingNodes],
         IsClusterWide = true,
         Precedence = 2,
     });
 
-    private static readonly CheckDefinition[] SlowNodes = [NoAnswer, Leader, NodeDown, NodeWaiting, Lag];
+    public static readonly CheckDefinition ClientLimited = Add(new("client-limited", WarnsOfOutage)
+    {
+        Explains = SilentWorkers,
+    });
 
-    public static readonly CheckDefinition NodeOverloaded = Add(new("node-overloaded") { Explains = SlowNodes });
-    public static readonly CheckDefinition DiskSlow = Add(new("disk-slow") { Explains = SlowNodes });
-    public static readonly CheckDefinition Disk = Add(new("disk"));
-    public static readonly CheckDefinition Clock = Add(new("clock"));
-    public static readonly CheckDefinition Noticed = Add(new("noticed"));
-    public static readonly CheckDefinition Advertised = Add(new("advertised"));
-    public static readonly CheckDefinition NodeSettings = Add(new("node-settings"));
-    public static readonly CheckDefinition BackupFolder = Add(new("backup-folder"));
-    public static readonly CheckDefinition Version = Add(new("version"));
-    public static readonly CheckDefinition FeatureLevel = Add(new("feature-level"));
-    public static readonly CheckDefinition HealthUnknown = Add(new("health-unknown"));
+    private static readonly CheckDefinition[] SlowNodes = [NoAnswer, Leader, NodeDown, NodeWaiting, Lag, ClientLimited];
+
+    public static readonly CheckDefinition NodeOverloaded = Add(new("node-overloaded", CanFailCalls)
+    {
+        Explains = SlowNodes,
+    });
+
+    public static readonly CheckDefinition DiskSlow = Add(new("disk-slow", CanFailCalls) { Explains = SlowNodes });
+    public static readonly CheckDefinition Disk = Add(new("disk", Harmless));
+    public static readonly CheckDefinition Clock = Add(new("clock", CanFailCalls));
+    public static readonly CheckDefinition Noticed = Add(new("noticed", CanFailCalls));
+    public static readonly CheckDefinition NodeSettings = Add(new("node-settings", Harmless));
+    public static readonly CheckDefinition BackupFolder = Add(new("backup-folder", Harmless));
+    public static readonly CheckDefinition Version = Add(new("version", Harmless));
+    public static readonly CheckDefinition FeatureLevel = Add(new("feature-level", Harmless));
+    public static readonly CheckDefinition HealthUnknown = Add(new("health-unknown", CanFailCalls));
+
+    public static readonly CheckDefinition Advertised = Add(new("advertised", CanFailCalls)
+    {
+        Explains = [ShardsLeaderless, ReplicasOutsideGroup, ProbeUnreachable, ProbeEpoch, ProbeRead],
+    });
 
     // Credentials of nodes and clients.
-    private static readonly CheckDefinition[] SilentWorkers = [CommonCause, WorkerDown, WorkerSuspect];
-
-    public static readonly CheckDefinition Certificate = Add(new("certificate")
+    public static readonly CheckDefinition Certificate = Add(new("certificate", CanFailCalls)
     {
         Explains = [.. SilentWorkers, .. MissingNodes],
     });
 
-    public static readonly CheckDefinition ClientRefused = Add(new("client-refused")
+    public static readonly CheckDefinition ClientRefused = Add(new("client-refused", WarnsOfOutage)
     {
-        Explains = SilentWorkers,
-        WarnsOfOutage = true,
-    });
-
-    // What 'doctor --probe' finds. It comes first, because these calls have really failed.
-    public static readonly CheckDefinition ProbeUnreachable = Add(new("probe-unreachable") { Precedence = 3 });
-    public static readonly CheckDefinition ProbeEpoch = Add(new("probe-epoch") { Precedence = 3 });
-    public static readonly CheckDefinition ProbeClock = Add(new("probe-clock") { Precedence = 3 });
-
-    public static readonly CheckDefinition ProbeRead = Add(new("probe-read")
-    {
-        Explains = [WorkerHung, .. SilentWorkers],
-        Precedence = 3,
+        Explains = [.. SilentWorkers, ReplicationFactor],
     });
 
     /// <summary>All checks, in the order of their declaration.</summary>

@@ -71,6 +71,10 @@ internal static class ClusterVerdict
         return statusesInUse is [NoLiveReplicaStatus];
     }
 
+    /// <summary>Whether a finding is only a risk, and one that fails no client's call.</summary>
+    public static bool IsHarmlessRisk(HealthFinding finding) =>
+        !Findings.IsError(finding) && !finding.Degrades && finding.GetDefinition().Impact == ClientImpact.Harmless;
+
     /// <summary>
     /// All findings, worst first, except that each follows its <see cref="Causes"/>. Among equally bad findings, those
     /// about nodes come first, and those about advertised addresses come last.
@@ -81,6 +85,7 @@ internal static class ClusterVerdict
             .OrderByDescending(finding => finding.GetDefinition().Precedence)
             .ThenByDescending(Findings.IsError)
             .ThenByDescending(finding => finding.Degrades)
+            .ThenBy(IsHarmlessRisk)
             .ThenByDescending(finding => IsUrgentShardOutage(finding, health))
             .ThenBy(IsAboutAdvertisedAddress),
     ]);

@@ -29,6 +29,7 @@ internal static class Findings
         Advice = advice,
         NodeIds = { nodeIds },
         Summary = new SummaryParts(),
+        WarnsAgainstRestart = false,
     };
 
     /// <summary>Gives findings the name of their check. If there are many, the last one sums up those that are left out.</summary>
@@ -56,6 +57,10 @@ internal static class Findings
 
     /// <summary>Looks up a finding's check in the catalogue.</summary>
     public static CheckDefinition GetDefinition(this HealthFinding finding) => Checks.Named(finding.Check);
+
+    /// <summary>The workers that a finding names, and those that it concerns besides.</summary>
+    public static IEnumerable<ulong> GetAllWorkerIds(this HealthFinding finding) =>
+        finding.WorkerIds.Union(finding.Summary?.RelatedWorkerIds ?? []);
 
     /// <summary>Whether a finding is an error. An unknown severity counts as an error.</summary>
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;

@@ -11,7 +11,8 @@ internal static class HealthSummary
         var findings = ClusterVerdict.GetFindings(health).Where(finding => !finding.HasCommonCause).ToList();
         var roots = findings.ConvertAll(finding => Causes.FindRoot(finding, findings));
         var causes = findings.Where(roots.Contains).ToList();
-        var hasOutage = findings.Exists(finding => Findings.IsError(finding) || finding.GetDefinition().WarnsOfOutage);
+        var hasOutage = findings.Exists(
+            finding => Findings.IsError(finding) || finding.GetDefinition().Impact == ClientImpact.WarnsOfOutage);
 
         List<SummaryEntry> entries = [];
         foreach (var alike in GroupAlike(causes))

@@ -15,6 +15,7 @@ internal static class NodeCheckerList
         (Checks.NodeDirectory, status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
         (Checks.Certificate, CheckCertificates),
         (Checks.ClientRefused, RefusedClientChecker.Check),
+        (Checks.ClientLimited, LimitedClientChecker.Check),
         (Checks.WorkerUnknown, RefusedClientChecker.CheckUnknownDisks),
         (Checks.NodeWaiting, AvailabilityCheckers.CheckServing),
         (Checks.NodeRedundancy, AvailabilityCheckers.CheckRedundancy),

@@ -44,6 +44,7 @@ internal sealed class NodeDescriber(
             HostMissingFromCertificate = options.FindHostMissingFromCertificate?.Invoke() ?? "",
             ClientCertificates = { options.GetClientCertificates?.Invoke() ?? [] },
             ClientRefusals = { options.GetClientRefusals?.Invoke() ?? [] },
+            LimitRefusals = { options.GetLimitRefusals?.Invoke() ?? [] },
             DoubtfulSettings = { options.DoubtfulSettings },
             BackupFolderRisk = options.GetBackupFolderRisk?.Invoke(),
             Overload = CheckOverload(),

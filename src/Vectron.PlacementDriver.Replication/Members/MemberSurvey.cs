@@ -164,6 +164,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             HostMissingFromCertificate = response.HostMissingFromCertificate,
             ClientCertificates = [.. response.ClientCertificates],
             ClientRefusals = [.. response.ClientRefusals],
+            LimitRefusals = [.. response.LimitRefusals],
             DoubtfulSettings = [.. response.DoubtfulSettings],
             BackupFolderRisk = response.BackupFolderRisk,
             Overload = response.Overload,

@@ -1,5 +1,8 @@
+using System.Net;
 using Microsoft.AspNetCore.Connections;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -8,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// process's file descriptors, and the Raft log needs free descriptors for every flush. Clients get a lower limit, so
 /// that the other nodes and health checks still get through.
 /// </summary>
-internal sealed class ConnectionLimiter(RefusalLog refusalLog)
+internal sealed class ConnectionLimiter(RefusalLog refusalLog, LimitRefusalTracker refusals)
 {
     // An idle node has about 200 files open. A busy node opens more for its log, snapshots and calls to peers.
     private const int ReservedFiles = 256;
@@ -49,8 +52,9 @@ internal sealed class ConnectionLimiter(RefusalLog refusalLog)
                 return;
             }
 
-            // Only log the refusal. Kestrel closes any connection that is not passed to the next handler.
+            // Only report the refusal. Kestrel closes any connection that is not passed to the next handler.
             refusalLog.TooMany(limit);
+            refusals.Record(NodeLimit.Connections, caller: null, (connection.RemoteEndPoint as IPEndPoint)?.Address);
         }
         finally
         {

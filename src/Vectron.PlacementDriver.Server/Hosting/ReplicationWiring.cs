@@ -69,6 +69,7 @@ internal static class ReplicationWiring
             GetBackupFolderRisk = () => backupFolder.Risk,
             GetLateCallCount = () => slowCalls.Count + limiters.All.Sum(limiter => limiter.RefusedCount),
             DescribeHeaviestCallers = services.GetRequiredService<HeavyCallers>().Describe,
+            GetLimitRefusals = services.GetRequiredService<LimitRefusalTracker>().Describe,
             ListenerProblem = raftListenerProblem,
         };
         if (services.GetService<PeerTls>() is not { } tls)

@@ -2,6 +2,7 @@ using System.Net;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -11,7 +12,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog,
-    SecurityMetrics metrics, ClientCertificateTracker certificates, ClientRefusalTracker refusals)
+    SecurityMetrics metrics, ClientCertificateTracker certificates, ClientRefusalTracker refusals,
+    LimitRefusalTracker limitRefusals)
 {
     /// <summary>Calls the next handler, or refuses the call.</summary>
     /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
@@ -34,7 +36,7 @@ internal sealed class AccessControl(
         var isWithinRateLimit = rateLimits.TryAcquire(result.Identity, callerAddress, allowsAnonymous);
         if (!isWithinRateLimit)
         {
-            return RefuseOverRateLimitAsync(context, result.Identity);
+            return RefuseOverRateLimitAsync(context, result.Identity, allowsAnonymous);
         }
 
         if (allowsAnonymous)
@@ -80,10 +82,21 @@ internal sealed class AccessControl(
     private static bool IsWorkOfWorkerOrGateway(AccessRule rule, Identity? caller) => rule.Roles == Role.Worker
         || (caller is { Role: Role.Worker or Role.Gateway } && rule.Allows(Role.Gateway));
 
-    private Task RefuseOverRateLimitAsync(HttpContext context, Identity? caller)
+    private Task RefuseOverRateLimitAsync(HttpContext context, Identity? caller, bool allowsAnonymous)
     {
         var status = new Status(StatusCode.ResourceExhausted, CallerRateLimiter.DescribeRefusal(caller));
         metrics.RecordRefusal(status.StatusCode);
+        var address = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (caller is null && !allowsAnonymous)
+        {
+            // The call would have been refused anyway, so it says nothing about the cluster's health.
+            refusalLog.CallRefused(new IPEndPoint(address, port: 0), method: "A call", status.Detail);
+        }
+        else
+        {
+            limitRefusals.Record(CallerRateLimiter.GetLimit(caller), caller, address);
+        }
+
         return RefusalResponse.WriteAsync(context, status);
     }
 

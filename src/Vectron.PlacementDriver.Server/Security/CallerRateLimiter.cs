@@ -1,6 +1,8 @@
 using System.Net;
 using System.Threading.RateLimiting;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -37,7 +39,12 @@ internal sealed class CallerRateLimiter : IDisposable
 
     /// <summary>The error for a caller that is over its limit.</summary>
     public static string DescribeRefusal(Identity? identity) =>
-        $"{identity?.ToString() ?? "an anonymous caller"} calls more often than this node allows: reduce the call rate";
+        $"{identity?.ToString() ?? "an anonymous caller"} calls more often than this node allows: "
+        + $"reduce the call rate, or raise {NodeLimits.Describe(GetLimit(identity))}";
+
+    /// <summary>The limit that applies to a caller.</summary>
+    public static NodeLimit GetLimit(Identity? identity) =>
+        identity is { Role: Role.Gateway or Role.Operator } ? NodeLimit.GatewayRate : NodeLimit.WorkerRate;
 
     /// <inheritdoc/>
     public void Dispose() => limiter.Dispose();
@@ -57,7 +64,7 @@ internal sealed class CallerRateLimiter : IDisposable
     {
         // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
         Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(key),
-        Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(key, options.GatewayRateLimit),
+        Identity caller when GetLimit(caller) == NodeLimit.GatewayRate => CreateBucket(key, options.GatewayRateLimit),
         PublicCallKey => CreateBucket(key, Math.Max(PublicCallsPerSecond, options.WorkerRateLimit)),
         // The remaining identities, and the refused calls of anonymous callers, have the workers' limit.
         _ => CreateBucket(key, options.WorkerRateLimit),

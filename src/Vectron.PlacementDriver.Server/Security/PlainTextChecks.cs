@@ -4,6 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -16,7 +17,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// TLS is off, and would accept a token. So this class reads the request and composes the response itself.
 /// </remarks>
 internal sealed class PlainTextChecks(
-    ReadinessChecker readiness, StaleReads staleReads, CallerRateLimiter rateLimits, SecurityMetrics metrics)
+    ReadinessChecker readiness, StaleReads staleReads, CallerRateLimiter rateLimits, SecurityMetrics metrics,
+    LimitRefusalTracker refusals)
 {
     /// <summary>Reads one HTTP/1 request and returns the response; null if the request is not a health check.</summary>
     public async ValueTask<byte[]?> FindResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
@@ -30,6 +32,7 @@ internal sealed class PlainTextChecks(
         if (!rateLimits.TryAcquire(identity: null, address, allowsAnonymous: true))
         {
             metrics.RecordRefusal(StatusCode.ResourceExhausted);
+            refusals.Record(CallerRateLimiter.GetLimit(identity: null), caller: null, address);
             return FormatResponse(request, "429 Too Many Requests", CallerRateLimiter.DescribeRefusal(identity: null));
         }
 

@@ -99,6 +99,10 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
         return isPage ? ((RouteEndpoint)context.GetEndpoint()!).RoutePattern.RawText! : "an unknown method";
     }
 
+    /// <summary>Returns the caller. A call that is refused before access control has that of its connection.</summary>
+    public static Identity? FindIdentity(HttpContext context) =>
+        context.Features.Get<Identity>() ?? context.Features.Get<TlsHandshakeResult>()?.AuthenticationResult.Identity;
+
     private static string Describe(Source source, Work work, TimeSpan totalCost, double seconds)
     {
         var caller = source.Identity is null ? $"{source.Address}" : $"{source.Identity} at {source.Address}";
@@ -110,10 +114,6 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
         return string.Create(
             CultureInfo.InvariantCulture, $"{caller} calls {source.Method} ({percent:F0} % of the work{frequency})");
     }
-
-    // A call that is refused before access control has only the identity of its connection.
-    private static Identity? FindIdentity(HttpContext context) =>
-        context.Features.Get<Identity>() ?? context.Features.Get<TlsHandshakeResult>()?.AuthenticationResult.Identity;
 
     private (Source Source, string Description)[] FindHeaviest()
     {

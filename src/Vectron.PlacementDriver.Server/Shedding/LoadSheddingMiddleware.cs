@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Security;
@@ -18,13 +19,16 @@ internal sealed class LoadSheddingMiddleware
 
     private readonly AdmissionLimiters limiters;
     private readonly HeavyCallers heavyCallers;
+    private readonly LimitRefusalTracker refusals;
     private readonly IReplicationHost replication;
 
     public LoadSheddingMiddleware(
-        AdmissionLimiters limiters, HeavyCallers heavyCallers, IReplicationHost replication, IMeterFactory meters)
+        AdmissionLimiters limiters, HeavyCallers heavyCallers, LimitRefusalTracker refusals,
+        IReplicationHost replication, IMeterFactory meters)
     {
         this.heavyCallers = heavyCallers;
         this.limiters = limiters;
+        this.refusals = refusals;
         this.replication = replication;
         meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
             "vectron.pd.rpc.shed",
@@ -55,6 +59,7 @@ internal sealed class LoadSheddingMiddleware
 
         heavyCallers.Count(context);
         heavyCallers.LogIfDue("refuses calls");
+        refusals.Record(NodeLimit.Overload, context);
         RefusalResponse.WriteGrpc(context.Response, refusal);
         return Task.Delay(GetRefusalDelay(context));
     }

@@ -16,6 +16,7 @@ public sealed class CauseOrderTests
     [InlineData("shards-at-risk~1 worker-retired?@1", "worker-retired?@1 shards-at-risk~1")]
     [InlineData("shards-leaderless~1 worker-down?@2", "shards-leaderless~1 worker-down?@2")]
     [InlineData("certificate shards-no-majority", "shards-no-majority certificate")]
+    [InlineData("node-count? host-spread? worker-unsteady?@1", "worker-unsteady?@1 node-count? host-spread?")]
     public void Findings_FollowTheirCauses_AndOtherwiseKeepTheWorstFirst(string found, string expected)
     {
         var health = new ClusterHealth { Findings = { found.Split(' ').Select(Parse) } };

@@ -105,21 +105,23 @@ public sealed class LaggingReplicaTests
     {
         fixture.Round(groupIndex: 800, thirdIndex: 730, afterMs: 600_000);
 
-        fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match("check its log*otherwise restart it*");
+        fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match("*ASYNC_INDEX=0*otherwise restart it*");
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LaggingReplicas, 3UL, "*installing a snapshot, wait*")]
-    [InlineData(FeatureLevels.LaggingReplicas - 1, 3UL, "*installing a snapshot, wait*")]
-    [InlineData(FeatureLevels.LaggingReplicas, 2UL, "check its log and restart it*")]
-    public void Advice_ForAHungWorker_LetsAFollowerFinishItsInstall(int featureLevel, ulong hungId, string advice)
+    [InlineData(FeatureLevels.LaggingReplicas, 3UL)]
+    [InlineData(FeatureLevels.LaggingReplicas - 1, 3UL)]
+    [InlineData(FeatureLevels.LaggingReplicas, 2UL)]
+    public void Advice_ForAHungWorker_AsksForTheSetting_AndLetsAnInstallFinish(int featureLevel, ulong hungId)
     {
         var installing = LagFixture.WithThirdBehind(featureLevel);
         installing.Round(groupIndex: 2_000, thirdIndex: 500, afterMs: 150_000);
 
         installing.Cluster.Apply(new MarkHungReplicas([new HungReplicas(hungId, [1])]));
 
-        installing.State.GetFinding("worker-hung")!.Advice.Should().Match(advice);
+        installing.State.GetFinding("worker-hung")!.Advice.Should()
+            .Match("check first whether it has VECTRON_SEGMENT_ASYNC_INDEX=0*wait if *installs a snapshot*restart it*")
+            .And.NotContainAny("other replicas", "scrub");
     }
 
     [Fact]

@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -20,6 +22,42 @@ public sealed class SummaryPartsTests
         Stop("a a b b c c", 1, 2).State.GetFinding("common-cause")!.NextStep.Should()
             .ContainAll("do not restart them", "worker disk-lost ID");
 
+    [Theory]
+    [InlineData("a a a", new ulong[] { 2 })]
+    [InlineData("a a b b c c", new ulong[] { 1, 2 })]
+    [InlineData("a a a", new ulong[] { 2, 3 })]
+    public void AdviceAgainstARestart_IsMarked(string zones, ulong[] stoppedIds)
+    {
+        var findings = HealthReport.Of(Stop(zones, stoppedIds).State).Findings;
+
+        findings.Where(finding => finding.WarnsAgainstRestart).Should().NotBeEmpty().And.Equal(findings.Where(
+            finding => finding.Essential.Contains("not restart") || finding.Advice.Contains("restart none")));
+    }
+
+    [Fact]
+    public void SilentWorkerInMaintenance_IsSaidToBe()
+    {
+        var fleet = Stop("a a a", 2);
+        var worker = fleet.State.Workers[2] with { MaintenanceUntilUnixMs = long.MaxValue };
+        var state = fleet.State with { Workers = fleet.State.Workers.SetItem(2, worker) };
+
+        var finding = state.GetFinding("worker-down")!;
+
+        finding.Brief.Should().EndWith("is silent and in maintenance");
+        finding.Problem.Should().StartWith(finding.Brief);
+    }
+
+    [Fact]
+    public void HungWorkerWithoutTheChanges_GetsThemAtTheSameRestart()
+    {
+        var fleet = new Fleet("a a a", kind: FleetKind.Today).CreateCollection();
+
+        fleet.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
+
+        fleet.State.GetFinding("worker-hung")!.Essential.Should()
+            .Match("*ASYNC_INDEX=0*worker-changes.md at the same restart, and then run 'vectron-pd scrub --all'");
+    }
+
     [Fact]
     public void ShardFindings_NameOnlyTheWorkersWhoseReplicasAreMissing()
     {
@@ -29,6 +67,16 @@ public sealed class SummaryPartsTests
         finding.WorkerIds.Should().BeEmpty();
         finding.Brief.Should().EndWith("majority if one more worker fails").And.NotContain("(");
         finding.Essential.Should().Be("stop no other worker");
+    }
+
+    [Fact]
+    public void ShardFindings_NameAHungWorkerToo()
+    {
+        var fleet = new Fleet("a a a").CreateCollection();
+
+        fleet.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
+
+        fleet.State.GetFinding("shards-under-replicated")!.RelatedWorkerIds.Should().Equal(2UL);
     }
 
     [Fact]

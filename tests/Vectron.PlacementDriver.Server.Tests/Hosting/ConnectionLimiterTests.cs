@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;
 
@@ -39,7 +40,9 @@ public sealed class ConnectionLimiterTests
     [Fact]
     public async Task ServeAsync_WhenClientsReachTheirLimit_StillServesPeersAndHealthChecks()
     {
-        var limiter = new ConnectionLimiter(new RefusalLog(TimeProvider.System, NullLogger<RefusalLog>.Instance));
+        var limiter = new ConnectionLimiter(
+            new RefusalLog(TimeProvider.System, NullLogger<RefusalLog>.Instance),
+            new LimitRefusalTracker(TimeProvider.System, NullLogger<LimitRefusalTracker>.Instance));
         var closeSignal = new TaskCompletionSource();
         var openConnections = Enumerable.Range(0, 8).Select(_ => ServeAsync(ListenerKind.Clients)).ToArray();
 

@@ -43,6 +43,24 @@ public sealed class RefusedWorkerAdviceTests : ServiceFixture
         findings[3].Problem.Should().EndWith("gateway/edge");
     }
 
+    [Theory]
+    [InlineData(NodeLimit.WorkerRate, "w:2", false, "client-limited")]
+    [InlineData(NodeLimit.WorkerRate, "other:2", true, "worker-down")]
+    [InlineData(NodeLimit.Connections, "", true, "client-limited")]
+    [InlineData(NodeLimit.Connections, "", false, "worker-down")]
+    public async Task Limit_ComesBeforeTheSilence_OnlyIfItMayKeepThatWorkerOut(
+        NodeLimit limit, string raftAddress, bool isLasting, string firstCheck)
+    {
+        var status = CreateStatus([CreateError("worker-down", 1)]);
+        status.Nodes[0].LimitRefusals.Add(
+            new LimitRefusal { Limit = limit, WorkerRaftAddress = raftAddress, IsLasting = isLasting });
+        status.Health.NodeFindings.AddRange(Findings.OfCheck(Checks.ClientLimited, LimitedClientChecker.Check(status)));
+
+        RefusedWorkers.RelateFindings(status, await GetStateWithSilentWorkerAsync());
+
+        ClusterVerdict.GetFindings(status.Health).First().Check.Should().Be(firstCheck);
+    }
+
     private static HealthFinding CreateError(string check, ulong workerId) => new()
     {
         Check = check,

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -68,6 +69,8 @@ public sealed class RpcInterceptorTests : ServiceFixture
         failure.Which.StatusCode.Should().Be(expected);
         failure.Which.Status.Detail.Should().Be("the failure reason");
         failure.Which.Trailers.GetValue("vectron-outcome").Should().Be(expectedOutcome);
+        Server.Services.GetRequiredService<LimitRefusalTracker>().Describe().Select(refusal => $"{refusal.Limit}")
+            .Should().Equal(kind == ReplicationFailure.Overloaded ? ["Queue"] : []);
     }
 
     [Fact]

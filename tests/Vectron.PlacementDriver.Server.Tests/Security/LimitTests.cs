@@ -5,6 +5,7 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
@@ -29,6 +30,7 @@ public sealed class LimitTests : IDisposable
         overLimitStatuses.Should().OnlyContain(status => status == StatusCode.OK || status == StatusCode.ResourceExhausted);
         otherWorkerStatuses.Should().Equal(StatusCode.OK);
         gatewayStatuses.Should().OnlyContain(status => status == StatusCode.OK);
+        GetRefusals(server).Should().Equal("WorkerRate: worker/w1.test:9191 at 127.0.0.1");
     }
 
     [Fact]
@@ -41,6 +43,18 @@ public sealed class LimitTests : IDisposable
         (await SendCallsAsync(authority, server, identityUri: null, 50)).Should().Contain(StatusCode.ResourceExhausted)
             .And.Contain(StatusCode.Unauthenticated)
             .And.OnlyContain(status => status == StatusCode.Unauthenticated || status == StatusCode.ResourceExhausted);
+        GetRefusals(server).Should().BeEmpty("a stranger must not degrade the cluster");
+    }
+
+    [Theory]
+    [InlineData("gateway", "-gateway-rate-limit")]
+    [InlineData("operator", "-gateway-rate-limit")]
+    [InlineData("worker", "-worker-rate-limit")]
+    public void RateLimit_IsNamedToTheRefusedCaller(string role, string flag)
+    {
+        Identity.TryParseRoleAndName(role, "name", out var caller).Should().BeTrue();
+
+        CallerRateLimiter.DescribeRefusal(caller).Should().EndWith($"raise {flag}");
     }
 
     [Fact]
@@ -95,12 +109,17 @@ public sealed class LimitTests : IDisposable
         (await CountServedConnectionsAsync(server.Grpc, HttpVersion.Version20, attempts: 12))
             .Should().Be(8, "two connections are reserved for health checks and other nodes");
 
+        GetRefusals(server).Should().Equal("Connections: a caller at 127.0.0.1");
         (await IsServedAsync(clients[0])).Should().BeTrue("open connections keep working");
         clients[0].Dispose();
         await Eventually.TrueAsync(() => IsServedAsync(clients[^1]), () => "a refused client should get the free slot");
     }
 
     public void Dispose() => clients.ForEach(client => client.Dispose());
+
+    private static IEnumerable<string> GetRefusals(RunningServer server) =>
+        server.Services.GetRequiredService<LimitRefusalTracker>().Describe()
+            .Select(refusal => $"{refusal.Limit}: {refusal.Client}");
 
     private static Task<RunningServer> StartWithTenConnectionsAsync() => RunningServer.StartAsync(
         new InMemoryReplicationHost(TimeProvider.System),

@@ -38,6 +38,8 @@ public sealed class LoadSheddingTests : ServiceFixture
 
         status.StatusCode.Should().Be(StatusCode.ResourceExhausted);
         status.Detail.Should().StartWith("512 writes are in progress and this node completes 20 per second");
+        Server.Services.GetRequiredService<LimitRefusalTracker>().Describe()
+            .Should().ContainSingle().Which.Limit.Should().Be(Protocol.Admin.V1.NodeLimit.Overload);
         Replication.Resume();
         (await Task.WhenAll(admitted.Select(call => call.ResponseAsync))).Should().OnlyContain(answer => answer.Ok);
 

@@ -59,12 +59,15 @@ public sealed record Finding(
 
     /// <summary>
     /// The workers that the finding concerns beyond <see cref="WorkerIds"/>. For shards, these are the workers whose
-    /// replicas of them are missing. The list is never truncated.
+    /// replicas of them are missing or impaired. The list is never truncated.
     /// </summary>
     public ImmutableArray<ulong> RelatedWorkerIds { get; init; } = [];
 
     /// <summary>Whether the finding sums up those that its check left out.</summary>
     public bool IsRemainder { get; init; }
+
+    /// <summary>Whether the advice says not to restart workers that run.</summary>
+    public bool WarnsAgainstRestart { get; init; }
 
     /// <summary>The part of <see cref="Outlook"/> that says why moves cannot start; empty if nothing holds them up.</summary>
     internal string Obstacles { get; init; } = "";

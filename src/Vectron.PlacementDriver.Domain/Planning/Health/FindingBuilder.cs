@@ -68,7 +68,6 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         };
     }
 
-    // A replica that runs outside its group is missing from that group too.
     private ImmutableArray<ulong> FindWorkersWithMissingReplica(List<ulong> shardIds)
     {
         var snapshot = planning.Snapshot;
@@ -78,7 +77,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             var shard = snapshot.Shards[shardId];
             foreach (var workerId in shard.Replicas)
             {
-                if (snapshot.GetReplica(shard, workerId) is not { IsLive: true, OutsideSinceUnixMs: null })
+                if (IsMissing(snapshot.GetReplica(shard, workerId)))
                 {
                     workerIds.Add(workerId);
                 }
@@ -87,6 +86,11 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
 
         return [.. workerIds];
     }
+
+    // A replica that runs is missing too if it does not keep up with its group, or if its worker has just crashed.
+    private static bool IsMissing(in Replica replica) =>
+        replica is not { IsLive: true, OutsideSinceUnixMs: null }
+            or { Health: ReplicaHealth.Hung } or { IsBehind: true } or { Worker.IsSuspect: true };
 
     // The outlook for shards comes only from moves, so it is empty if no move can fix them.
     private MoveOutlook PlanShardOutlook(ShardChecker checker, List<ulong> sortedShardIds)
@@ -129,6 +133,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             Essential = violation.Essential,
             GroupProblem = violation.GroupProblem,
             GroupStep = violation.GroupStep,
+            WarnsAgainstRestart = violation.WarnsAgainstRestart,
         };
     }
 

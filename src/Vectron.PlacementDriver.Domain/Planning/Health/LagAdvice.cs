@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -42,8 +43,9 @@ internal static class LagAdvice
         // By now a replica without an index would count as caught up, so this one reports an old index.
         if (lags.Any(lag => OutlastsIdleTime(state, lag)))
         {
-            return "check its log, because it stays behind even without writes. "
-                + "If it is installing a snapshot, wait; otherwise restart it. Stop no other worker meanwhile";
+            return $"check whether it has {HangAdvice.Setting}, and read its log, because it stays behind even "
+                + "without writes. If it is installing a snapshot, wait; otherwise restart it with that setting. "
+                + "Stop no other worker meanwhile";
         }
 
         const string WaitAdvice = "wait until it has caught up, and stop no other worker meanwhile";

@@ -35,4 +35,7 @@ internal sealed record Violation(Severity Severity, string Problem, string Advic
 
     /// <inheritdoc cref="Finding.HasCommonCause"/>
     public bool HasCommonCause { get; init; }
+
+    /// <inheritdoc cref="Finding.WarnsAgainstRestart"/>
+    public bool WarnsAgainstRestart { get; init; }
 }

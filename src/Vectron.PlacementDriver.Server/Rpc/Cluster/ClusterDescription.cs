@@ -119,6 +119,7 @@ internal static class ClusterDescription
             HostMissingFromCertificate = member.HostMissingFromCertificate,
             ClientCertificates = { member.ClientCertificates },
             ClientRefusals = { member.ClientRefusals },
+            LimitRefusals = { member.LimitRefusals },
             DoubtfulSettings = { member.DoubtfulSettings },
             BackupFolderRisk = member.BackupFolderRisk,
             LastDiskTotalBytes = member.LastDiskTotalBytes,

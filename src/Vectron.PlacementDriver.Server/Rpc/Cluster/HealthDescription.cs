@@ -71,6 +71,7 @@ internal static class HealthDescription
         Advice = finding.Advice,
         NextStep = finding.NextStep,
         HasCommonCause = finding.HasCommonCause,
+        WarnsAgainstRestart = finding.WarnsAgainstRestart,
         Summary = new SummaryParts
         {
             Brief = finding.Brief,

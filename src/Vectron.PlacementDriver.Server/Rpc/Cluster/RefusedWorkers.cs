@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
-/// Relates refused certificates to silent workers. Only the nodes know of the refusals, and only the state knows of the
+/// Relates refused calls to silent workers. Only the nodes know of the refusals, and only the state knows of the
 /// silence.
 /// </summary>
 internal static class RefusedWorkers
@@ -18,6 +18,24 @@ internal static class RefusedWorkers
     {
         RelateExpiries(status, snapshot);
         RelateOtherRefusals(status, snapshot);
+        RelateLimits(status, snapshot);
+    }
+
+    private static void RelateLimits(GetClusterStatusResponse status, PlacementSnapshot snapshot)
+    {
+        var findings = status.Health.NodeFindings.Where(finding => finding.Is(Checks.ClientLimited));
+        foreach (var (finding, limit) in findings.Zip(LimitedClientChecker.FindLimits(status)))
+        {
+            var addresses = LimitedClientChecker.FindRefusals(status, limit)
+                .Select(refusal => refusal.WorkerRaftAddress)
+                .ToHashSet();
+
+            // A connection is closed before its caller is known, so it may be any worker's.
+            var mayRefuseAny = limit == NodeLimit.Connections && finding.Degrades;
+            finding.Summary.RelatedWorkerIds.AddRange(FindUnheardWorkers(snapshot)
+                .Where(worker => mayRefuseAny || addresses.Contains(worker.RaftAddress))
+                .Select(worker => worker.Id));
+        }
     }
 
     private static void RelateOtherRefusals(GetClusterStatusResponse status, PlacementSnapshot snapshot)
@@ -105,6 +123,7 @@ internal static class RefusedWorkers
         if (workerIds.Length > 0)
         {
             finding.Advice += ". Do not restart a refused worker";
+            finding.WarnsAgainstRestart = true;
         }
 
         finding.Problem += workerIds switch

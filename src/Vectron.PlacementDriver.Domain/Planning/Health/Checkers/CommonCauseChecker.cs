@@ -56,6 +56,7 @@ internal sealed class CommonCauseChecker : ClusterChecker
             NextStep = $"if {Wording.FormatWorkers(workerIds)} have stopped, start them with their data directories. "
                 + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them{ifDiskIsGone}",
             Essential = "restart none that runs",
+            WarnsAgainstRestart = true,
         };
     }
 

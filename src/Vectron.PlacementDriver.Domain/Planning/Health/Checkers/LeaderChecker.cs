@@ -39,11 +39,11 @@ internal sealed class LeaderChecker : ShardChecker
         var failingCount = SignsOfLife.CountUnled(context.Snapshot, shardIds);
         if (failingCount == 0)
         {
-            return ShardsHave(
-                Severity.Error,
-                shardIds,
-                "a silent leader, but the live replicas still follow it, so writes should work",
-                SilenceAdvice.Reconnect);
+            const string Problem = "a silent leader, but the live replicas still follow it, so writes should work";
+            return ShardsHave(Severity.Error, shardIds, Problem, SilenceAdvice.Reconnect) with
+            {
+                WarnsAgainstRestart = true,
+            };
         }
 
         var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");

@@ -23,11 +23,11 @@ internal sealed class MajorityChecker : ShardChecker
         var failingCount = SignsOfLife.CountUnled(snapshot, shardIds);
         if (failingCount == 0)
         {
-            return ShardsHave(
-                Severity.Error,
-                shardIds,
-                "no live majority, but the live replicas still name a leader, so writes should work",
-                SilenceAdvice.Reconnect);
+            const string Problem = "no live majority, but the live replicas still name a leader, so writes should work";
+            return ShardsHave(Severity.Error, shardIds, Problem, SilenceAdvice.Reconnect) with
+            {
+                WarnsAgainstRestart = true,
+            };
         }
 
         var failure = DescribeFailure(snapshot, shardIds, failingCount);

@@ -26,16 +26,20 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 
         return Describe(context, worker, health) with
         {
-            Brief = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}",
+            Brief = DescribeStatus(worker, health),
             Essential = AdviseToKeepDisk(context, worker) is null ? NoRestart : $"keep its disk, and {NoRestart}",
             HasCommonCause = context.SilentGroups.Contains(worker),
+            WarnsAgainstRestart = true,
         };
     }
+
+    private static string DescribeStatus(Worker worker, WorkerHealth health) =>
+        $"{DescribeWorker(worker)} is {HealthNames.Of(health)}{(worker.IsInMaintenance ? " and in maintenance" : "")}";
 
     private static Violation Describe(HealthContext context, Worker worker, WorkerHealth health)
     {
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
-        var subject = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}";
+        var subject = DescribeStatus(worker, health);
         var silence = $"it has sent no heartbeat for {silenceDuration} and holds {DescribeReplicas(worker)}";
         if (worker.Shards.IsEmpty)
         {
