@@ -23,6 +23,9 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
     /// <summary>The handshake failed, or only one side uses TLS.</summary>
     public const string Tls = "TLS";
 
+    /// <summary>Whether the connection was accepted, and then closed without an answer.</summary>
+    public bool WasClosed { get; init; }
+
     /// <summary>Interprets the failure of a client that knows only this address.</summary>
     /// <param name="address">The address.</param>
     /// <param name="rpc">The attempt that the client reports; null if none ended in time.</param>
@@ -56,7 +59,10 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
         var isDescribed = detail.StartsWith(prefix, StringComparison.Ordinal);
         var reason = isDescribed ? detail[prefix.Length..] : causes[^1].Message;
         var isTls = ConnectionErrors.IsServerTlsOnly(rpc) || causes.Any(cause => cause is AuthenticationException);
-        return new AddressFailure(address, isTls ? Tls : NoAnswer, reason);
+
+        // A connection that ends during the TLS handshake is reported as a plain IOException.
+        var wasClosed = ConnectionErrors.WasClosedWithoutResponse(rpc) || causes[^1].GetType() == typeof(IOException);
+        return new AddressFailure(address, isTls ? Tls : NoAnswer, reason) { WasClosed = wasClosed };
     }
 
     /// <summary>Returns a text such as "pd1:6001: refused".</summary>

@@ -59,6 +59,12 @@ internal sealed record AddressSurvey(
             advice += ". For a name, check --address and DNS";
         }
 
+        if (Failures.Any(failure => failure.WasClosed))
+        {
+            advice += ". A node that has reached -max-connections or its open file limit closes new connections, "
+                + "and logs that";
+        }
+
         if (HasFailure(AddressFailure.NoAnswer))
         {
             advice += ". Where no answer comes, check the machine, the firewall and the network's MTU too";

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -178,7 +179,8 @@ internal static class BasicChecks
         if (worker.HungShards.Count > 0)
         {
             yield return (Checks.WorkerHung, Findings.Error(
-                $"{subject} does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"));
+                $"{subject} does not serve {worker.HungShards.Count} of its shards",
+                HangAdvice.WithHeartbeats(ProbeAdvice.IsUnchanged(worker))));
         }
 
         if (worker.Load.DiskMilliPercent > FullDiskMilliPercent)

@@ -24,6 +24,9 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     /// <summary>Whether the cluster counts as healthy despite this finding.</summary>
     internal bool IsRisk { get; init; }
 
+    /// <summary>Whether it is a risk that fails no client's call.</summary>
+    internal bool IsHarmless { get; init; }
+
     /// <summary>Converts a finding of the driver.</summary>
     public static DoctorFinding Of(HealthFinding finding)
     {
@@ -31,6 +34,7 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
         return new DoctorFinding(severity, finding.Check, finding.Problem, finding.Advice)
         {
             IsRisk = severity == DoctorSeverity.Warning && !finding.Degrades,
+            IsHarmless = ClusterVerdict.IsHarmlessRisk(finding),
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
             WorkerIds = [.. finding.WorkerIds],

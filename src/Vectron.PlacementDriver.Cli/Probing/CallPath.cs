@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
@@ -13,14 +12,11 @@ internal static class CallPath
 {
     private static readonly PathStep Nodes = new("nodes", "the nodes answer clients");
     private static readonly PathStep Leader = new("leader", "the nodes reach each other, and have a leader");
-    private static readonly PathStep Heartbeats = new("heartbeats", "the workers reach the driver");
-    private static readonly PathStep Shards = new("shards", "the shards have leaders");
-    private static readonly PathStep Reads = new("reads", "the workers answer reads");
     private static readonly PathStep Gateways = new("gateways", "gateways, their proxies, writes and searches");
 
     /// <summary>The path if no node gave its status.</summary>
     public static PathStep[] WithoutAnswer(AddressSurvey survey) =>
-        [Nodes.WithFailures(survey.DescribeFailures()), Leader, Heartbeats, Shards, Reads, Gateways];
+        [Nodes.WithFailures(survey.DescribeFailures()), Leader, .. WorkerSteps.Unchecked, Gateways];
 
     /// <summary>Judges each step.</summary>
     /// <param name="status">The status with all findings.</param>
@@ -30,17 +26,29 @@ internal static class CallPath
     {
         var nodes = CheckNodes(status, survey, hasRoutes: probe is not null);
         var leader = Leader.WithFailures(FindPeerFailures(status, survey));
-        if (status.Health.Status == ClusterVerdict.Unavailable)
-        {
-            return [nodes, leader, Heartbeats, Shards, Reads, Gateways];
-        }
-
-        return [nodes, leader, CheckHeartbeats(status), CheckShards(status, probe), CheckReads(probe), Gateways];
+        var isUnavailable = status.Health.Status == ClusterVerdict.Unavailable;
+        var workers = isUnavailable ? WorkerSteps.Unchecked : WorkerSteps.Of(status, probe ?? ProbeResult.None);
+        return [nodes, leader, .. workers, Gateways];
     }
 
-    /// <summary>Whether workers were asked, and no read failed.</summary>
-    public static bool DoReadsWork(IEnumerable<PathStep> path) =>
-        path.Any(step => step.Step == Reads.Step && step.Result == PathStep.Ok);
+    /// <summary>Says where to look if clients fail; null if a finding or a step may already explain that.</summary>
+    public static string? Suggest(
+        IReadOnlyList<PathStep> path, IEnumerable<DoctorFinding> findings, ProbeResult probe)
+    {
+        if (!findings.All(finding => finding.IsHarmless) || path.Any(step => step.Result == PathStep.Failed))
+        {
+            return null;
+        }
+
+        if (probe.RepeatedIds.Union(probe.SlowIds) is { IsEmpty: false } ids)
+        {
+            return $"Reads from {WorkerNames.Of(ids)} were slow or had to be repeated. "
+                + "If clients fail, check that network for packet loss.";
+        }
+
+        var areAllOk = path.All(step => step.Result == PathStep.Ok || step == Gateways);
+        return areAllOk ? "Reads work from here. If clients fail, check the gateway and its proxy." : null;
+    }
 
     private static PathStep CheckNodes(GetClusterStatusResponse status, AddressSurvey survey, bool hasRoutes)
     {
@@ -76,6 +84,15 @@ internal static class CallPath
         if (findings.Any(IsAboutRefusedClients))
         {
             yield return "they refuse the credentials of a worker or gateway";
+        }
+
+        // The survey is newer than the status, and may show that a limit has refused this command.
+        var limitFindings = survey.Answers.Select(answer => answer.Status).Prepend(status)
+            .Select(view => LimitedClientChecker.Check(view).ToArray())
+            .MaxBy(found => found.Length)!;
+        foreach (var finding in limitFindings)
+        {
+            yield return finding.Summary.Brief;
         }
 
         if (!hasRoutes)
@@ -122,106 +139,4 @@ internal static class CallPath
 
     private static bool Misses(GetClusterStatusResponse view, ulong nodeId) =>
         view.GetMembers().Any(member => member.NodeId == nodeId && !member.HasAnswered());
-
-    private static PathStep CheckHeartbeats(GetClusterStatusResponse status)
-    {
-        // The first releases do not count the workers by their status.
-        if (status.Health.Workers.Count == 0)
-        {
-            return Heartbeats;
-        }
-
-        var total = status.Counts.Workers - Count(status.Health.Workers, "retired");
-        var workers = Plural.Of(total, "worker");
-        List<string> failures = total == 0 ? ["no worker has registered"] : [];
-        if (Count(status.Health.Workers, "silent", "down", "joining") is > 0 and var silentCount)
-        {
-            failures.Add($"no heartbeats from {silentCount} of {workers}");
-        }
-
-        if (status.Health.Findings.FirstOrDefault(finding => finding.Is(Checks.WorkerSuspect)) is { } suspects)
-        {
-            failures.Add($"a closed connection or an overdue heartbeat at {suspects.Count} of {workers}");
-        }
-
-        if (status.Health.NodeFindings.Any(finding => finding.Is(Checks.WorkerUnknown)))
-        {
-            failures.Add("an unknown worker is refused");
-        }
-
-        return Heartbeats.WithFailures(failures);
-    }
-
-    private static PathStep CheckShards(GetClusterStatusResponse status, ProbeResult? probe)
-    {
-        // The first releases do not know whether a shard's replicas run.
-        if (status.Health.Shards.Count == 0)
-        {
-            return Shards;
-        }
-
-        // A new shard has no leader at first, which is no failure.
-        var startingCount = status.Health.Findings.FirstOrDefault(each => each.Is(Checks.ShardsStarting))?.Count ?? 0;
-        if (status.Counts.Shards == startingCount)
-        {
-            return Shards with { Details = [startingCount == 0 ? "there are no shards" : "all shards are starting"] };
-        }
-
-        var shards = Plural.Of(status.Counts.Shards, "shard");
-        List<string> failures = [];
-        if (status.Counts.LeaderlessShards - startingCount is > 0 and var leaderlessCount)
-        {
-            failures.Add($"no serving leader for {leaderlessCount} of {shards}");
-        }
-
-        // The state may still name a leader, but none lasts without a majority.
-        if (Count(status.Health.Shards, "no majority", "none") is > 0 and var lostCount)
-        {
-            failures.Add($"no live majority for {lostCount} of {shards}");
-        }
-
-        // The state learns of leaders from heartbeats, so it can be late, or blind to workers that are cut off.
-        if (failures.Count == 0 && probe is { UnreadShardCount: > 0 })
-        {
-            return Shards with { Details = [$"no read of {probe.UnreadShardCount} of {shards} succeeded"] };
-        }
-
-        var hasSilentWorkers = Count(status.Health.Workers, "silent", "down") > 0;
-        if (failures.Count > 0 && hasSilentWorkers && probe is { HaveAllAnswered: true })
-        {
-            return Shards with { Details = ["the silent workers' reports are missing"] };
-        }
-
-        var step = Shards.WithFailures(failures);
-        return startingCount == 0 ? step : step.Except(Plural.Of(startingCount, "starting shard"));
-    }
-
-    private static PathStep CheckReads(ProbeResult? probe)
-    {
-        if (probe is null || (probe.AnsweringIds.IsEmpty && probe.Failures.IsEmpty))
-        {
-            return Reads;
-        }
-
-        var step = Reads.WithFailures(probe.FindAllCauses()
-            .GroupBy(failure => NameProblem(failure.Problem), failure => failure.Read.Worker.WorkerId)
-            .Select(ids => $"{WorkerNames.Of([.. ids])}: {ids.Key}"));
-        return probe.UncheckedIds.IsEmpty ? step : step.Except(WorkerNames.Of(probe.UncheckedIds));
-    }
-
-    private static string NameProblem(ProbeProblem problem) => problem switch
-    {
-        ProbeProblem.UnknownHost => "no such name",
-        ProbeProblem.ClosedPort => "refused",
-        ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection => "no connection",
-        ProbeProblem.BrokenConnection => "the connection fails",
-        ProbeProblem.OtherProgram => "another program answers",
-        ProbeProblem.ExpiredLease => "the lease is refused",
-        ProbeProblem.RefusedEpoch => "the epoch is refused",
-        ProbeProblem.Hang or ProbeProblem.NoAnswer => "no answer",
-        _ => "reads fail",
-    };
-
-    private static int Count(IEnumerable<HealthCount> counts, params string[] statuses) =>
-        counts.Where(entry => statuses.Contains(entry.Status)).Sum(entry => entry.Count);
 }

@@ -13,7 +13,7 @@ internal sealed record PathStep(string Step, string What)
     /// <summary>The result of a step in which something failed, even if clients can do without it.</summary>
     public const string Failed = "failed";
 
-    /// <summary>The result of a step that could not be seen.</summary>
+    /// <summary>The result of a step that could not be seen, or not clearly.</summary>
     public const string NotChecked = "not checked";
 
     /// <summary><see cref="Ok"/>, <see cref="Failed"/> or <see cref="NotChecked"/>.</summary>
@@ -27,6 +27,17 @@ internal sealed record PathStep(string Step, string What)
     {
         ImmutableArray<string> details = [.. failures];
         return this with { Result = details.IsEmpty ? Ok : Failed, Details = details };
+    }
+
+    /// <summary>Adds reasons why the step cannot be called ok, although they are no failures.</summary>
+    public PathStep WithDoubts(IReadOnlyCollection<string> doubts)
+    {
+        if (Result == Failed)
+        {
+            return doubts.Aggregate(this, (step, doubt) => step.Except(doubt));
+        }
+
+        return doubts.Count == 0 ? this : this with { Result = NotChecked, Details = Details.AddRange(doubts) };
     }
 
     /// <summary>Notes a part that the check left out.</summary>

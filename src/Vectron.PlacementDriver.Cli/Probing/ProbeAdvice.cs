@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
@@ -9,30 +10,37 @@ namespace Vectron.PlacementDriver.Cli.Probing;
 /// </summary>
 internal static class ProbeAdvice
 {
-    /// <summary>What to do about a worker that may hang.</summary>
-    public const string ForHang =
-        "read its log: wait if it opens a shard, installs a snapshot or merges its index. "
-        + "Otherwise restart it with its data directory";
+    /// <summary>Whether a worker lacks the recommended changes, so that a restart can harm it.</summary>
+    public static bool IsUnchanged(WorkerView worker) =>
+        !worker.SearchOnly && !worker.Capabilities.Contains("full_snapshots");
+
+    /// <summary>What to do about workers that leave these reads unanswered.</summary>
+    public static string ForHang(IReadOnlyCollection<ProbeRead> reads)
+    {
+        var isUnchanged = reads.Any(read => IsUnchanged(read.Worker));
+        var advice = reads.All(read => read.IsToSilentWorker)
+            ? HangAdvice.WithoutHeartbeats(isUnchanged)
+            : $"{HangAdvice.WithHeartbeats(isUnchanged)}. Before a restart, rule out packet loss on the way to it";
+        return reads.Count == 1 ? advice : $"for each: {advice}";
+    }
 
     /// <summary>Changes the texts of the findings. Their checks and severities stay.</summary>
     public static void Adapt(IEnumerable<HealthFinding> findings, ProbeResult result)
     {
-        var hungIds = result.FindCauses()
-            .Where(failure => failure.Problem == ProbeProblem.Hang)
-            .Select(failure => failure.Read.Worker.WorkerId)
-            .ToHashSet();
-        var runningIds = result.AnsweringIds.Except(hungIds);
-        var unresponsiveIds = result.FindAllCauses()
+        var hung = result.FindCauses()
+            .Where(failure => failure.Problem == ProbeProblem.Hang || IsStuckWithHeartbeats(failure))
+            .ToDictionary(failure => failure.Read.Worker.WorkerId, failure => failure.Read);
+        var runningIds = result.AnsweringIds.Except(hung.Keys);
+        var unresponsive = result.FindAllCauses()
             .Where(failure => failure is { Problem: ProbeProblem.NoAnswer, Read.IsToSilentWorker: true })
-            .Select(failure => failure.Read.Worker.WorkerId)
-            .Except(runningIds)
-            .ToHashSet();
+            .ExceptBy(runningIds, failure => failure.Read.Worker.WorkerId)
+            .ToDictionary(failure => failure.Read.Worker.WorkerId, failure => failure.Read);
         foreach (var finding in findings)
         {
             if (IsAboutSilence(finding))
             {
                 AdaptToRunning(finding, [.. finding.WorkerIds.Where(runningIds.Contains)]);
-                AdaptToUnresponsive(finding, [.. finding.WorkerIds.Where(unresponsiveIds.Contains)]);
+                AdaptToUnresponsive(finding, Pick(unresponsive, finding.WorkerIds));
             }
 
             var isAboutOutage = finding.Is(Checks.ShardsNoMajority) || finding.Is(Checks.ShardsLeaderless);
@@ -43,10 +51,15 @@ internal static class ProbeAdvice
                 finding.Summary?.Brief += finding.Summary.Brief.Length > 0 ? Correction : "";
             }
 
-            var workerIds = finding.WorkerIds.Union(finding.Summary?.RelatedWorkerIds ?? []);
-            AdaptToHung(finding, [.. workerIds.Where(hungIds.Contains)]);
+            AdaptToHung(finding, Pick(hung, finding.GetAllWorkerIds()));
         }
     }
+
+    private static bool IsStuckWithHeartbeats(ProbeFailure failure) =>
+        failure is { IsUnanswered: true, Read.IsToSilentWorker: false };
+
+    private static ProbeRead[] Pick(Dictionary<ulong, ProbeRead> readByWorker, IEnumerable<ulong> workerIds) =>
+        [.. workerIds.Select(readByWorker.GetValueOrDefault).OfType<ProbeRead>()];
 
     private static bool IsAboutSilence(HealthFinding finding) =>
         finding.Is(Checks.WorkerDown) || finding.Is(Checks.CommonCause) || finding.Is(Checks.WorkerSuspect);
@@ -58,7 +71,7 @@ internal static class ProbeAdvice
             return;
         }
 
-        if (!AreAllWorkersOf(finding, ids))
+        if (!AreAllWorkersOf(finding, ids.Length))
         {
             finding.Problem += $"; {WorkerNames.Of(ids, "answers reads, so it runs", "answer reads, so they run")}";
             return;
@@ -73,55 +86,76 @@ internal static class ProbeAdvice
             $"check {subject} {proxy} the nodes' HTTP port too, {subject} certificates, "
                 + $"and {subject} network to the driver. Do not restart {restart}. "
                 + "A worker that starts many shards is silent for up to two minutes");
+        finding.WarnsAgainstRestart = true;
     }
 
     // Without a majority, no other replica can answer and show that these workers hang.
-    private static void AdaptToUnresponsive(HealthFinding finding, ulong[] ids)
+    private static void AdaptToUnresponsive(HealthFinding finding, ProbeRead[] reads)
     {
-        if (ids.Length == 0 || !AreAllWorkersOf(finding, ids))
+        if (reads.Length == 0 || !AreAllWorkersOf(finding, reads.Length))
         {
             return;
         }
 
-        ReplaceAdvice(
+        var advice = HangAdvice.WithoutHeartbeats(reads.Any(read => IsUnchanged(read.Worker)));
+        AllowRestart(
             finding,
             "a silent worker that accepts connections and answers no read may be frozen. "
-                + $"If its proxy reaches the driver, {ForHang}");
-        finding.Summary?.Essential = "";
+                + $"If its proxy reaches the driver, {advice}");
     }
 
-    private static void AdaptToHung(HealthFinding finding, ulong[] ids)
+    private static void AdaptToHung(HealthFinding finding, ProbeRead[] reads)
     {
-        if (ids.Length == 0)
+        if (reads.Length == 0)
         {
             return;
         }
 
         var hasSameSubject = IsAboutSilence(finding) || finding.Is(Checks.WorkerHung);
-        if (hasSameSubject && AreAllWorkersOf(finding, ids))
+        if (hasSameSubject && AreAllWorkersOf(finding, reads.Length))
         {
-            ReplaceAdvice(finding, ids.Length == 1 ? ForHang : $"for each: {ForHang}");
-            finding.Summary?.Essential = "";
+            AllowRestart(finding, ForHang(reads));
             return;
         }
 
+        if (!WarnsAgainstRestart(finding))
+        {
+            return;
+        }
+
+        var workers = WorkerNames.Of(Array.ConvertAll(reads, read => read.Worker.WorkerId));
         finding.Advice = AddException(finding.Advice);
         finding.NextStep = AddException(finding.NextStep);
         finding.Summary?.GroupStep = AddException(finding.Summary.GroupStep);
         finding.Summary?.Essential = AddException(finding.Summary.Essential);
 
         string AddException(string advice) =>
-            ForbidsRestart(advice) ? $"apart from {WorkerNames.Of(ids)}, which may hang: {advice}" : advice;
+            advice.Length == 0 ? "" : $"apart from {workers}, which may hang: {advice}";
     }
 
-    // No field marks such advice, and it may come from a node of an earlier release.
-    private static bool ForbidsRestart(string advice) =>
-        advice.Contains("not restart", StringComparison.Ordinal)
-        || advice.Contains("restart none", StringComparison.Ordinal);
+    private static bool WarnsAgainstRestart(HealthFinding finding)
+    {
+        if (finding.HasWarnsAgainstRestart)
+        {
+            return finding.WarnsAgainstRestart;
+        }
+
+        // Nodes before 1.11.0 lack the field, and use only these words.
+        var advice = $"{finding.Advice} {finding.NextStep} {finding.Summary?.Essential}";
+        return advice.Contains("not restart", StringComparison.Ordinal)
+            || advice.Contains("restart none", StringComparison.Ordinal);
+    }
 
     // The list of a finding's workers may be shortened, but its count is not.
-    private static bool AreAllWorkersOf(HealthFinding finding, ulong[] ids) =>
-        ids.Length >= Math.Max(finding.Count, finding.WorkerIds.Count);
+    private static bool AreAllWorkersOf(HealthFinding finding, int workerCount) =>
+        workerCount >= Math.Max(finding.Count, finding.WorkerIds.Count);
+
+    private static void AllowRestart(HealthFinding finding, string advice)
+    {
+        ReplaceAdvice(finding, advice);
+        finding.Summary?.Essential = "";
+        finding.WarnsAgainstRestart = false;
+    }
 
     private static void ReplaceAdvice(HealthFinding finding, string advice)
     {

@@ -13,8 +13,11 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
     /// <summary>Whether the read did not get through to a worker.</summary>
     public bool IsUnreachable => Problem <= ProbeProblem.OtherProgram;
 
+    /// <summary>Whether the worker accepted the connection, and the time ran out afterwards.</summary>
+    public bool IsUnanswered => Problem is ProbeProblem.Hang or ProbeProblem.NoAnswer;
+
     /// <summary>Whether the time ran out, while connecting or afterwards.</summary>
-    public bool HasTimedOut => Problem is ProbeProblem.ConnectTimeout or ProbeProblem.Hang or ProbeProblem.NoAnswer;
+    public bool HasTimedOut => IsUnanswered || Problem == ProbeProblem.ConnectTimeout;
 
     /// <summary>Whether the shard has no leader or no majority, which the driver reports with the cause.</summary>
     public bool IsKnownOutage { get; init; }
@@ -77,6 +80,10 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
             _ when isFromSearchOnlyWorker => ProbeProblem.OtherProgram,
             _ when IsRefusal(status, "shard lease expired") => ProbeProblem.ExpiredLease,
             StatusCode.FailedPrecondition => ProbeProblem.RefusedEpoch,
+
+            // A worker may give up a stuck get just before the deadline.
+            StatusCode.Internal when status.Detail.EndsWith("timeout", StringComparison.Ordinal) =>
+                ProbeProblem.NoAnswer,
             _ => ProbeProblem.FailedRead,
         };
     }

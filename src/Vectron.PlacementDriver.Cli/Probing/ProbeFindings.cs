@@ -35,6 +35,13 @@ internal static class ProbeFindings
                 finding.Advice = $"check this machine's clock first. If it is right, {finding.Advice}";
             }
 
+            var hasUnevenResults = alike.All(
+                failure => failure.HasTimedOut && result.RepeatedIds.Contains(failure.Read.Worker.WorkerId));
+            if (hasUnevenResults)
+            {
+                finding.Problem += ". Other reads failed only at first, so the network may be losing packets";
+            }
+
             yield return finding;
         }
     }
@@ -45,10 +52,18 @@ internal static class ProbeFindings
         var worker = first.Read.Worker;
         var workerIds = Array.ConvertAll(alike, failure => failure.Read.Worker.WorkerId);
         var problem = $"worker {worker.WorkerId} at {worker.GrpcAddress} {DescribeProblem(first)}";
-        var finding = Findings.Error(problem + NameOthers(workerIds[1..]), Advise(first));
+        var finding = Findings.Error(problem + NameOthers(workerIds[1..]), Advise(alike));
         finding.Check = GetCheck(first).Name;
         finding.Count = workerIds.Length;
         finding.WorkerIds.AddRange(workerIds.Take(MaxListedIds));
+        finding.WarnsAgainstRestart = first is { Problem: ProbeProblem.FailedRead, Read.IsToSilentWorker: false };
+
+        // These faults can outlast what seems to be their cause, such as a worker's restarts.
+        if (first.IsUnanswered || first is { IsUnreachable: true, Read.IsToSilentWorker: false })
+        {
+            finding.Summary.Essential = finding.Advice;
+        }
+
         if (!first.IsUnreachable)
         {
             finding.ShardIds.AddRange(alike.Select(each => each.Read.Route.ShardId).Distinct().Take(MaxListedIds));
@@ -101,16 +116,20 @@ internal static class ProbeFindings
         _ => $". Workers {WorkerNames.List(ids)} have the same problem",
     };
 
-    private static string Advise(ProbeFailure failure)
+    private static string Advise(ProbeFailure[] alike)
     {
+        var failure = alike[0];
+        var reads = Array.ConvertAll(alike, each => each.Read);
         return failure.Problem switch
         {
-            ProbeProblem.Hang => ProbeAdvice.ForHang,
+            ProbeProblem.Hang => ProbeAdvice.ForHang(reads),
             ProbeProblem.ExpiredLease => "set the worker's clock, and keep the clocks of all machines synchronized",
             _ when failure.Read.IsToSilentWorker => "check the worker's process, machine and network",
+            ProbeProblem.NoAnswer => ProbeAdvice.ForHang(reads),
             ProbeProblem.UnknownHost => $"check DNS, and {CheckAddress}",
-            ProbeProblem.ClosedPort or ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection =>
-                $"open or publish its gRPC port, and {CheckAddress}",
+            ProbeProblem.ClosedPort => $"open or publish its gRPC port, and {CheckAddress}",
+            ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection =>
+                $"open or publish its gRPC port, check the network to it for packet loss, and {CheckAddress}",
             ProbeProblem.BrokenConnection or ProbeProblem.OtherProgram =>
                 "check that this port leads to the worker's gRPC port, without TLS",
             ProbeProblem.RefusedEpoch =>

@@ -30,7 +30,7 @@ internal enum ProbeProblem
     /// <summary>Like <see cref="NoAnswer"/>, but another replica of the shard answered.</summary>
     Hang,
 
-    /// <summary>The connection was accepted, but the read timed out.</summary>
+    /// <summary>The connection was accepted, but the read timed out, here or in the worker.</summary>
     NoAnswer,
 
     /// <summary>The worker answered with an error, such as that the shard is not ready.</summary>

@@ -9,9 +9,10 @@ namespace Vectron.PlacementDriver.Cli.Probing;
 /// <param name="Route">The shard, as gateways see it.</param>
 internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
 {
-    // A small cluster has all its routes tried. A large one gets a single read for each worker.
+    // A small cluster has all its routes tried. A large one has a single route of each worker tried.
     private const int ReadsInAll = 1_000;
     private const int MaxReadsPerWorker = 32;
+    private const int MaxTimedReadsPerWorker = 10;
 
     /// <summary>Identifies the read across changes of the routes.</summary>
     public (ulong WorkerId, ulong ShardId) Key => (Worker.WorkerId, Route.ShardId);
@@ -65,13 +66,19 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
         ];
     }
 
+    /// <summary>How many more reads each worker gets to measure its latency. A large cluster gets the fewest.</summary>
+    public static int CountTimedReads(int workerCount) =>
+        Math.Clamp(ReadsInAll / Math.Max(1, workerCount), ReadLatency.MinReads, MaxTimedReadsPerWorker);
+
+    /// <summary>Whether a worker is in maintenance. Older nodes report that only in its state.</summary>
+    public static bool IsInMaintenance(WorkerView worker) => worker.InMaintenance || worker.State == "in maintenance";
+
     // Older nodes list only the replicas.
     private static RepeatedField<ulong> GetRoutedIds(ShardView route) =>
         route.RouteWorkerIds.Count > 0 ? route.RouteWorkerIds : route.Replicas;
 
     private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
 
-    // Older nodes report maintenance only in State. Another worker may run at the address of a retired one.
-    private static bool IsOutOfService(WorkerView worker) =>
-        worker.InMaintenance || worker.State is "in maintenance" or "retired";
+    // Another worker may run at the address of a retired one.
+    private static bool IsOutOfService(WorkerView worker) => IsInMaintenance(worker) || worker.State == "retired";
 }

@@ -13,6 +13,15 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>The workers that answered at least one read.</summary>
     public ImmutableHashSet<ulong> AnsweringIds { get; init; } = [];
 
+    /// <summary>The workers with a failed read that no repeat confirmed.</summary>
+    public ImmutableHashSet<ulong> RepeatedIds { get; init; } = [];
+
+    /// <summary>The workers that answered far more slowly than the others.</summary>
+    public ImmutableHashSet<ulong> SlowIds { get; init; } = [];
+
+    /// <summary>The workers in maintenance, which are not asked.</summary>
+    public ImmutableHashSet<ulong> MaintenanceIds { get; init; } = [];
+
     /// <summary>Whether a worker that looks at leases answered a read.</summary>
     public bool WasLeaseAccepted { get; init; }
 
@@ -22,8 +31,12 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>How many shards had reads that failed, and none that a replica answered.</summary>
     public int UnreadShardCount { get; init; }
 
-    /// <summary>Whether every worker with replicas answered all of its reads.</summary>
-    public bool HaveAllAnswered => !AnsweringIds.IsEmpty && Failures.IsEmpty && UncheckedIds.IsEmpty;
+    /// <summary>How many shards have no replica that could be asked, with or without sampling.</summary>
+    public int UnaskedShardCount { get; init; }
+
+    /// <summary>Whether every shard could be asked, and every worker with replicas answered all of its reads.</summary>
+    public bool HaveAllAnswered =>
+        !AnsweringIds.IsEmpty && Failures.IsEmpty && UncheckedIds.IsEmpty && UnaskedShardCount == 0;
 
     /// <summary>For each worker that needs a finding of the probe, the failure that may cause its others.</summary>
     public ProbeFailure[] FindCauses() => PickCauses(Failures.Where(failure => failure.NeedsFinding));

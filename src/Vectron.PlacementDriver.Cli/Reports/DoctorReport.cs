@@ -25,6 +25,9 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PathStep>? Path { get; init; }
 
+    /// <summary>Where <c>--probe</c> suggests to look; null if a finding or a step says that.</summary>
+    internal string? Suggestion { get; init; }
+
     private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     // What the text shows in place of the findings; null to show them all.
@@ -40,9 +43,9 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        if (Path is not null && CallPath.DoReadsWork(Path) && Findings.All(finding => finding.IsRisk))
+        if (Suggestion is not null)
         {
-            console.WriteLine("Reads work from here. If clients fail, check the gateway and its proxy.");
+            console.WriteLine(Suggestion);
         }
 
         if (Summary is null)
@@ -65,8 +68,7 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
         var table = new TextTable("step", "result");
         foreach (var step in path)
         {
-            string[] lines = step.Result == PathStep.Failed ? [.. step.Details] : [step.Result, .. step.Details];
-            table.AddTextRow(step.What, string.Join('\n', lines));
+            table.AddTextRow(step.What, string.Join('\n', step.Details.Prepend(step.Result)));
         }
 
         Display.WriteTable(console, table);

@@ -64,6 +64,25 @@ public sealed class NoAnswerTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task NodeThatClosesConnections_MayBeAtItsLimit(bool usesTls)
+    {
+        using var node = new TcpListener(IPAddress.Loopback, 0);
+        node.Start();
+        await using var authority = TestAuthority.Create();
+        string[] tls = usesTls ? ["--ca", authority.CertificatePath] : [];
+
+        var run = RunUntilAsync("-max-connections", [.. tls, "-a", $"{node.LocalEndpoint}"]);
+        while (await Task.WhenAny(run, node.AcceptSocketAsync()) is Task<Socket> accepted)
+        {
+            (await accepted).Dispose();
+        }
+
+        (await run).ExitCode.Should().Be(3);
+    }
+
     [Fact]
     public void UnknownHost_IsNamed()
     {
@@ -73,7 +92,8 @@ public sealed class NoAnswerTests
         var failure = AddressFailure.Of("pd1:6001", cause, detail: "");
 
         failure.Describe().Should().Be("pd1:6001: no such name");
-        new AddressSurvey(Answers: [], [failure]).DescribeOutage().Advice.Should().Contain("DNS");
+        new AddressSurvey(Answers: [], [failure]).DescribeOutage().Advice.Should().Contain("DNS")
+            .And.NotContain("-max-connections");
     }
 
     [Fact]

@@ -48,6 +48,44 @@ public sealed class CallPathTests
         Describe(status).Should().Contain("shards not checked: the silent workers' reports are missing");
     }
 
+    [Theory]
+    [InlineData(new ulong[] { 2 }, "heartbeats not checked: worker 2: in maintenance")]
+    [InlineData(
+        new ulong[] { 2, 3 },
+        "heartbeats failed: no heartbeats from 1 of 3 workers; not checked: worker 2: in maintenance")]
+    public void SilentWorkerInMaintenance_IsNoFailure_AndHidesNone(ulong[] silentIds, string step)
+    {
+        var status = CreateStatus(each =>
+        {
+            each.Health.Workers.Add(new HealthCount { Status = "silent", Count = silentIds.Length });
+            each.Health.Findings.Add(new HealthFinding { Check = "worker-down", WorkerIds = { silentIds } });
+        });
+        var probe = ProbeResult.None with { AnsweringIds = [1], MaintenanceIds = [2], UncheckedIds = [2] };
+
+        Describe(status, probe: probe).Should().Contain([step, "reads ok: not checked: worker 2: in maintenance"]);
+    }
+
+    [Theory]
+    [InlineData(new ulong[] { 2, 3 }, "heartbeats not checked: workers 2, 3: suspect, but reads are answered")]
+    [InlineData(new ulong[] { 2 }, "heartbeats failed: a closed connection * at 1 of 3 workers; not checked: *")]
+    public void SuspectWorker_IsNoFailure_IfItAnswersReads(ulong[] answeringIds, string step)
+    {
+        var probe = ProbeResult.None with { AnsweringIds = [.. answeringIds] };
+
+        Describe(CreateStatus(each => Alter(each, "suspect")), probe: probe)[2].Should().Match(step);
+    }
+
+    [Theory]
+    [InlineData("", "shards not checked: no replica of 1 of 4 shards could be asked")]
+    [InlineData("leaderless", "shards failed: no serving leader for 1 of 4 shards")]
+    public void ShardWhoseOnlyReplicaIsInMaintenance_IsNotCalledOk(string fault, string step)
+    {
+        var probe = ProbeResult.None with { AnsweringIds = [1], MaintenanceIds = [2], UnaskedShardCount = 1 };
+
+        Describe(CreateStatus(each => Alter(each, fault)), probe: probe).Should()
+            .Contain([step, "reads not checked: no replica of 1 shard could be asked"]);
+    }
+
     [Fact]
     public void WithoutALeader_TheLaterStepsAreNotChecked()
     {
@@ -124,7 +162,7 @@ public sealed class CallPathTests
                 node.WaitingFor = "its disk";
                 break;
             case "suspect":
-                status.Health.Findings.Add(new HealthFinding { Check = "worker-suspect", Count = 2 });
+                status.Health.Findings.Add(new HealthFinding { Check = "worker-suspect", WorkerIds = { 2, 3 } });
                 break;
             case "no workers":
                 status.Counts.Workers = 0;

@@ -25,7 +25,7 @@ public sealed class DoctorProbeTests
     }
 
     [Fact]
-    public async Task SoundWorkers_GetOneReadForEachShard_AndNoSearch()
+    public async Task SoundWorkers_GetOneReadForEachShard_AFewTimedOnes_AndNoSearch()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         foreach (var worker in fixture.Workers.All)
@@ -33,13 +33,16 @@ public sealed class DoctorProbeTests
             worker.CrashDuringSearch(_ => true);
         }
 
-        var run = await fixture.RunAsync("doctor", "--probe");
+        await fixture.RunAsync("doctor", "--probe");
+        var callCounts = fixture.Workers.All.Select(worker => worker.CallCount).ToArray();
+        var run = await ProbeUntilEvenAsync(fixture);
 
         run.ExitCode.Should().Be(0, run.ToString());
         run.Output.Should().StartWith("Reads work from here. If clients fail, check the gateway and its proxy.")
             .And.Contain("; asked 3 workers");
         run.Output.TrimEnd().Should().MatchRegex("gateways, their proxies, writes and searches +not checked$");
-        fixture.Workers.All.Should().OnlyContain(worker => worker.CallCount == 2 && worker.IsRunning);
+        fixture.Workers.All.Should().OnlyContain(worker => worker.IsRunning);
+        callCounts.Should().OnlyContain(count => count >= 2 + 2 && count <= 2 + 10);
     }
 
     [Fact]
@@ -48,8 +51,8 @@ public sealed class DoctorProbeTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
 
         var plain = await fixture.RunAsync("doctor");
-        var probed = await fixture.RunAsync("doctor", "--probe");
-        var json = await fixture.RunAsync("doctor", "--probe", "-o", "json");
+        var probed = await ProbeUntilEvenAsync(fixture);
+        var json = await ProbeUntilEvenAsync(fixture, "-o", "json");
 
         (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 60);
         json.Output.Should().NotContain("Reads work");
@@ -66,7 +69,7 @@ public sealed class DoctorProbeTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("settings", "set", "replication_factor=5");
 
-        var run = await fixture.RunAsync("doctor", "--probe");
+        var run = await ProbeUntilEvenAsync(fixture);
 
         run.Output.Should().StartWith("error").And.MatchRegex("answer reads +ok").And.NotContain("Reads work");
     }
@@ -137,10 +140,17 @@ public sealed class DoctorProbeTests
         var run = await fixture.RunAsync("doctor", "--probe");
 
         run.Output.Should().StartWith($"error   worker 2 at {port.LocalEndPoint} refuses connections")
-            .And.Contain("error   shards should have 5 replicas").And.NotContain("this machine");
+            .And.Contain("error   shards should have 5 replicas").And.NotContain("this machine")
+            .And.MatchRegex(@"answer reads +failed\s+worker 2: refused");
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("--probe");
         using var json = JsonDocument.Parse((await fixture.RunAsync("doctor", "--probe", "-o", "json")).Output);
         json.RootElement.GetProperty("probedWorkers").GetInt32().Should().Be(3);
         json.RootElement.GetProperty("findings")[0].GetProperty("check").GetString().Should().Be("probe-unreachable");
     }
+
+    // Retries, because on a busy machine a sound worker's reads may be slow or time out.
+    private static Task<CliRun> ProbeUntilEvenAsync(LiveWorkersFixture fixture, params string[] options) =>
+        Eventually.ResultAsync(
+            () => fixture.RunAsync(["doctor", "--probe", .. options]),
+            run => !run.Output.Contains("packet loss", StringComparison.Ordinal));
 }

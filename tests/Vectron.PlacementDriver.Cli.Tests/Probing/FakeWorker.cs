@@ -19,6 +19,12 @@ internal sealed class FakeWorker(Func<GetVectorRequest, Status> answer)
     /// <summary>What a working worker answers to the probe.</summary>
     public static Status NotFound { get; } = new(StatusCode.NotFound, "not found");
 
+    /// <summary>What a worker may answer to a stuck get, just before the deadline.</summary>
+    public static Status TimedOut { get; } = new(StatusCode.Internal, "failed to perform GetVector: timeout");
+
+    /// <summary>How long each answer takes.</summary>
+    public TimeSpan Delay { get; set; }
+
     public string Address => new Uri(app.Urls.Single()).Authority;
 
     public ConcurrentBag<GetVectorRequest> Requests { get; } = [];
@@ -38,11 +44,12 @@ internal sealed class FakeWorker(Func<GetVectorRequest, Status> answer)
         return worker;
     }
 
-    public override Task<GetVectorResponse> GetVector(GetVectorRequest request, ServerCallContext context)
+    public override async Task<GetVectorResponse> GetVector(GetVectorRequest request, ServerCallContext context)
     {
         Requests.Add(request);
+        await Task.Delay(Delay, context.CancellationToken);
         context.Status = answer(request);
-        return Task.FromResult(new GetVectorResponse());
+        return new GetVectorResponse();
     }
 
     public ValueTask DisposeAsync() => app.DisposeAsync();

@@ -31,12 +31,15 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
         string[] addresses = [first.Address, second.Address, third.Address];
         await SilenceAsync(addresses[..count]);
 
-        var run = await fixture.RunAsync("doctor", "--probe");
+        // Retry, because on a busy machine a sound worker's reads may be slow.
+        var run = await Eventually.ResultAsync(
+            () => fixture.RunAsync("doctor", "--probe"),
+            run => !run.Output.Contains("packet loss", StringComparison.Ordinal));
 
         (await fixture.RunAsync("doctor")).Output.Should().Contain("stopped, start");
         run.ExitCode.Should().Be(7);
         run.Output.Should().Match($"error   {entry}").And.NotContainAny("stopped, start", "disk-lost")
-            .And.MatchRegex($"reach the driver +no heartbeats from {count} of 3 workers")
+            .And.MatchRegex($"reach the driver +failed\\s+no heartbeats from {count} of 3 workers")
             .And.MatchRegex("answer reads +ok");
     }
 

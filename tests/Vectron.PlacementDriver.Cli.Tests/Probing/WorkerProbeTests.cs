@@ -63,7 +63,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         });
 
         findings.Should().BeEmpty();
-        fixture.Workers.All.Select(worker => worker.CallCount).Should().Equal(1, 1, 0);
+        fixture.Workers.All.Select(worker => worker.CallCount).Select(Math.Sign).Should().Equal(1, 1, 0);
     }
 
     [Fact]
@@ -144,7 +144,9 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var finding = ProbeFindings.Of(result).Should().ContainSingle().Subject;
         finding.Check.Should().Be("probe-read");
         finding.Problem.Should().Match("worker 2 at * may hang: *");
-        finding.Advice.Should().Match("read its log: wait if *Otherwise restart it*");
+        finding.Advice.Should().Match(state == "silent"
+            ? "read its log: wait if *Otherwise restart it*"
+            : "check first whether it has VECTRON_SEGMENT_ASYNC_INDEX=0*restart it*");
 
         void Alter(WorkerView worker, ClusterPicture picture)
         {
@@ -169,7 +171,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         });
 
         ProbeFindings.Of(result).Should().BeEmpty();
-        PathSamples.Describe(probe: result)[4].Should().Be("reads failed: worker 2: no connection");
+        DescribeReads(result).Should().Be("reads failed: worker 2: no connection");
     }
 
     [Fact]
@@ -178,7 +180,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var result = await RunProbeAsync(picture => RemoveFromRoutes(picture, 2));
 
         fixture.Workers[1].CallCount.Should().Be(0);
-        PathSamples.Describe(probe: result)[4].Should().Be("reads ok: not checked: worker 2");
+        DescribeReads(result).Should().Be("reads ok: not checked: worker 2");
     }
 
     [Theory]
@@ -201,7 +203,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
 
         result.Failures.Any(failure => failure.IsKnownOutage).Should().Be(!hasLeader);
         result.UnreadShardCount.Should().BePositive();
-        PathSamples.Describe(probe: result)[4].Should().StartWith("reads failed: worker 2: reads fail");
+        DescribeReads(result).Should().StartWith("reads failed: worker 2: reads fail");
         HealthFinding[] findings = [.. ProbeFindings.Of(result)];
         findings.Should().HaveCount(text is null ? 0 : 1);
         if (text is not null)
@@ -227,7 +229,68 @@ public sealed class WorkerProbeTests : IAsyncLifetime
 
         findings.Should().ContainSingle().Which.Check.Should().Be("probe-read");
         findings[0].Problem.Should().Contain("unanswered").And.NotContain("may hang");
-        findings[0].Advice.Should().NotContain("this machine");
+        findings[0].Advice.Should().NotContain("this machine").And.Contain("VECTRON_SEGMENT_ASYNC_INDEX=0");
+    }
+
+    [Theory]
+    [InlineData(true, "worker 1 at * leaves a read of * unanswered*Workers 2, 3 have the same problem")]
+    [InlineData(false, "worker 2 at * may hang*")]
+    public async Task GetThatTheWorkerGivesUp_CountsAsUnanswered_AfterAWait(bool areAllStuck, string problem)
+    {
+        await using var stuck = await FakeWorker.StartAsync(_ => FakeWorker.TimedOut);
+
+        var findings = await ProbeAsync(picture =>
+        {
+            foreach (var each in picture.Workers.Values.Where(each => areAllStuck || each.WorkerId == 2))
+            {
+                each.GrpcAddress = stuck.Address;
+            }
+        });
+
+        time.LongPauses.Should().Be(1);
+        findings.Should().ContainSingle().Which.Problem.Should().Match(problem);
+        findings[0].Advice.Should().Contain("VECTRON_SEGMENT_ASYNC_INDEX=0").And.NotContain("not restart");
+    }
+
+    [Fact]
+    public async Task ReadThatSucceedsAfterAnElection_IsNoFinding_ButIsRemembered()
+    {
+        await using var worker = await FakeWorker.StartAsync(
+            _ => time.LongPauses == 0 ? FakeWorker.TimedOut : FakeWorker.NotFound);
+
+        var result = await RunProbeAsync(picture => picture.Workers[2].GrpcAddress = worker.Address);
+
+        result.Failures.Should().BeEmpty();
+        result.RepeatedIds.Should().Equal(2UL);
+    }
+
+    [Fact]
+    public async Task ShardWithoutAReplicaToAsk_IsCounted()
+    {
+        var result = await RunProbeAsync(picture =>
+        {
+            picture.Workers[2].InMaintenance = true;
+            picture.Shards[1].RouteWorkerIds.Clear();
+            picture.Shards[1].RouteWorkerIds.Add(2);
+        });
+
+        result.UnaskedShardCount.Should().Be(1);
+        result.MaintenanceIds.Should().Equal(2UL);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task WorkerWhoseAnswersAreLate_IsSlow()
+    {
+        await using var late = await FakeWorker.StartAsync(_ => FakeWorker.NotFound);
+        late.Delay = TimeSpan.FromMilliseconds(100);
+
+        // Retry, because on a busy machine the sound workers may be late as well. The test's clock runs fast.
+        var result = await Eventually.ResultAsync(
+            () => RunProbeAsync(picture => picture.Workers[2].GrpcAddress = late.Address),
+            result => result.SlowIds.SetEquals([2UL]));
+
+        result.Failures.Should().BeEmpty();
     }
 
     [Fact]
@@ -291,6 +354,10 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         sample.Should().HaveCount(readCount);
         sample.DistinctBy(read => read.Worker.WorkerId).Should().HaveCount(workerCount);
     }
+
+    // The test's clock runs fast, so any worker may seem slow.
+    private static string DescribeReads(ProbeResult result) =>
+        PathSamples.Describe(probe: result with { SlowIds = [] })[4];
 
     private static void RemoveFromRoutes(ClusterPicture picture, ulong workerId)
     {

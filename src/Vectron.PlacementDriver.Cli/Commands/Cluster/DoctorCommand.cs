@@ -65,7 +65,7 @@ internal static class DoctorCommand
             throw;
         }
 
-        if (!result.Failures.IsEmpty)
+        if (!result.Failures.IsEmpty || !result.RepeatedIds.IsEmpty)
         {
             // The driver may have noticed the outage only during the probe.
             status = await reader.ReadAsync(cancellationToken);
@@ -79,10 +79,13 @@ internal static class DoctorCommand
             GivenAddressCheck.AddFinding(status, survey);
             GivenAddressCheck.NameRunningNodes(status, survey);
             status.Health.Findings.AddRange(ProbeFindings.Of(result ?? ProbeResult.None));
-            return CreateReport(session, status, isVerbose) with
+            var report = CreateReport(session, status, isVerbose);
+            var path = CallPath.Of(status, survey, result);
+            return report with
             {
                 ProbedWorkers = result?.WorkerCount ?? 0,
-                Path = CallPath.Of(status, survey, result),
+                Path = path,
+                Suggestion = CallPath.Suggest(path, report.Findings, result ?? ProbeResult.None),
             };
         }
     }

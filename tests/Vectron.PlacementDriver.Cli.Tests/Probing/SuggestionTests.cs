@@ -1,0 +1,50 @@
+using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Probing;
+using Vectron.PlacementDriver.Cli.Tests.Diagnosis;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Probing;
+
+/// <summary>The probe points at the gateway only if it saw nothing that can fail a client's call.</summary>
+public sealed class SuggestionTests
+{
+    private static readonly ProbeResult Sound = new(WorkerCount: 3, Failures: []) { AnsweringIds = [1, 2, 3] };
+
+    [Theory]
+    [InlineData("no-spare?", true)]
+    [InlineData("node-redundancy?", true)]
+    [InlineData("worker-unsteady?", false)]
+    [InlineData("node-overloaded?", false)]
+    [InlineData("disk-slow?", false)]
+    [InlineData("certificate?", false)]
+    [InlineData("a-later-check?", false)]
+    [InlineData("disk", false)]
+    public void Gateway_IsSuggested_OnlyBesideHarmlessRisks(string finding, bool isSuggested) =>
+        (Suggest(Sound, finding)?.Contains("check the gateway", StringComparison.Ordinal) ?? false)
+            .Should().Be(isSuggested);
+
+    [Fact]
+    public void Gateway_IsNotSuggested_BesideAStepThatIsNotOk()
+    {
+        Suggest(Sound with { UnaskedShardCount = 1 }).Should().BeNull();
+        Suggest(Sound, survey: new AddressSurvey(Answers: [], [new AddressFailure("n1:1", AddressFailure.Refused)]))
+            .Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(true, "reads had to be repeated")]
+    [InlineData(false, "far slower than the others")]
+    public void UnevenReads_PointAtTheWorkersNetwork(bool wereRepeated, string reason)
+    {
+        var probe = wereRepeated ? Sound with { RepeatedIds = [2] } : Sound with { SlowIds = [2] };
+
+        Suggest(probe).Should().Match("Reads from worker 2 *network*").And.NotContain("gateway");
+        PathSamples.Describe(probe: probe)[4].Should().Match($"reads not checked: worker 2: {reason}; *network*");
+    }
+
+    private static string? Suggest(ProbeResult probe, string finding = "no-spare?", AddressSurvey? survey = null)
+    {
+        var status = PathSamples.CreateStatus();
+        var path = CallPath.Of(status, survey ?? PathSamples.CreateSurvey(), probe);
+        return CallPath.Suggest(path, [DoctorFinding.Of(FindingNotation.Parse(finding))], probe);
+    }
+}
