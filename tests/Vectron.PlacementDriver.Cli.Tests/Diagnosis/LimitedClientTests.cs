@@ -1,7 +1,12 @@
+using System.Net;
+using System.Net.Sockets;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Probing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 
@@ -24,6 +29,26 @@ public sealed class LimitedClientTests
         DoctorReport.Of(status.Health, isVerbose: false).ExitCode.Should().Be(ExitCode.Done);
         PathSamples.Describe(status)[0].Should()
             .Match($"nodes failed: node 2 refused gateway/edge at 10.0.0.7 because of *{flag}*");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task ConnectionsBeyondTheLimit_ReachDoctor()
+    {
+        await using var cluster = await ProcessCluster.StartLightweightAsync(1, "-max-connections", "20");
+        var address = cluster.Nodes[0].Addresses.Grpc;
+        var clients = Enumerable.Range(0, 30).Select(_ => new TcpClient()).ToList();
+        await Task.WhenAll(clients.Select(client => client.ConnectAsync(IPEndPoint.Parse(address))));
+
+        await RunDoctorUntilAsync("-max-connections");
+        clients.ForEach(client => client.Dispose());
+        var admitted = await RunDoctorUntilAsync("in the last minute");
+
+        admitted.Output.Should().Match("*node 1 refused a caller at 127.* because of -max-connections*");
+
+        Task<CliRun> RunDoctorUntilAsync(string text) => Eventually.ResultAsync(
+            () => InProcessCli.RunAsync("doctor", "--timeout", "1s", "-a", address),
+            run => run.Output.Contains(text, StringComparison.Ordinal));
     }
 
     [Fact]
