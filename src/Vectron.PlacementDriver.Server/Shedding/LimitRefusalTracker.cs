@@ -92,7 +92,7 @@ internal sealed partial class LimitRefusalTracker(TimeProvider time, ILogger<Lim
 
     private bool IsOld(long timestamp) => time.GetElapsedTime(timestamp) > Retention;
 
-    [LoggerMessage(3131, LogLevel.Warning, "This node refuses {Caller} because of {Limit}: {Advice}")]
+    [LoggerMessage(3135, LogLevel.Warning, "This node refuses {Caller} because of {Limit}: {Advice}")]
     private static partial void LogRefused(ILogger logger, string caller, string limit, string advice);
 
     private readonly record struct Timestamps(long First, long Last, long Logged);
