@@ -4,29 +4,36 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
-/// Notices that backups no longer go where they went at the node's start. Once a share is unmounted, they are saved
-/// to the disk below it without an error.
+/// Notices that the backup folder has lost its share or its backups. Once a share is unmounted, backups are saved to
+/// the disk below it without an error. A changed mount alone is no risk, and neither are files that a job takes away.
 /// </summary>
-/// <remarks><see cref="BackupSchedule"/> calls one method at a time. Any thread may read <see cref="Risk"/>.</remarks>
+/// <remarks>
+/// <see cref="BackupSchedule"/> calls one method at a time. Any thread may read <see cref="Risk"/>. A failure of the
+/// check is only logged.
+/// </remarks>
 /// <param name="time">Spaces the looks at the mounts.</param>
 /// <param name="logger">Receives each change.</param>
-/// <param name="readMounts">Replaces <see cref="Mount.ReadTable"/>; for tests.</param>
+/// <param name="readMounts">Replaces <see cref="MountTable.ReadText"/>; for tests.</param>
+/// <param name="fileExists">Replaces <see cref="File.Exists"/> between two backups; for tests.</param>
 internal sealed partial class BackupFolderMonitor(
-    TimeProvider time, ILogger<BackupFolderMonitor> logger, Func<string[]>? readMounts = null)
+    TimeProvider time, ILogger<BackupFolderMonitor> logger, Func<string>? readMounts = null,
+    Func<string?, bool>? fileExists = null)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
+    private readonly LogThrottle failureThrottle = new(TimeSpan.FromHours(1), time);
 
     // Both are empty until Start. The second has no symbolic links.
     private string folder = "";
     private string realFolder = "";
 
-    private Mount? firstMount;
-    private long lastCheckTimestamp;
-    private bool hasExisted;
-    private bool wasMadeAnew;
+    // The mount and the newest backup from when the folder was last sound. If that backup is seen, it is sound again.
+    private Mount? soundMount;
+    private string? soundBackup;
 
-    // The newest backup in the original folder. If it is seen again, that folder is back.
-    private string? lastOriginalBackup;
+    private Mount? lastJudgedMount;
+    private long lastCheckTimestamp;
+    private Task<Sighting>? pendingLook;
     private volatile NodeRisk? risk;
 
     /// <summary>What is wrong with the folder; null for nothing.</summary>
@@ -36,59 +43,113 @@ internal sealed partial class BackupFolderMonitor(
     public void Start(string absolutePath)
     {
         folder = absolutePath;
-        hasExisted = Directory.Exists(folder);
-        realFolder = Mount.ResolveLinks(folder);
-        firstMount = FindMount();
+        RunCheck(() => Judge(Look()));
     }
+
+    /// <summary>Notes the newest backup from before the node's start; null for none.</summary>
+    public void NoteEarlierBackup(string? file) => soundBackup ??= file;
 
     /// <summary>Runs a function that saves a backup and returns its path, and checks where the backup went.</summary>
     public string Observe(Func<string> save)
     {
-        var hasVanished = hasExisted && !Directory.Exists(folder);
+        Sighting? before = null;
+        RunCheck(() => before = Look());
         var file = save();
-        hasExisted = true;
-        realFolder = Mount.ResolveLinks(folder);
-        var mount = FindMount();
-        firstMount ??= mount;
-        if (!HasMoved(mount))
+        if (before is not null)
         {
-            wasMadeAnew = hasVanished || (wasMadeAnew && !File.Exists(lastOriginalBackup));
-            lastOriginalBackup = wasMadeAnew ? lastOriginalBackup : file;
+            RunCheck(() => Judge(before));
         }
 
-        Update(mount);
+        if (risk is null)
+        {
+            soundBackup = file;
+        }
+
         return file;
     }
 
-    /// <summary>Checks the mounts between two backups. This does not touch the folder, so it cannot hang.</summary>
-    public void CheckIfDue()
+    /// <summary>Checks the mounts between two backups. This never waits for the folder, so it cannot hang.</summary>
+    public void CheckIfDue() => RunCheck(() =>
     {
-        if (firstMount is not null && time.GetElapsedTime(lastCheckTimestamp) >= CheckInterval)
+        JudgeFinishedLook();
+        if (soundMount is not null && time.GetElapsedTime(lastCheckTimestamp) >= CheckInterval)
         {
-            Update(FindMount());
+            CheckMounts();
+        }
+    });
+
+    private void CheckMounts()
+    {
+        var (mount, hasShareGone) = FindMount();
+        if (mount is null || mount == lastJudgedMount)
+        {
+            return;
+        }
+
+        var sighting = new Sighting(mount, hasShareGone, soundBackup);
+        if (hasShareGone || soundBackup is null)
+        {
+            Judge(sighting);
+            return;
+        }
+
+        // A look at a lost network mount may never return. It blocks only one thread, because no other look starts.
+        pendingLook ??= Task.Factory.StartNew(
+            () => sighting with { IsBackupMissing = !(fileExists ?? File.Exists)(sighting.Backup) },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+    }
+
+    private void JudgeFinishedLook()
+    {
+        if (pendingLook is not { IsCompleted: true } look)
+        {
+            return;
+        }
+
+        pendingLook = null;
+        var sighting = look.GetAwaiter().GetResult();
+        var isOutdated = sighting.Backup != soundBackup || sighting.Mount != FindMount().Mount;
+        if (!isOutdated)
+        {
+            Judge(sighting);
         }
     }
 
-    private Mount? FindMount()
+    // The folder is touched before the mounts are read, so that an automounter has mounted it.
+    private Sighting Look()
+    {
+        var isFolderMissing = !Directory.Exists(folder);
+        var isBackupMissing = soundBackup is not null && !File.Exists(soundBackup);
+        realFolder = Mount.ResolveLinks(folder);
+        var (mount, hasShareGone) = FindMount();
+        return new Sighting(mount, hasShareGone, soundBackup, isBackupMissing, isFolderMissing);
+    }
+
+    private (Mount? Mount, bool HasShareGone) FindMount()
     {
         lastCheckTimestamp = time.GetTimestamp();
-        try
+        var table = new MountTable((readMounts ?? MountTable.ReadText)());
+        var mount = table.Find(realFolder);
+        if (mount is null || soundMount is null)
         {
-            return Mount.Find(realFolder, (readMounts ?? Mount.ReadTable)());
+            return (mount, HasShareGone: false);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            // This check must not keep a backup from being saved.
-            LogMountsUnknown(logger, failure.Message);
-            return null;
-        }
+
+        var isBelowOldMountPoint = soundMount.Holds(realFolder) && mount.Point.Length < soundMount.Point.Length;
+        return (mount, HasShareGone: isBelowOldMountPoint && !table.Contains(soundMount));
     }
 
-    private bool HasMoved(Mount? mount) => mount is not null && mount != firstMount;
-
-    private void Update(Mount? mount)
+    private void Judge(Sighting sighting)
     {
-        var current = Describe(mount);
+        var current = Describe(sighting);
+        lastJudgedMount = sighting.Mount ?? lastJudgedMount;
+        if (current is null)
+        {
+            soundMount = lastJudgedMount;
+        }
+
         if (Equals(current, risk))
         {
             return;
@@ -105,34 +166,61 @@ internal sealed partial class BackupFolderMonitor(
         }
     }
 
-    private NodeRisk? Describe(Mount? mount)
+    private NodeRisk? Describe(Sighting sighting)
     {
-        const string IfMeant = "If the change is meant, restart the node";
-        var subject = $"the backup folder {SecretText.HidePasswords(folder)}";
-        if (HasMoved(mount))
+        if (sighting is { HasShareGone: true, Mount: { } mountBelow })
         {
-            var wasMountedLate = mount!.Point.Length > firstMount!.Point.Length;
-            var advice = wasMountedLate
-                ? "the new mount hides any backups that were saved before it, so mount it before the node starts"
-                : "move any new backups out of that folder, and mount the share again";
-            return new NodeRisk
-            {
-                Problem = $"{subject} is now on the mount {mount.Point} ({mount.Type}), "
-                    + $"but was on {firstMount.Point} ({firstMount.Type}) at the node's start",
-                Advice = $"{advice}. {IfMeant}",
-            };
+            return CreateRisk(
+                $"is now on the mount {Format(mountBelow)}, because {Format(soundMount!)} is no longer mounted",
+                "move any new backups out of that folder, and mount the share again");
         }
 
-        if (!wasMadeAnew)
+        if (!sighting.IsBackupMissing)
         {
             return null;
         }
 
-        return new NodeRisk
+        if (sighting.Mount is { } mount && lastJudgedMount is not null && mount != lastJudgedMount)
         {
-            Problem = $"{subject} had disappeared with its backups, and the node has made it anew",
-            Advice = $"find out what removed the folder, and whether its share is mounted. {IfMeant}",
-        };
+            return CreateRisk(
+                $"is now on the mount {Format(mount)}, where its earlier backups are missing",
+                "check that it is the right share. It hides the backups below it, so mount it before the node starts");
+        }
+
+        if (sighting.IsFolderMissing && risk is null)
+        {
+            return CreateRisk(
+                "had disappeared with its backups, and the node has made it anew",
+                "find out what removed the folder, and whether its share is mounted");
+        }
+
+        // Either the risk is known already, or a job has taken the files away.
+        return risk;
+    }
+
+    private NodeRisk CreateRisk(string problem, string advice) => new()
+    {
+        Problem = $"the backup folder {SecretText.HidePasswords(folder)} {problem}",
+        Advice = $"{advice}. If the change is meant, restart the node",
+    };
+
+    private static string Format(Mount mount) => $"{VisibleText.Of(mount.Point)} ({mount.Type})";
+
+    private void RunCheck(Action check)
+    {
+        try
+        {
+            check();
+        }
+#pragma warning disable CA1031 // This check only warns, so it must neither stop the node nor prevent a backup.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            if (failureThrottle.TryReserveLine())
+            {
+                LogMountsUnknown(logger, failure.Message);
+            }
+        }
     }
 
     [LoggerMessage(3513, LogLevel.Warning, "Backups may go to the wrong place: {Problem}; {Advice}")]
@@ -143,4 +231,8 @@ internal sealed partial class BackupFolderMonitor(
 
     [LoggerMessage(3515, LogLevel.Warning, "The mount of the backup folder cannot be checked: {Reason}")]
     private static partial void LogMountsUnknown(ILogger logger, string reason);
+
+    // What one look at the folder has found. Backup is the file that it looked for.
+    private sealed record Sighting(
+        Mount? Mount, bool HasShareGone, string? Backup, bool IsBackupMissing = false, bool IsFolderMissing = false);
 }

@@ -7,6 +7,7 @@ internal sealed partial class BackupSchedule
 {
     private bool hasReviewedFolder;
     private string? resetNotice;
+    private long? failedReviewTimestamp;
 
     // The first review must come before the cluster has caught up with a newer backup. Retention does the later ones.
     private async Task ReviewFolderIfDueAsync(BackupFolder backups, CancellationToken cancellationToken)
@@ -17,11 +18,18 @@ internal sealed partial class BackupSchedule
             return;
         }
 
+        if (failedReviewTimestamp is { } failure && time.GetElapsedTime(failure) < RetryDelay)
+        {
+            return;
+        }
+
         await TrySaveAsync(BackupKind.Scheduled, ReviewWithoutSaving, cancellationToken);
 
         bool ReviewWithoutSaving(PlacementSnapshot state)
         {
-            ReviewFolder(backups, state);
+            // A failed review must not count as a failed backup, which would delay the next one.
+            var hasSucceeded = reviewGuard.Run(() => ReviewFolder(backups, state));
+            failedReviewTimestamp = hasSucceeded ? null : time.GetTimestamp();
             return false;
         }
     }
@@ -31,7 +39,9 @@ internal sealed partial class BackupSchedule
         if (!hasReviewedFolder)
         {
             folderMonitor.Start(options.BackupDirectory!);
-            _ = backups.Review(state);
+
+            // The names begin with the time.
+            folderMonitor.NoteEarlierBackup(backups.Review(state).Max(StringComparer.Ordinal));
             hasReviewedFolder = true;
         }
 

@@ -29,6 +29,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly BackupFolderMonitor folderMonitor;
     private readonly BackupAge reportedAge;
     private readonly ExtraBackupTrigger extraTrigger;
+    private readonly FailureGuard reviewGuard;
 
     // Null if the node has no -backup-dir.
     private readonly BackupFolder? folder;
@@ -60,6 +61,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         folder = path is null ? null : new BackupFolder(path, options.NodeId, createFile);
         extraTrigger = new ExtraBackupTrigger(options.BackupInterval, time);
         reportedAge = new BackupAge(time);
+        reviewGuard = new FailureGuard("Looking for backups that are newer than the state", time, logger);
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",

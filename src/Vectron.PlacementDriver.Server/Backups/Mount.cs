@@ -4,28 +4,16 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// <param name="Point">The folder at which it is mounted.</param>
 /// <param name="Type">The kind of file system, such as <c>nfs4</c>.</param>
 /// <param name="Source">The device or the share.</param>
-internal sealed record Mount(string Point, string Type, string Source)
+/// <param name="Root">The folder of the file system that is mounted. A bind mount may have one below the top.</param>
+internal sealed record Mount(string Point, string Type, string Source, string Root)
 {
-    private const string TablePath = "/proc/self/mountinfo";
     private const int MaxLinks = 40;
-
-    /// <summary>Reads this process's mounts, without touching any of them. Only Linux has the table.</summary>
-    public static string[] ReadTable() => File.Exists(TablePath) ? File.ReadAllLines(TablePath) : [];
-
-    /// <summary>Finds the mount that holds a path without symbolic links; null if that is unknown.</summary>
-    /// <param name="realPath">The result of <see cref="ResolveLinks(string)"/>.</param>
-    /// <param name="table">Lines in the format of proc_pid_mountinfo(5).</param>
-    public static Mount? Find(string realPath, IEnumerable<string> table)
-    {
-        // A later mount hides the earlier ones at the same place.
-        var mount = table.Select(Parse).Where(each => each.Holds(realPath)).Reverse().MaxBy(each => each.Point.Length);
-
-        // An automounter releases an idle share, and mounts it again at the next access.
-        return mount?.Type == "autofs" ? null : mount;
-    }
 
     /// <summary>Follows all symbolic links in an absolute path, which need not exist.</summary>
     public static string ResolveLinks(string path) => ResolveLinks(path, MaxLinks);
+
+    /// <summary>Whether a path without symbolic links is the mount point, or lies below it.</summary>
+    public bool Holds(string path) => $"{path}/".StartsWith($"{Point.TrimEnd('/')}/", StringComparison.Ordinal);
 
     private static string ResolveLinks(string path, int remainingLinks)
     {
@@ -41,15 +29,4 @@ internal sealed record Mount(string Point, string Type, string Source)
             ? ResolveLinks(Path.GetFullPath(target, realParent), remainingLinks - 1)
             : entry.FullName;
     }
-
-    // A lone "-" ends the optional fields. The type and the source follow it.
-    private static Mount Parse(string line)
-    {
-        var fields = line.Split(' ');
-        var separator = Array.IndexOf(fields, "-");
-        var point = fields[4].Replace(@"\040", " ", StringComparison.Ordinal);
-        return new Mount(point, fields[separator + 1], fields[separator + 2]);
-    }
-
-    private bool Holds(string path) => $"{path}/".StartsWith($"{Point.TrimEnd('/')}/", StringComparison.Ordinal);
 }

@@ -74,7 +74,6 @@ internal sealed class MemberMonitor(
             do
             {
                 await RefreshAsync(stoppingToken);
-                certificates.WatchForRenewals(Reports.SelectMany(report => report.ClientCertificates));
                 firstSurvey.TrySetResult();
             }
             while (await timer.WaitForNextTickAsync(stoppingToken));
@@ -90,6 +89,7 @@ internal sealed class MemberMonitor(
         try
         {
             _ = await SurveyAsync(cancellationToken);
+            certificates.WatchForRenewals(Reports.SelectMany(report => report.ClientCertificates));
         }
 #pragma warning disable CA1031 // A failed survey must neither stop the node nor keep outdated reports in use.
         catch (Exception failure)

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
@@ -16,9 +17,10 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
             using var timer = new PeriodicTimer(Period, time);
             var initialState = await CatchUpAsync(timer, stoppingToken);
             using var log = new WorkerHealthLog(initialState, time, logger);
+            var guard = new FailureGuard("Logging the workers' health", time, logger);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                log.Update(replication.Current);
+                guard.Run(() => log.Update(replication.Current));
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

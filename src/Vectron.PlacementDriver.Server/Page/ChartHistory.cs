@@ -1,10 +1,12 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>Samples the state once a second and keeps the last three minutes, so that the charts are filled when the page opens.</summary>
-internal sealed class ChartHistory(IReplicationHost replication, TimeProvider time) : IHostedService, IDisposable
+internal sealed class ChartHistory(IReplicationHost replication, TimeProvider time, ILogger<ChartHistory> logger)
+    : IHostedService, IDisposable
 {
     private const int MaxSamples = 180;
     private const double MilliQueriesPerQuery = 1000;
@@ -34,7 +36,8 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     public Task StartAsync(CancellationToken cancellationToken)
     {
         lastSampleTimestamp = time.GetTimestamp();
-        timer = time.CreateTimer(_ => RecordSample(), state: null, Period, Period);
+        var guard = new FailureGuard("Updating the page's charts", time, logger);
+        timer = time.CreateTimer(_ => guard.Run(RecordSample), state: null, Period, Period);
         return Task.CompletedTask;
     }
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Page;
@@ -7,7 +8,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// Adds the cluster's latest events to the <see cref="Journal"/> once a second. A cheap reference comparison shows
 /// whether the state has changed.
 /// </summary>
-internal sealed class JournalUpdater(Journal journal, IReplicationHost replication, MemberMonitor members, TimeProvider time) : BackgroundService
+internal sealed class JournalUpdater(
+    Journal journal, IReplicationHost replication, MemberMonitor members, TimeProvider time,
+    ILogger<JournalUpdater> logger) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -17,7 +20,8 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
         var state = replication.Current;
         var status = replication.Status;
         var reports = members.Reports;
-        journal.SeedFromHistory(state);
+        var guard = new FailureGuard("Updating the page's events", time, logger);
+        guard.Run(() => journal.SeedFromHistory(state));
         try
         {
             using var timer = new PeriodicTimer(Period, time);
@@ -29,11 +33,11 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
 
                 // These events get the node's current time, not the time in the state. They often happen while there is
                 // no leader, and the state's clock stands still then.
-                journal.RecordReachability(reports, newReports, replication.NowUnixMs);
-                journal.RecordRoleChange(status, newStatus, replication.NowUnixMs);
+                guard.Run(() => journal.RecordReachability(reports, newReports, replication.NowUnixMs));
+                guard.Run(() => journal.RecordRoleChange(status, newStatus, replication.NowUnixMs));
                 if (!ReferenceEquals(state, newState))
                 {
-                    journal.RecordStateChanges(state, newState);
+                    guard.Run(() => journal.RecordStateChanges(state, newState));
                 }
 
                 state = newState;

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -19,12 +20,13 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        WarnOfMissingHost();
+        var guard = new FailureGuard("Checking the credentials", time, logger);
+        guard.Run(WarnOfMissingHost);
         using var timer = new PeriodicTimer(PollInterval, time);
         do
         {
-            RefreshCredentials();
-            WarnOfExpiryIfDue();
+            guard.Run(RefreshCredentials);
+            guard.Run(WarnOfExpiryIfDue);
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }

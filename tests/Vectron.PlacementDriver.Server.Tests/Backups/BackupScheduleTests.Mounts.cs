@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Backups;
 
@@ -16,36 +17,108 @@ public sealed partial class BackupScheduleTests
         await RunAfterAsync(schedule, TimeSpan.Zero);
 
         mounts = [RootMount];
-        Directory.Delete(BackupDirectory, recursive: true);
+        Directory.Move(BackupDirectory, BackupDirectory + ".share");
         await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
         folderMonitor!.Risk!.Problem.Should().Contain("is now on the mount / (ext4)", "no backup need be due");
         await RunAfterAsync(schedule, Hour);
         BackupFiles.Should().ContainSingle();
 
         mounts = [RootMount, DescribeShare(id: 41)];
+        Directory.Delete(BackupDirectory, recursive: true);
+        Directory.Move(BackupDirectory + ".share", BackupDirectory);
         await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
-        folderMonitor.Risk.Should().BeNull();
+        await WaitForRiskAsync(isExpected: false);
         folderLog.Lines.Select(line => line.Level).Should().Equal(LogLevel.Warning, LogLevel.Information);
     }
 
     [LinuxFact("uses the format of /proc/self/mountinfo")]
-    public async Task Run_WhenTheShareIsMountedLate_DoesNotAdviseMovingBackupsOffIt()
+    public async Task Run_WhenALateMountHidesBackupsFromBeforeTheStart_ReportsARiskBeforeTheNextBackup()
     {
+        await TakeBackupsAsync(replication, count: 1);
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        mounts = [RootMount, DescribeShare(id: 40)];
+        Directory.Delete(BackupDirectory, recursive: true);
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        await WaitForRiskAsync(isExpected: true);
+        await RunAfterAsync(schedule, Hour);
+        await RunAfterAsync(schedule, Hour);
+
+        folderMonitor!.Risk!.Advice.Should().Contain("mount it before the node starts").And.NotContain("move");
+        folderLog.Lines.Should().ContainSingle();
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenTheShareIsMountedBeforeTheFirstBackup_ReportsNothingUntilItGoes()
+    {
+        var unused = CreateCluster('b');
+        Directory.CreateDirectory(BackupDirectory);
+        using var schedule = CreateSchedule(unused);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        mounts = [RootMount, DescribeShare(id: 40)];
+        Directory.Delete(BackupDirectory);
+        AddWorker(unused);
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        BackupFiles.Should().ContainSingle();
+        folderLog.Lines.Should().BeEmpty();
+
         mounts = [RootMount];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        folderMonitor!.Risk!.Problem.Should().Contain("(nfs4) is no longer mounted");
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenAnotherMountHasTheSameFiles_ReportsNothing()
+    {
+        mounts = [RootMount, DescribeShare(id: 40)];
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        mounts = [RootMount, DescribeShare(id: 41).Replace("nas:", "nas2:", StringComparison.Ordinal)];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        await RunAfterAsync(schedule, Hour);
+
+        folderLog.Lines.Should().BeEmpty();
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhileALookAtANewMountHangs_GoesOnAndStartsNoOtherLook()
+    {
+        var answer = new TaskCompletionSource<bool>();
+        var lookCount = 0;
+        fileExists = _ => Interlocked.Increment(ref lookCount) > 0 && answer.Task.Result;
         using var schedule = CreateSchedule(replication);
         await RunAfterAsync(schedule, TimeSpan.Zero);
 
         mounts = [RootMount, DescribeShare(id: 40)];
         await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        await Eventually.TrueAsync(() => Volatile.Read(ref lookCount) == 1);
+        await RunAfterAsync(schedule, Hour);
 
-        folderMonitor!.Risk!.Advice.Should().Contain("mount it before the node starts").And.NotContain("move");
+        BackupFiles.Should().HaveCount(2);
+        lookCount.Should().Be(1);
+        answer.SetResult(true);
+    }
+
+    [Fact]
+    public async Task Run_WhenTheCheckOfTheMountsThrows_WarnsOnceAndSaves()
+    {
+        mounts = Enumerable.Range(0, 1).Select<int, string>(_ => throw new FormatException("injected failure"));
+        using var schedule = CreateSchedule(replication);
+
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        BackupFiles.Should().ContainSingle();
+        folderLog.Lines.Should().ContainSingle().Which.Message.Should().EndWith("injected failure");
     }
 
     [LinuxFact("uses the format of /proc/self/mountinfo")]
     public async Task Run_AfterAnAutomounterReleasedTheShare_ReportsNothing()
     {
         var trigger = $"30 22 0:35 / {Mount.ResolveLinks(root)} rw - autofs systemd-1 rw";
-        mounts = [RootMount, trigger, DescribeShare(id: 40)];
+        mounts = [RootMount, trigger, DescribeShare(id: 40, parentId: 30)];
         using var schedule = CreateSchedule(replication);
         await RunAfterAsync(schedule, TimeSpan.Zero);
 
@@ -53,6 +126,20 @@ public sealed partial class BackupScheduleTests
         await RunAfterAsync(schedule, TimeSpan.FromMinutes(10));
 
         folderLog.Lines.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Run_WhenTheReviewOfOldBackupsThrows_WarnsAndSaves()
+    {
+        await TakeBackupsAsync(replication, count: 1);
+        var marker = Path.Combine(BackupDirectory, $".{Path.GetFileNameWithoutExtension(BackupFiles[0])}.keep");
+        await using var lockedMarker = File.Open(marker, FileMode.CreateNew, FileAccess.Write, FileShare.None);
+        using var schedule = CreateSchedule(replication);
+
+        await RunAfterAsync(schedule, Hour);
+
+        BackupFiles.Should().HaveCount(2);
+        log.Lines.Should().Contain(line => line.Message.EndsWith("the node runs on", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -102,14 +189,21 @@ public sealed partial class BackupScheduleTests
         var share = Mount.ResolveLinks(Directory.CreateDirectory(Path.Combine(root, "my share")).FullName);
         Directory.CreateSymbolicLink(BackupDirectory, "my share");
         var escaped = share.Replace(" ", @"\040", StringComparison.Ordinal);
-        string[] table = [.. Mount.ReadTable(), $"40 22 0:50 / {escaped} rw - nfs4 nas:/pd rw"];
+        var table = new MountTable($"{RootMount}\n40 22 0:50 / {escaped} rw - nfs4 nas:/pd rw");
 
-        Mount.Find(Mount.ResolveLinks(Path.Combine(BackupDirectory, "missing")), table)
-            .Should().Be(new Mount(share, "nfs4", "nas:/pd"));
-        Mount.Find(share + "2", table)!.Point.Should().NotBe(share);
+        table.Find(Mount.ResolveLinks(Path.Combine(BackupDirectory, "missing")))
+            .Should().Be(new Mount(share, "nfs4", "nas:/pd", Root: "/"));
     }
 
-    private string DescribeShare(int id) => $"{id} 22 0:{id} / {Mount.ResolveLinks(root)} rw - nfs4 nas:/pd rw";
+    private string DescribeShare(int id, int parentId = 22) =>
+        $"{id} {parentId} 0:{id} / {Mount.ResolveLinks(root)} rw - nfs4 nas:/pd rw";
+
+    // Between two backups, another thread looks at the files.
+    private Task WaitForRiskAsync(bool isExpected) => Eventually.TrueAsync(() =>
+    {
+        folderMonitor!.CheckIfDue();
+        return folderMonitor.Risk is not null == isExpected;
+    });
 
     private Task RunAfterAsync(BackupSchedule schedule, TimeSpan delay)
     {

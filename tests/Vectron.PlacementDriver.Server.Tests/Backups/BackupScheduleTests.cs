@@ -34,7 +34,8 @@ public sealed partial class BackupScheduleTests : IDisposable
     private readonly RecordingLogger<BackupFolderMonitor> folderLog = new();
     private Func<string, Stream>? createFile;
     private BackupFolderMonitor? folderMonitor;
-    private string[] mounts = [RootMount];
+    private IEnumerable<string> mounts = [RootMount];
+    private Func<string?, bool>? fileExists;
 
     public BackupScheduleTests()
     {
@@ -229,7 +230,7 @@ public sealed partial class BackupScheduleTests : IDisposable
         errors.Should().BeEmpty();
         var (meters, gate) = (services.GetRequiredService<IMeterFactory>(), services.GetRequiredService<CallGate>());
         options = options with { BackupDirectory = options.BackupDirectory ?? BackupDirectory };
-        folderMonitor = new BackupFolderMonitor(time, folderLog, () => mounts);
+        folderMonitor = new BackupFolderMonitor(time, folderLog, () => string.Join('\n', mounts), fileExists);
         return new BackupSchedule(options, cluster, time, notices, meters, log, gate, folderMonitor, createFile);
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -104,7 +105,8 @@ public sealed class JournalTests : ServiceFixture
         var startUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         var replication = new InMemoryReplicationHost(time);
         using var members = new MemberMonitor(replication, new ClientCertificateTracker(time), time);
-        using var updater = new JournalUpdater(journal, replication, members, time);
+        using var updater = new JournalUpdater(
+            journal, replication, members, time, NullLogger<JournalUpdater>.Instance);
         await updater.StartAsync(CancellationToken.None);
         replication.Current.ClockUnixMs.Should().Be(0, "nothing was written yet");
 
