@@ -25,7 +25,7 @@ internal static partial class SecretText
 
         // An environment file may leave quotes and a comment, and the base64 tool breaks its lines.
         return value.ReplaceLineEndings("").Split([' ', '\t', '"', '\''])
-            .Any(word => word.Length >= MinEncodedLength && (IsBase64(word) || IsUrlSafeBase64(word)));
+            .Any(word => word.Length >= MinEncodedLength && IsEncoded(word));
     }
 
     /// <summary>Whether a value that should be a path names nothing, and looks like a secret.</summary>
@@ -53,6 +53,13 @@ internal static partial class SecretText
         return HidePasswords(Scheme + address)[Scheme.Length..];
     }
 
+    private static bool IsEncoded(string word) =>
+        (IsBase64(word) || IsUrlSafeBase64(word)) && !word.Split('/', '-', '_').All(IsOrdinaryName);
+
+    // Random base64 mixes both cases within a few characters, and a key in one case is long and unbroken.
+    private static bool IsOrdinaryName(string part) =>
+        (part.Length < MinEncodedLength && OneCaseRegex().IsMatch(part)) || CapitalizedWordsRegex().IsMatch(part);
+
     // An absolute path or a long number is no token.
     private static bool IsBase64(string text) => !text.StartsWith('/')
         && text.Any(char.IsAsciiLetter)
@@ -62,6 +69,15 @@ internal static partial class SecretText
     private static bool IsUrlSafeBase64(string text) =>
         text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '=')
         && text.Any(char.IsAsciiLetterUpper) && text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiDigit);
+
+    [GeneratedRegex(@"^([a-z0-9]*|[A-Z0-9]*)\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex OneCaseRegex();
+
+    // Such as Backup2, weeklyBackup, VectronPD and Backup20270104T120000Z.
+    [GeneratedRegex(
+        @"^([a-z]*|[A-Z]{2}|[0-9]+)(([A-Z][a-z]{2,}|Of|To|In|On|At)[0-9]*)+([A-Z]{2}|T[0-9]{4,}Z?)?\z",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex CapitalizedWordsRegex();
 
     // The user's name follows "://", or the ":/" that is left of it once a URL is read as a path.
     [GeneratedRegex(@"(?<user>://?[^\s/:]*:)(?!//)\S+@", RegexOptions.ExplicitCapture)]
