@@ -42,6 +42,25 @@ internal static class HypotheticalState
         return snapshot with { Workers = workers.ToImmutable(), Shards = shards.ToImmutable() };
     }
 
+    /// <summary>Lets the given new shards start: all their replicas run, and the first one leads.</summary>
+    public static PlacementSnapshot WithStartedShards(PlacementSnapshot snapshot, IReadOnlySet<ulong> startedIds)
+    {
+        var workers = snapshot.Workers.ToBuilder();
+        var shards = snapshot.Shards.ToBuilder();
+        foreach (var id in startedIds)
+        {
+            shards[id] = shards[id] with { Bootstrapped = true, LeaderId = shards[id].Replicas[0] };
+        }
+
+        foreach (var id in startedIds.SelectMany(shardId => shards[shardId].Replicas).Distinct())
+        {
+            var stillStopped = workers[id].StoppedShards.RemoveAll(stopped => startedIds.Contains(stopped.ShardId));
+            workers[id] = workers[id] with { StoppedShards = stillStopped };
+        }
+
+        return snapshot with { Workers = workers.ToImmutable(), Shards = shards.ToImmutable() };
+    }
+
     // A time of 0 would mean that the worker is not draining, or not down.
     private static long GetNonZeroClock(PlacementSnapshot snapshot) => Math.Max(snapshot.ClockUnixMs, 1);
 }

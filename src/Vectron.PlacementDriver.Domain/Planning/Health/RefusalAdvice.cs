@@ -1,5 +1,10 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
@@ -39,7 +44,8 @@ internal static class RefusalAdvice
             return refusal;
         }
 
-        var message = RewordForLeavingWorker(state, command, leavingWorker, refusal.Message);
+        var adviceToWait = command is DrainWorker ? AdviseWaitingForNewShards(state, leavingWorker) : null;
+        var message = adviceToWait ?? RewordForLeavingWorker(state, command, leavingWorker, refusal.Message);
         return CommandOutcome.Rejected(refusal.Reason.Value, message);
     }
 
@@ -49,6 +55,37 @@ internal static class RefusalAdvice
         var hasDriverLostItsState = LostState.IsEvident(state);
         return hasDriverLostItsState ? $"{LostState.Problem}; {LostState.Advice}" : ReplicaAdvice.FirstWorkers;
     }
+
+    // Returns null unless the drain will be accepted once the worker's new shards have started.
+    private static string? AdviseWaitingForNewShards(PlacementSnapshot state, Worker worker)
+    {
+        var startingIds = worker.Shards.Where(id => IsAboutToStart(state, state.Shards[id])).ToImmutableSortedSet();
+        if (startingIds.IsEmpty)
+        {
+            return null;
+        }
+
+        var started = HypotheticalState.WithStartedShards(state, startingIds);
+        var draft = new PlacementDraft(started, started.ClockUnixMs);
+        if (DrainCheck.FindObstacle(draft, started.Workers[worker.Id]) is not null)
+        {
+            return null;
+        }
+
+        var advice = InvariantText.Of($"worker '{worker.Id}' cannot be drained yet: ")
+            + $"{Wording.FormatShards(startingIds, "is", "are")} new and still starting. "
+            + "Wait a few seconds, and try again";
+        return new ReplicaAdvice(state).WouldNewReplicasBeComplete(startingIds)
+            ? advice
+            : $"{advice} before vectors are written: without full_snapshots, new replicas start empty. "
+                + EnglishMessages.EmptyReplicaAdvice;
+    }
+
+    // A worker that has not shown its protocol yet may turn out to be a basic one, whose shards never move.
+    private static bool IsAboutToStart(PlacementSnapshot state, Shard shard) =>
+        shard is { Bootstrapped: false, Retiring: false, IsForming: false }
+        && state.IsNew(shard)
+        && shard.Replicas.Select(id => state.Workers[id]).All(host => host.IsServing && BasicWorkers.IsExtended(host));
 
     private static string RewordForLeavingWorker(
         PlacementSnapshot state, Command command, Worker worker, CodedMessage message)
