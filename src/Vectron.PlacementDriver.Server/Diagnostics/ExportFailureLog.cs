@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>Warns if a collector takes no metrics or traces. The exporter tells only its event source.</summary>
-internal sealed partial class ExportFailureLog(Uri collector, TimeProvider time, ILogger logger) : EventListener
+internal sealed partial class ExportFailureLog(
+    Uri collector, TelemetryVariables variables, TimeProvider time, ILogger logger) : EventListener
 {
     private const string ExporterSource = "OpenTelemetry-Exporter-OpenTelemetryProtocol";
     private const int MaxReasonLength = 200;
@@ -36,7 +37,9 @@ internal sealed partial class ExportFailureLog(Uri collector, TimeProvider time,
             return;
         }
 
-        var cause = payload is [_, .., string last] ? last.Split('\n')[0].TrimEnd() : "its answer is not gRPC";
+        var cause = payload is [_, .., string last]
+            ? variables.HideHeaders(last.Split('\n')[0].TrimEnd())
+            : "its answer is not gRPC";
         LogExportFailed(logger, address, cause[..Math.Min(cause.Length, MaxReasonLength)]);
     }
 

@@ -12,7 +12,7 @@ internal sealed class ExportLifetime(
 {
     private const int LastExportTimeoutMs = 1_000;
 
-    private readonly ExportFailureLog failureLog = new(options.OtlpEndpoint!, time, logger);
+    private readonly ExportFailureLog failureLog = new(options.OtlpEndpoint!, TelemetryVariables.Read(), time, logger);
 
     /// <summary>Ends the export. The providers are disposed later, and each would wait five seconds.</summary>
     public void Dispose()

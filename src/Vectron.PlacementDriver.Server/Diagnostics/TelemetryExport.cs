@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Globalization;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
@@ -17,16 +16,6 @@ internal static class TelemetryExport
     // sources. The HTTP client is the one that sends the trace context to the other node.
     private const string GrpcClientSource = "Grpc.Net.Client";
     private const string HttpClientSource = "System.Net.Http";
-
-    /// <summary>
-    /// Adds the environment variables that OpenTelemetry specifies (<c>OTEL_…</c>): intervals, headers, resource
-    /// attributes. The OpenTelemetry library reads these variables from the program's configuration.
-    /// </summary>
-    public static IConfigurationBuilder AddTelemetryVariables(this IConfigurationBuilder configuration) =>
-        configuration.AddInMemoryCollection(Environment.GetEnvironmentVariables()
-            .Cast<DictionaryEntry>()
-            .Select(variable => KeyValuePair.Create((string)variable.Key, (string?)variable.Value))
-            .Where(variable => variable.Key.StartsWith("OTEL_", StringComparison.Ordinal)));
 
     /// <summary>
     /// Adds the export that <c>-otlp-endpoint</c> configures. Without that flag, no trace listener is registered, so

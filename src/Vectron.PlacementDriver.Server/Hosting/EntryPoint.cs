@@ -18,8 +18,9 @@ internal static partial class EntryPoint
     public const string ProgramName = "vectron-placementdriver";
 
     private const string HealthCheckCommand = "healthcheck";
+    private const string AppSettingsName = "appsettings.json";
 
-    private static readonly string AppSettingsPath = Path.Combine(AppContext.BaseDirectory, "appsettings.json");
+    private static readonly string AppSettingsPath = Path.Combine(AppContext.BaseDirectory, AppSettingsName);
 
     /// <summary>Runs the program.</summary>
     /// <param name="args">The command line.</param>
@@ -76,7 +77,7 @@ internal static partial class EntryPoint
             return await HealthProbe.RunAsync(values, output, error);
         }
 
-        return await ValidateAndServeAsync(values, appSettings, error);
+        return await ValidateAndServeAsync(commandLine, values, appSettings, error);
     }
 
     private static IConfigurationRoot? ReadAppSettings(out string? readError)
@@ -95,7 +96,8 @@ internal static partial class EntryPoint
         }
     }
 
-    private static string DescribeParseError(Exception failure)
+    /// <summary>Says where and why appsettings.json could not be read.</summary>
+    internal static string DescribeParseError(Exception failure)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {
@@ -104,7 +106,11 @@ internal static partial class EntryPoint
                 // The exception counts lines from 0, but editors count from 1.
                 var editorLine = line + 1;
                 var messageWithoutPosition = cause.Message.Split(" LineNumber: ")[0];
-                return $"line {editorLine}: {messageWithoutPosition}";
+
+                // For a word without quotes, the parser repeats the whole rest of the file, which may hold a secret.
+                var quotesTheFile = messageWithoutPosition.Contains("invalid JSON literal", StringComparison.Ordinal);
+                var problem = quotesTheFile ? "text must be in double quotes" : messageWithoutPosition;
+                return $"line {editorLine}: {problem}";
             }
         }
 
@@ -112,7 +118,7 @@ internal static partial class EntryPoint
     }
 
     private static async Task<ServerExitCode> ValidateAndServeAsync(
-        SettingValues values, IConfigurationRoot appSettings, TextWriter error)
+        CommandLine commandLine, SettingValues values, IConfigurationRoot appSettings, TextWriter error)
     {
         var errors = new SettingErrors();
         var options = OptionsReader.Read(values, errors);
@@ -125,7 +131,15 @@ internal static partial class EntryPoint
                 "mount the file or remove the folder, and restart the node");
         }
 
-        var ignored = IgnoredSettings.FindInEnvironment(variables).Concat(IgnoredSettings.FindInFile(appSettings));
+        if (options.OtlpEndpoint is not null)
+        {
+            errors.Doubts.AddRange(new TelemetryVariables(variables).Mistakes);
+        }
+
+        var ignored = IgnoredSettings.FindInEnvironment(variables)
+            .Concat(IgnoredSettings.FindInFile(appSettings))
+            .Concat(OverriddenSettings.Find(commandLine, values, variables.GetValueOrDefault))
+            .Concat(StraySettingsFile.Find(AppSettingsName, AppSettingsPath, appSettings, values));
         var warnings = ignored.Union(errors.Warnings, StringComparer.Ordinal).ToArray();
         if (errors.HasErrors)
         {

@@ -32,6 +32,9 @@ internal sealed record CommandLine
     /// <summary>The values, keyed by flag name.</summary>
     public ImmutableDictionary<string, string> Values { get; private init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>The earlier values of repeated flags, each with its flag's name.</summary>
+    public ImmutableArray<KeyValuePair<string, string>> ReplacedValues { get; private init; } = [];
+
     /// <summary>The arguments after the flags, for commands that take operands.</summary>
     public ImmutableArray<string> Operands { get; private init; } = [];
 
@@ -130,7 +133,11 @@ internal sealed record CommandLine
         return WithValue(flag, remaining.Dequeue());
     }
 
-    private CommandLine WithValue(Flag flag, string value) => this with { Values = Values.SetItem(flag.Name, value) };
+    private CommandLine WithValue(Flag flag, string value) => this with
+    {
+        Values = Values.SetItem(flag.Name, value),
+        ReplacedValues = ReplacedValues.AddRange(Values.Where(earlier => earlier.Key == flag.Name)),
+    };
 
     private static CommandLine Invalid(string error) => new() { Error = error };
 

@@ -84,20 +84,25 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     public long ReadDurationMs(Setting setting, TimeSpan min, TimeSpan max) =>
         (long)ReadDuration(setting, min, max).TotalMilliseconds;
 
-    /// <summary>Reads a Boolean, accepting the same values as Go's strconv.ParseBool.</summary>
+    /// <summary>Reads a Boolean.</summary>
     public bool ReadBool(Setting setting)
     {
-        switch (GetText(setting))
+        if (ParseBool(GetText(setting)) is { } value)
         {
-            case "1" or "t" or "T" or "true" or "TRUE" or "True":
-                return true;
-            case "0" or "f" or "F" or "false" or "FALSE" or "False":
-                return false;
-            default:
-                errors.Add(values[setting], "must be true or false");
-                return false;
+            return value;
         }
+
+        errors.Add(values[setting], "must be true or false");
+        return false;
     }
+
+    /// <summary>Accepts the same values as Go's strconv.ParseBool; returns null for others.</summary>
+    public static bool? ParseBool(string text) => text switch
+    {
+        "1" or "t" or "T" or "true" or "TRUE" or "True" => true,
+        "0" or "f" or "F" or "false" or "FALSE" or "False" => false,
+        _ => null,
+    };
 
     /// <summary>Reads an enum value by name, ignoring case.</summary>
     public T ReadEnum<T>(Setting setting)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Testing;
 
@@ -76,6 +77,16 @@ public sealed class EntryPointTests
 
         exitCode.Should().Be(ServerExitCode.Unexpected);
         error.Should().StartWith($"no answer from 127.0.0.1:{port}");
+    }
+
+    [Fact]
+    public void SyntaxErrorInTheFile_BeforeASecret_DoesNotQuoteIt()
+    {
+        using var json = new MemoryStream("""{"LogFormat": text, "OtlpEndpoint": "a?key=hunter2"}"""u8.ToArray());
+        var failure = Record.Exception(() => new ConfigurationBuilder().AddJsonStream(json).Build());
+
+        failure.ToString().Should().Contain("hunter2");
+        EntryPoint.DescribeParseError(failure).Should().Be("line 1: text must be in double quotes");
     }
 
     private static async Task<(ServerExitCode ExitCode, string Output, string Error)> RunAsync(params string[] args)

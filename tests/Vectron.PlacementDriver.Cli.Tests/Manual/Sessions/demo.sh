@@ -72,6 +72,7 @@ kept=$!
 wait $piped
 await grep 'Press Ctrl-C' kept.log
 grep '16 shards' kept.log
+exits_with 1 grep -s 'Check the settings' "$TMPDIR"/vectron-demo-*/node-1.log
 
 echo 'The page and the commands work as printed.'
 run_printed() { PATH=$(dirname "$DOTNET"):$PATH with_own_variables sh -c "$(grep "vectron-pd.dll.* $1" kept.log)"; }
