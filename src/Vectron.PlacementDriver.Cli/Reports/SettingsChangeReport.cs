@@ -8,20 +8,34 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>Lists the settings that were changed, or that would be changed if this is a dry run.</summary>
 internal sealed record SettingsChangeReport(bool DryRun, long Revision, ImmutableArray<SettingsChangeReport.ChangedSetting> Changes) : Report
 {
+    private const string NotChecked = "The node that answered is too old to check new values for risks.";
+
+    /// <summary>What the new values endanger, or block at once.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>Creates the report from a response.</summary>
     public static SettingsChangeReport Of(UpdateSettingsResponse response, bool dryRun) =>
-        new(dryRun, response.Revision, [.. response.Changes.Select(ChangedSetting.Of)]);
+        new(dryRun, response.Revision, [.. response.Changes.Select(ChangedSetting.Of)])
+        {
+            Warnings = response is { RisksChecked: false, Changes.Count: > 0 } ? [NotChecked] : [.. response.Warnings],
+        };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
         foreach (var change in Changes)
         {
-            console.MarkupLineInterpolated($"{change.Name}: {change.From} -> {change.To}");
+            var meaning = SettingText.Describe(change.Name, change.To) is { } text ? $" ({text})" : "";
+            console.MarkupLineInterpolated($"{change.Name}: {change.From} -> {change.To}{meaning}");
             if (DescribeReach(change) is { } note)
             {
                 console.WriteLine(note);
             }
+        }
+
+        foreach (var warning in Warnings)
+        {
+            console.WriteLine($"warning: {warning}");
         }
 
         console.MarkupLine(GetConclusion());

@@ -53,7 +53,8 @@ public static class ReshapePlanner
         return null;
     }
 
-    private static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
+    /// <summary>Finds all splits and merges that the settings call for, whether or not they can start.</summary>
+    internal static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
         if (!loads.HasAnyReports)
         {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
@@ -13,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// <summary>Handles operator calls for the cluster's status and settings.</summary>
 internal sealed class ClusterService(
     IReplicationHost replication, StateReader reader, CommandProposer proposer, DeadlineTokens deadlines,
-    HealthReportCache health, MemberMonitor monitor)
+    HealthReportCache health, MemberMonitor monitor, FeatureLevelRaiser levelRaiser)
     : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
@@ -40,6 +41,7 @@ internal sealed class ClusterService(
     public override async Task<GetSettingsResponse> GetSettings(GetSettingsRequest request, ServerCallContext context)
     {
         var snapshot = await reader.ReadAsync(context);
+        snapshot = await levelRaiser.PredictLevelAsync(snapshot, FeatureLevels.Newest, context);
         var response = new GetSettingsResponse { Revision = snapshot.Revision };
         response.Settings.AddRange(SettingCatalog.All
             .Where(setting => setting.SinceFeatureLevel <= snapshot.FeatureLevel)
@@ -60,12 +62,13 @@ internal sealed class ClusterService(
         ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
         {
+            snapshot = await levelRaiser.PredictLevelAsync(snapshot, command.GetRequiredFeatureLevel(), context);
             if (command.CheckFeatureLevel(snapshot) is { } refusal)
             {
                 throw RpcStatus.Rejected(refusal);
             }
 
-            return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes);
+            return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes, snapshot);
         }
 
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
@@ -74,14 +77,14 @@ internal sealed class ClusterService(
         var revision = (long)committed.Outcome.Id;
         if (revision == 0)
         {
-            return new UpdateSettingsResponse { Revision = committed.Snapshot.Revision };
+            return SettingDescription.CreateUpdateResponse(committed.Snapshot.Revision, changes: [], snapshot);
         }
 
         // No changes are listed if the history no longer has the revision.
         var committedChanges = committed.Snapshot.SettingsHistory
             .Where(entry => entry.Revision == revision)
             .SelectMany(entry => entry.Changes);
-        return SettingDescription.CreateUpdateResponse(revision, committedChanges);
+        return SettingDescription.CreateUpdateResponse(revision, [.. committedChanges], snapshot);
     }
 
     // A silent worker first becomes unhealthy, then down, then forgotten.

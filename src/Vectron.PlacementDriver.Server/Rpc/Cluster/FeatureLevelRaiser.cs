@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// <summary>
 /// Raises the feature level for a call that cannot wait for <see cref="FeatureLevelTask"/>. A cluster stays at the
 /// first level until its leader has asked every node which levels it supports. Without this step, an early restore,
-/// import or worker's call would run by the rules of the first level.
+/// import or worker's call would run by the rules of the first level, and an operator's command would be refused.
 /// </summary>
 /// <remarks>This class refuses only what a higher level would allow. The state machine checks the rest.</remarks>
 internal sealed class FeatureLevelRaiser(
@@ -33,16 +33,48 @@ internal sealed class FeatureLevelRaiser(
         // A node that has not replayed its log yet looks just founded too, so a read must confirm that.
         var isJustFounded = IsJustFounded(replication.Current)
             && IsJustFounded(await replication.ReadAsync(CallDeadline.Of(context), deadlines.GetToken(context)));
-        if (!isJustFounded)
+        if (isJustFounded)
+        {
+            await RaiseAsync(await SurveyBrieflyAsync(context), context);
+        }
+    }
+
+    /// <summary>
+    /// Makes sure that a command is refused for its feature level only if the cluster is really held below it. This
+    /// node may not have applied a raise yet, or the cluster may be about to leave the first level.
+    /// </summary>
+    public async ValueTask LeaveFirstLevelAsync(Command command, ServerCallContext context)
+    {
+        if (command.CheckFeatureLevel(replication.Current) is null)
         {
             return;
         }
 
-        var members = ShareSurveyAsync();
-        if (await deadlines.WaitBrieflyAsync(members, context))
+        // A worker may have registered before all nodes answered, so the cluster need not be unused.
+        var state = await replication.ReadAsync(CallDeadline.Of(context), deadlines.GetToken(context));
+        if (MayLeaveFirstLevel(state))
         {
-            await RaiseAsync(await members, context);
+            await RaiseAsync(await SurveyBrieflyAsync(context), context);
         }
+    }
+
+    /// <summary>
+    /// For a dry run or a read, which must change nothing: returns the state at the level that a command would find.
+    /// </summary>
+    /// <param name="state">The state that the call has read.</param>
+    /// <param name="neededLevel">The level that the call needs.</param>
+    /// <param name="context">The call.</param>
+    public async ValueTask<PlacementSnapshot> PredictLevelAsync(
+        PlacementSnapshot state, int neededLevel, ServerCallContext context)
+    {
+        var mayBeRaised = neededLevel > state.FeatureLevel && MayLeaveFirstLevel(state);
+        if (!mayBeRaised || RpcMetadata.IsLocalReadRequested(context))
+        {
+            return state;
+        }
+
+        var commonLevel = FeatureLevelTask.GetHighestCommonLevel(await SurveyBrieflyAsync(context));
+        return state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
     }
 
     /// <summary>
@@ -79,10 +111,17 @@ internal sealed class FeatureLevelRaiser(
         return resultingState;
     }
 
-    private bool IsJustFounded(PlacementSnapshot state) =>
-        state is { FeatureLevel: FeatureLevels.First, Freeze: null }
-        && options.MaxFeatureLevel > FeatureLevels.First
-        && RestoreRule.IsUnused(state);
+    private bool IsJustFounded(PlacementSnapshot state) => MayLeaveFirstLevel(state) && RestoreRule.IsUnused(state);
+
+    private bool MayLeaveFirstLevel(PlacementSnapshot state) =>
+        state is { FeatureLevel: FeatureLevels.First, Freeze: null } && options.MaxFeatureLevel > FeatureLevels.First;
+
+    // Returns no reports if a member is slow to answer.
+    private async Task<ImmutableArray<MemberReport>> SurveyBrieflyAsync(ServerCallContext context)
+    {
+        var members = ShareSurveyAsync();
+        return await deadlines.WaitBrieflyAsync(members, context) ? await members : [];
+    }
 
     private Task<ImmutableArray<MemberReport>> ShareSurveyAsync()
     {

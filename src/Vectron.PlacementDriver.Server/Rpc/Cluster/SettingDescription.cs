@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using SettingChange = Vectron.PlacementDriver.Domain.Settings.SettingChange;
@@ -30,10 +33,12 @@ internal static class SettingDescription
         return message;
     }
 
-    /// <summary>Builds the response for a list of changes.</summary>
-    public static UpdateSettingsResponse CreateUpdateResponse(long revision, IEnumerable<SettingChange> changes)
+    /// <summary>Builds the response for a list of changes, with warnings about their effects on a state.</summary>
+    public static UpdateSettingsResponse CreateUpdateResponse(
+        long revision, ImmutableArray<SettingChange> changes, PlacementSnapshot before)
     {
-        var response = new UpdateSettingsResponse { Revision = revision };
+        var response = new UpdateSettingsResponse { Revision = revision, RisksChecked = true };
+        response.Warnings.AddRange(SettingWarnings.Of(changes, before));
         response.Changes.AddRange(changes.Select(Of));
         return response;
     }

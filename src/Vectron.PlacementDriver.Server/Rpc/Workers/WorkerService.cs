@@ -4,11 +4,13 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
 /// <summary>Handles operator calls for individual workers.</summary>
-internal sealed class WorkerService(StateReader reader, CommandProposer proposer, IReplicationHost replication)
+internal sealed class WorkerService(
+    StateReader reader, CommandProposer proposer, IReplicationHost replication, FeatureLevelRaiser levelRaiser)
     : Protocol.Admin.V1.WorkerService.WorkerServiceBase
 {
     /// <inheritdoc/>
@@ -61,6 +63,12 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
     public override async Task<DescribeCopiesResponse> DescribeCopies(
         DescribeCopiesRequest request, ServerCallContext context)
     {
+        // A scrub that starts together with its cluster needs the schedule, which the first level lacks.
+        if (request.Due != 0)
+        {
+            await levelRaiser.LeaveFirstLevelAsync(context);
+        }
+
         var snapshot = await reader.ReadInTurnAsync(context);
         return CopyDescriptions.BuildResponse(snapshot, request, replication.NowUnixMs);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
@@ -54,10 +55,11 @@ internal sealed class LocationSpellingChecker : ClusterChecker
             select DescribeRule(collection, name, missed);
     }
 
-    private static IEnumerable<Worker> GetWorkers(HealthContext context) =>
+    private static ImmutableArray<Worker> GetWorkers(HealthContext context) =>
         context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.Workers;
 
-    private static IEnumerable<Worker>[] GroupAlike(IEnumerable<Worker> workers, Func<WorkerLocation, string> getName) =>
+    private static IEnumerable<Worker>[] GroupAlike(
+        IEnumerable<Worker> workers, Func<WorkerLocation, string> getName) =>
         [.. workers.GroupBy(worker => RemoveSpaces(getName(worker.Location)), StringComparer.OrdinalIgnoreCase)];
 
     private static IEnumerable<Violation> FindMixedSpellings(
