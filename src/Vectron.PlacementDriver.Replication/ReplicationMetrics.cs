@@ -3,8 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Vectron.PlacementDriver.Replication;
 
 /// <summary>
-/// The process-wide replication counters and histograms, under the meter <see cref="MeterName"/>. The gauges of a node
-/// are in <see cref="Diagnostics.ReplicationGauges"/>.
+/// The process-wide replication counters and histograms, under the meter <see cref="MeterName"/>. The gauges of a node,
+/// and its counters by peer, are in <see cref="Diagnostics.ReplicationGauges"/>.
 /// </summary>
 public static class ReplicationMetrics
 {
@@ -13,7 +13,7 @@ public static class ReplicationMetrics
 
     // The buckets must cover very short operations (appending an entry in memory) and very long ones (writing a
     // snapshot of the largest state).
-    private static readonly InstrumentAdvice<double> DurationBuckets = new()
+    internal static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =
             [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
@@ -73,12 +73,6 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> SlowWrites = CreateCounter(
         "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
 
-    internal static readonly Histogram<double> PeerAppendTime = CreateDurationHistogram(
-        "vectron.pd.peer.append.duration", "Round-trip time of append requests, including Raft heartbeats, by peer.");
-
-    internal static readonly Counter<long> PeerFailures = CreateCounter(
-        "vectron.pd.peer.failures", "{call}", "Calls to a peer that failed, by peer.");
-
     internal static readonly Counter<long> AppendsReceived = CreateCounter(
         "vectron.pd.raft.appends", "{request}", "Append requests accepted from leaders.");
 
@@ -112,11 +106,11 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> StateMatches = CreateCounter(
         "vectron.pd.states.compared", "{comparison}", "Times that the leader compared the nodes' states and found them equal.");
 
-    internal static readonly Counter<long> StateMismatches = CreateCounter(
-        "vectron.pd.states.differing", "{comparison}", "Times that the leader found a node's state to differ from the majority's, by node.");
-
     internal static readonly Counter<long> Quarantines = CreateCounter(
         "vectron.pd.quarantines", "{quarantine}", "1 if this node has stopped serving because its state or log history differs from the other nodes'.");
+
+    /// <summary>How often an instrument was replaced in order to drop the series of a former peer.</summary>
+    public static int ResetCount => Diagnostics.PeerAppendMetric.ResetCount;
 
     /// <summary>
     /// Publishes every counter with the value zero, so that rate queries see its first increment. Call this after the
@@ -128,7 +122,7 @@ public static class ReplicationMetrics
         [
             QueueFullRejections, SteadyHeartbeats, AppendsReceived, StaleAppends, DuplicateEntriesSkipped,
             LeaderChanges, ElectionsWon, SnapshotsSaved, SnapshotsFailed, SnapshotsSent, SnapshotsInstalled,
-            StateMatches, StateMismatches, Quarantines, SlowWrites,
+            StateMatches, Quarantines, SlowWrites,
         ];
         foreach (var counter in counters)
         {

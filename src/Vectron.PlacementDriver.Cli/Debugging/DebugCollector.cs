@@ -68,7 +68,7 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
 
         archive.Add("status", StatusReport.Of(status));
         archive.Add("doctor", DoctorCommand.CreateReport(session, status));
-        archive.Add("members", MembersReport.Of(status));
+        archive.Add("members", MembersReport.Of(status, showsFormerMembers: true));
 
         // Without a leader, only a node's own state can be read. The node that gave the status knows the most.
         archive.MayBeOutdated = status.Health.Status == ClusterVerdict.Unavailable;

@@ -9,9 +9,15 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>Lists the nodes of the placement driver.</summary>
 internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersReport.NodeRow> Nodes) : Report
 {
+    // Only public properties are part of the JSON output, which always lists former members.
+    private bool ShowsFormerMembers { get; init; }
+
     /// <summary>Creates the report from a response.</summary>
-    public static MembersReport Of(GetClusterStatusResponse status) =>
-        new(status.LeaderNodeId, [.. status.Nodes.Select(node => CreateRow(node, status))]);
+    public static MembersReport Of(GetClusterStatusResponse status, bool showsFormerMembers = false) =>
+        new(status.LeaderNodeId, [.. status.Nodes.Select(node => CreateRow(node, status))])
+        {
+            ShowsFormerMembers = showsFormerMembers,
+        };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -20,7 +26,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         var table = new TextTable(
             "node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version",
             "level#", "");
-        foreach (var row in Nodes)
+        foreach (var row in Nodes.Where(row => row.Member || ShowsFormerMembers))
         {
             table.AddTextRow(FormatCells(row));
         }

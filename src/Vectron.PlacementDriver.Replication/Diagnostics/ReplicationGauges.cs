@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>
 /// The node's gauges for the proposal queue, peers, snapshot and disk. They are read when metrics are collected.
+/// So are the counters by member, because the series of a plain counter would outlast its member.
 /// </summary>
 internal sealed class ReplicationGauges : IDisposable
 {
@@ -28,6 +29,13 @@ internal sealed class ReplicationGauges : IDisposable
             "vectron.pd.peer.reachable", MeasureReachability, description: "1 if the peer answered the last call, else 0, by peer; on the leader only.");
         meter.CreateObservableGauge(
             "vectron.pd.peer.lag", MeasureLag, "{entry}", "Number of log entries that the peer lacks, by peer; on the leader only.");
+        meter.CreateObservableCounter(
+            "vectron.pd.peer.failures", MeasureFailures, "{call}", "Calls to a peer that failed, by peer.");
+        meter.CreateObservableCounter(
+            "vectron.pd.states.differing",
+            MeasureDifferingStates,
+            "{comparison}",
+            "Times that the leader found a node's state to differ from the majority's, by node.");
         meter.CreateObservableGauge(
             "vectron.pd.snapshot.index", () => node.SnapshotIndex, "{entry}", "The last entry that the newest snapshot contains.");
         meter.CreateObservableGauge(
@@ -60,6 +68,21 @@ internal sealed class ReplicationGauges : IDisposable
         {
             var missingEntryCount = Math.Max(0, lastIndex - peer.MatchIndex);
             yield return new Measurement<long>(missingEntryCount, CreatePeerTag(peer));
+        }
+    }
+
+    private IEnumerable<Measurement<long>> MeasureFailures() => node.Engine.Members
+        .Where(member => member.IsRemote)
+        .Select(peer => new Measurement<long>(peer.FailedCallCount, CreatePeerTag(peer)));
+
+    private IEnumerable<Measurement<long>> MeasureDifferingStates()
+    {
+        // The metric exists before the first difference, so that dashboards show 0.
+        yield return new Measurement<long>(0);
+        foreach (var member in node.Engine.Members.Where(member => member.DifferingStateCount > 0))
+        {
+            var nodeTag = ReplicationMetrics.Tag("node", member.Identity.NodeId);
+            yield return new Measurement<long>(member.DifferingStateCount, nodeTag);
         }
     }
 

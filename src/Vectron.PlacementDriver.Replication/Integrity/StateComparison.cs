@@ -169,7 +169,8 @@ internal sealed class StateComparison(
         foreach (var differing in hashes.Where(hash => hash.StateHash != expected))
         {
             IntegrityLog.Differs(logger, differing.NodeId, index, differing.StateHash.Hash, expected.Hash);
-            ReplicationMetrics.StateMismatches.Add(1, ReplicationMetrics.Tag("node", differing.NodeId));
+            node.Engine.Members.FirstOrDefault(member => member.Identity.NodeId == differing.NodeId)
+                ?.CountDifferingState();
             await NotifyDifferingNodeAsync(differing.NodeId, index, expected, peers, cancellationToken);
         }
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using DotNext.IO;
 using DotNext.Net.Cluster;
@@ -35,7 +34,6 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
     private readonly LogRetention retention;
     private readonly PeerStatus status;
-    private readonly KeyValuePair<string, object?> peerTag;
     private readonly CancellationTokenSource lifetime = new();
 
     // Every call through CallMemberAsync is linked to this source. CancelPendingRequestsAsync cancels and replaces it.
@@ -44,6 +42,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     // Holds the index at which the next round starts. DotNext moves it after each round, and State corrects it.
     private IRaftClusterMember.ReplicationState replicationState;
     private volatile bool isRemoved;
+    private long failedCallCount;
+    private long differingStateCount;
 
     /// <summary>Creates a member of the cluster. The member that represents this node has no channel.</summary>
     public PeerMember(
@@ -55,10 +55,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         Identity = identity;
         EndPoint = new DnsEndPoint(identity.Address.Host, identity.Address.Port);
         status = new PeerStatus(identity, logger);
-        peerTag = ReplicationMetrics.Tag("peer", identity.NodeId.ToString(CultureInfo.InvariantCulture));
         if (identity.MemberId != local.Identity.MemberId)
         {
-            ReplicationMetrics.PeerFailures.Add(0, peerTag); // Publishes the counter before the first failure.
             Channel = new PeerChannel(identity, local, timings, time);
             appendSender = new AppendSender(identity, Channel, engine.TracedEntries, engine.GetNextSequenceNumber);
             Replicator = new FollowerReplicator(appendSender, engine, time, logger);
@@ -119,7 +117,20 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     }
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
-    public void MarkAsRemoved() => isRemoved = true;
+    public void MarkAsRemoved()
+    {
+        isRemoved = true;
+        appendSender?.AppendTime.Drop();
+    }
+
+    /// <summary>The number of calls to this member that have failed.</summary>
+    public long FailedCallCount => Interlocked.Read(ref failedCallCount);
+
+    /// <summary>How often this node has found that the member's state differs from the majority's.</summary>
+    public long DifferingStateCount => Interlocked.Read(ref differingStateCount);
+
+    /// <summary>Raises <see cref="DifferingStateCount"/>.</summary>
+    public void CountDifferingState() => Interlocked.Increment(ref differingStateCount);
 
     /// <summary>
     /// The time at which this node sent the latest append request that the member has answered. See
@@ -340,7 +351,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             cancellationToken.ThrowIfCancellationRequested();
             status.RecordFailure(e);
-            ReplicationMetrics.PeerFailures.Add(1, peerTag);
+            _ = Interlocked.Increment(ref failedCallCount);
             var reason = e is RpcException rpc ? rpc.Status.Detail : e.Message;
             throw new MemberUnavailableException(this, reason, e);
         }

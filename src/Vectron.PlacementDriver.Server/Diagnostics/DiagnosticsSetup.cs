@@ -16,7 +16,8 @@ internal static class DiagnosticsSetup
                 .AddMeter(ServerMetrics.MeterName + "*", "System.Runtime", "Microsoft.AspNetCore.Server.Kestrel")
                 .AddMeter(LibraryMetrics.MeterNames)
                 .AddView(LibraryMetrics.ConfigureView)
-                .AddPrometheusExporter())
+                .AddPrometheusExporter(exporter =>
+                    exporter.ScrapeResponseCacheDurationMilliseconds = FormerSeriesMiddleware.CacheMilliseconds))
             .AddOtlpExport(options);
         return services
             .AddSingleton<SlowCallCounter>()
@@ -36,7 +37,10 @@ internal static class DiagnosticsSetup
         _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
         endpoints.MapPrometheusScrapingEndpoint(
-            "/metrics", meterProvider: null, pipeline => pipeline.Use(CollectInTurnAsync), optionsName: null);
+            "/metrics",
+            meterProvider: null,
+            pipeline => pipeline.Use(CollectInTurnAsync).Use(new FormerSeriesMiddleware().InvokeAsync),
+            optionsName: null);
         return endpoints;
     }
 

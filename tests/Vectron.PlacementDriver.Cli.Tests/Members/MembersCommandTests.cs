@@ -107,6 +107,46 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
     [Fact]
     [Trait("Category", "Long")]
+    public async Task Remove_OfAFollower_EndsItsSeriesAndHidesItsRow()
+    {
+        await using var ownCluster = await ProcessCluster.StartAsync(1);
+        var leader = ownCluster.Nodes[0];
+        var followers = ownCluster.CreateSecondAndThirdNodes();
+        await using var second = followers[0];
+        await using var third = followers[1];
+        await Task.WhenAll(second.StartAndWaitUntilRespondingAsync(), third.StartAndWaitUntilRespondingAsync());
+        await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "-a", leader.Addresses.Grpc);
+        await RunUntilSuccessAsync("members", "add", "3", third.Addresses.Raft, "-a", leader.Addresses.Grpc);
+        var before = await GetPeerSeriesAsync();
+
+        await RunUntilSuccessAsync("members", "remove", "3", "--yes", "-a", leader.Addresses.Grpc);
+
+        await Eventually.ResultAsync(() => ListAsync(), text => !text.Contains(third.Addresses.Raft, StringComparison.Ordinal));
+        (await ListAsync("--all")).Should().Contain(third.Addresses.Raft).And.Contain("is not a member");
+        (await ListAsync("-o", "json")).Should().Contain(third.Addresses.Raft);
+        before.Should().ContainMatch("vectron_pd_peer_append_duration_seconds_count*peer=\"3\"*")
+            .And.ContainMatch("vectron_pd_peer_failures_total*peer=\"3\"*");
+        var ofSecond = before.Where(series => series.Contains("peer=\"2\"", StringComparison.Ordinal));
+        await Eventually.ResultAsync(GetPeerSeriesAsync, series => series.Order().SequenceEqual(ofSecond.Order()));
+
+        async Task<string> ListAsync(params string[] options) =>
+            (await RunUntilSuccessAsync(["members", "-a", leader.Addresses.Grpc, .. options])).Output;
+
+        // No scrape may have a series twice, not even the first one after the removal.
+        async Task<string[]> GetPeerSeriesAsync()
+        {
+            using var http = new HttpClient();
+            var text = await http.GetStringAsync(new Uri($"http://{leader.Addresses.Http}/metrics"));
+            string[] series = [.. text.Split('\n')
+                .Where(line => line.Contains("peer=\"", StringComparison.Ordinal))
+                .Select(line => line[..line.LastIndexOf('}')])];
+            series.Should().OnlyHaveUniqueItems();
+            return series;
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task Replace_InterruptedAfterTheNewNodeWasAdded_CanBeRunAgain()
     {
         await using var ownCluster = await ProcessCluster.StartAsync(1);

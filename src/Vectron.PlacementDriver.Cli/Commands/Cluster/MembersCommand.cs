@@ -15,12 +15,17 @@ internal static class MembersCommand
 {
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = "Also list former members. The JSON output always has them",
+    };
+
     /// <summary>Builds the command and its subcommands. Listing the nodes works even without a leader.</summary>
     public static Command Build() => new Command("members", "Lists the driver's nodes: role, lag, clock, disk")
     {
-        BuildAdd(), BuildRemove(), BuildReplace(), BuildReadmit(),
+        All, BuildAdd(), BuildRemove(), BuildReplace(), BuildReadmit(),
     }.WithReport(async (session, cancellationToken) =>
-        MembersReport.Of(await session.FetchMembersAsync(cancellationToken)));
+        MembersReport.Of(await session.FetchMembersAsync(cancellationToken), showsFormerMembers: session.Get(All)));
 
     private static Command BuildAdd()
     {
