@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Watching;
 
@@ -8,7 +9,11 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Keeps recent states in memory, so that an operator can ask about an earlier placement. The states are immutable and
 /// share their unchanged parts. The archive is lost when this node restarts.
 /// </summary>
-internal sealed class StateArchive(IReplicationHost replication, TimeProvider time) : IScheduledTask
+/// <param name="replication">The source of the states.</param>
+/// <param name="time">The clock.</param>
+/// <param name="maxBytes">The memory for earlier states; null for <see cref="RetainedMemory.GetBudgetBytes"/>.</param>
+internal sealed class StateArchive(IReplicationHost replication, TimeProvider time, long? maxBytes = null)
+    : IScheduledTask
 {
     private const int MinStates = 2;
     private const int MaxStates = 200;
@@ -19,12 +24,16 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
     private readonly Lock sync = new();
     private readonly Queue<ArchivedState> states = [];
     private PlacementSnapshot? lastArchived;
+    private HistoryEntry? lastArchivedEvent;
     private long totalBytes;
     private long lastCheckTimestamp;
 
+    /// <summary>The estimated memory of the archived states.</summary>
+    public long CountedBytes => Volatile.Read(ref totalBytes);
+
     /// <summary>
-    /// Archives the current state if placement has changed since the last archived state. Always returns null, because
-    /// this task proposes no commands.
+    /// Archives the current state if placement has changed or an event was recorded since the last archived state.
+    /// Always returns null, because this task proposes no commands.
     /// </summary>
     public Command? GetNextCommand()
     {
@@ -54,10 +63,13 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
             return current;
         }
 
+        PlacementSnapshot? found;
         lock (sync)
         {
-            return states.LastOrDefault(archived => archived.State.Revision <= revision)?.State;
+            found = states.LastOrDefault(archived => archived.State.Revision <= revision)?.State;
         }
+
+        return found is null ? null : found with { History = current.History.UpTo(found.Revision) };
     }
 
     /// <summary>Returns the oldest revision that is still available.</summary>
@@ -71,18 +83,20 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 
     private void ArchiveIfChanged(PlacementSnapshot state)
     {
-        if (lastArchived is not null && HasSamePlacement(lastArchived, state))
+        var lastEvent = state.History.Count == 0 ? null : state.History.Entries[^1];
+        var hasNewEvent = !ReferenceEquals(lastEvent, lastArchivedEvent);
+        if (lastArchived is not null && !hasNewEvent && HasSamePlacement(lastArchived, state))
         {
             return;
         }
 
-        var addedBytes = lastArchived is null ? 0 : RetainedMemory.Estimate(StateChanges.Between(lastArchived, state));
-        lastArchived = state;
+        var changes = StateChanges.Between(lastArchived ?? state, state);
+        var addedBytes = RetainedMemory.Estimate(changes) + RetainedMemory.EstimateRest(state);
+        lastArchived = RetainedMemory.Trim(state);
+        lastArchivedEvent = lastEvent;
         lock (sync)
         {
-            // Archive the state without its idempotency keys. Nobody reads them here, and their memory is not counted.
-            var stateWithoutKeys = state with { Idempotency = IdempotencyLedger.Empty };
-            states.Enqueue(new ArchivedState(stateWithoutKeys, addedBytes));
+            states.Enqueue(new ArchivedState(lastArchived, addedBytes));
             totalBytes += addedBytes;
             while (HasTooManyStates(state))
             {
@@ -92,12 +106,9 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         }
     }
 
-    // Shards are not compared. Placement counts as changed when assignments change, the history records an event, or a
-    // move starts or ends.
+    // Shards are not compared. Placement counts as changed when assignments change, or a move starts or ends.
     private static bool HasSamePlacement(PlacementSnapshot before, PlacementSnapshot after) =>
-        before.AssignmentsEpoch == after.AssignmentsEpoch
-        && ReferenceEquals(before.History, after.History)
-        && ReferenceEquals(before.MovingShards, after.MovingShards);
+        before.AssignmentsEpoch == after.AssignmentsEpoch && ReferenceEquals(before.MovingShards, after.MovingShards);
 
     private bool HasTooManyStates(PlacementSnapshot current)
     {
@@ -106,7 +117,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
             return false;
         }
 
-        return states.Count > MaxStates || totalBytes > RetainedMemory.GetBudgetBytes(current);
+        return states.Count > MaxStates || totalBytes > (maxBytes ?? RetainedMemory.GetBudgetBytes(current));
     }
 
     private sealed record ArchivedState(PlacementSnapshot State, long AddedBytes);

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
@@ -10,7 +12,9 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// </summary>
 internal sealed class FeedStep
 {
-    private const long BytesPerRoute = 256;
+    // These sizes include the messages for watchers.
+    private const long BytesPerRoute = 640;
+    private const long BytesPerSettingsChange = 3_072;
 
     // The routes of a step with at least this many are compared only when they are needed.
     private const int MinDeferredRouteCount = 64;
@@ -26,19 +30,21 @@ internal sealed class FeedStep
     {
         Changes = changes;
         UnixMs = after.ClockUnixMs;
-        changedRoutes = DeferComparison(before, after, changes);
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
 
         var routeCount = RouteChanges.EstimateCount(changes);
         if (routeCount < MinDeferredRouteCount)
         {
+            changedRoutes = new(RouteChanges.Find(before, after, changes));
             CompareRoutes();
             return;
         }
 
+        changedRoutes = DeferComparison(RetainedMemory.Trim(before), RetainedMemory.Trim(after), changes);
         IsDeferred = true;
-        Bytes = RetainedMemory.Estimate(changes) + (BytesPerRoute * routeCount);
+        Bytes = EstimateChangeBytes() + (BytesPerRoute * routeCount)
+            + RetainedMemory.EstimateRest(before) + RetainedMemory.EstimateRest(after);
     }
 
     /// <summary>What the entry changed.</summary>
@@ -50,16 +56,16 @@ internal sealed class FeedStep
     /// <summary>The shards whose routes this entry changed. The first reader of a deferred step finds them.</summary>
     public ImmutableArray<EntityChange<ShardStatus>> ChangedRoutes => changedRoutes.Value;
 
-    /// <summary>Whether the step may still keep two whole states alive, in order to compare their routes.</summary>
+    /// <summary>Whether the step may still keep two trimmed states alive, in order to compare their routes.</summary>
     public bool IsDeferred { get; private set; }
 
-    /// <summary>The approximate memory that this step keeps alive, without those states.</summary>
+    /// <summary>The approximate memory that this step keeps alive, without the records of those states.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Finds the changed routes, which releases both states, and updates <see cref="Bytes"/>.</summary>
     public void CompareRoutes()
     {
-        Bytes = RetainedMemory.Estimate(Changes) + EstimateRouteBytes(ChangedRoutes);
+        Bytes = EstimateChangeBytes() + EstimateRouteBytes(ChangedRoutes);
         IsDeferred = false;
     }
 
@@ -76,13 +82,29 @@ internal sealed class FeedStep
         PlacementSnapshot before, PlacementSnapshot after, StateChanges changes) =>
         new(() => RouteChanges.Find(before, after, changes));
 
+    private long EstimateChangeBytes() => RetainedMemory.Estimate(Changes)
+        + Changes.Workers.Sum(EstimateNewHeartbeatData)
+        + (Changes.Settings is null ? 0 : BytesPerSettingsChange);
+
+    // A routine heartbeat makes no step. So no later step counts the data that such a heartbeat replaces.
+    private static long EstimateNewHeartbeatData(EntityChange<Worker> change)
+    {
+        if (change is not { Before: { } before, After: { } after })
+        {
+            return 0;
+        }
+
+        var isShared = before.ShardLoads == after.ShardLoads && before.Indexes == after.Indexes;
+        return isShared ? 0 : RecordSize.OfHeartbeatData(after);
+    }
+
     private static long EstimateRouteBytes(ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {
         // A route also keeps its workers in memory, as they were at this step.
         var workerBytes = changedRoutes
             .SelectMany(change => GetNewestRoute(change).Targets)
             .DistinctBy(worker => worker.Id)
-            .Sum(RetainedMemory.EstimateWorker);
+            .Sum(RecordSize.Of);
         return (BytesPerRoute * changedRoutes.Length) + workerBytes;
     }
 

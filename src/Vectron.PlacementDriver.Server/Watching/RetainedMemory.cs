@@ -1,5 +1,6 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
@@ -12,12 +13,11 @@ internal static class RetainedMemory
     private const long MinBudgetBytes = 4 * 1024 * 1024;
     private const long BudgetBytesPerCurrentRecord = 128;
 
-    // A record with its small arrays, and the tree nodes that lead to it.
-    private const long BytesPerReplacedRecord = 768;
-    private const long OverheadBytesPerState = BytesPerReplacedRecord;
+    // A step of the feed, with its lists and its empty messages.
+    private const long BytesPerChangeSet = 1_536;
 
-    // Each version of a worker has its own arrays of indexes, loads and stopped shards.
-    private const long BytesPerReplica = 48;
+    // A state's own fields, and its parts of a bounded size, such as the pauses and the freeze.
+    private const long BytesPerState = 4_096;
 
     /// <summary>
     /// How many bytes the watch feed or the state archive may keep. The budget grows with the state, never with time.
@@ -28,22 +28,50 @@ internal static class RetainedMemory
         return MinBudgetBytes + (BudgetBytesPerCurrentRecord * recordCount);
     }
 
-    /// <summary>The bytes of the records that a change has replaced.</summary>
-    public static long Estimate(StateChanges changes)
+    /// <summary>
+    /// Returns a state without the parts that no estimate here counts. Routes and explanations of shards do not need
+    /// them, except for the history, which the current state has too.
+    /// </summary>
+    public static PlacementSnapshot Trim(PlacementSnapshot state)
     {
-        var workerBytes = 0L;
-        foreach (var change in changes.Workers)
+        var empty = PlacementSnapshot.Empty;
+        return state with
         {
-            // A worker that was just added has no earlier version, so its new version is counted.
-            var worker = change.Before ?? change.After!;
-            workerBytes += EstimateWorker(worker);
-        }
-
-        var otherRecordCount = changes.Count - changes.Workers.Length;
-        return OverheadBytesPerState + workerBytes + (BytesPerReplacedRecord * otherRecordCount);
+            History = empty.History,
+            SettingsHistory = empty.SettingsHistory,
+            Idempotency = empty.Idempotency,
+            IncomingBackup = null,
+            AbsentWorkers = empty.AbsentWorkers,
+            WorkerIdsByRaftAddress = empty.WorkerIdsByRaftAddress,
+            Rerankers = empty.Rerankers,
+            RerankerIdsByGrpcAddress = empty.RerankerIdsByGrpcAddress,
+        };
     }
 
-    /// <summary>The bytes of one version of a worker.</summary>
-    public static long EstimateWorker(Worker worker) =>
-        BytesPerReplacedRecord + (BytesPerReplica * worker.Shards.Count);
+    /// <summary>The bytes of a trimmed state apart from the records that <see cref="StateChanges"/> lists.</summary>
+    public static long EstimateRest(PlacementSnapshot state)
+    {
+        var idCount = (state.ReservedWorkerIds?.Length ?? 0) + (2 * state.SkippedShardIds.Length);
+        return BytesPerState + (sizeof(ulong) * idCount);
+    }
+
+    /// <summary>The bytes of the records that a change has replaced.</summary>
+    public static long Estimate(StateChanges changes) => BytesPerChangeSet
+        + Sum(changes.Workers, RecordSize.Of)
+        + Sum(changes.Shards, RecordSize.Of)
+        + Sum(changes.Collections, RecordSize.Of)
+        + Sum(changes.Peers, RecordSize.Of);
+
+    // A record that was just added has no earlier version, so its new version is counted.
+    private static long Sum<T>(ImmutableArray<EntityChange<T>> changes, Func<T, long> getBytes)
+        where T : class
+    {
+        var bytes = 0L;
+        foreach (var change in changes)
+        {
+            bytes += getBytes(change.Before ?? change.After!);
+        }
+
+        return bytes;
+    }
 }

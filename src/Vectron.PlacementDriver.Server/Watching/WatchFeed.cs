@@ -58,6 +58,9 @@ internal sealed class WatchFeed
         }
     }
 
+    /// <summary>The estimated memory of the steps.</summary>
+    public long CountedBytes => Volatile.Read(ref totalStepBytes);
+
     /// <summary>Returns the newest state, and a task that completes at the next change that watchers can see.</summary>
     public (PlacementSnapshot LatestState, Task NextChange) GetLatestStateAndNextChange()
     {

@@ -99,6 +99,15 @@ public sealed class StateArchiveTests
         eventCount.Should().BeGreaterThan(Events);
     }
 
+    [Fact]
+    public void Find_PastRevision_HasNoLaterEvents()
+    {
+        var pastRevision = PauseSchedulingAndArchive("one");
+        PauseSchedulingAndArchive("two");
+
+        archive.Find(replication.Current, pastRevision)!.History.Entries[^1].Revision.Should().Be(pastRevision);
+    }
+
     private long PauseSchedulingAndArchive(string reason)
     {
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, reason)).IsAccepted.Should().BeTrue();

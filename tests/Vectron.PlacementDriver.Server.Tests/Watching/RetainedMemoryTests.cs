@@ -26,6 +26,7 @@ public sealed class RetainedMemoryTests
         replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", shardsOfTheWorker)]));
         replication.Apply(new CreateCollection("docs", 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+        replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, 1));
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 1)]));
         archive.GetNextCommand();
         var firstRevision = replication.Current.Revision;

@@ -25,6 +25,10 @@ public sealed record HistoryLedger
     /// <summary>Creates a ledger from entries, oldest first.</summary>
     public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) => new() { Entries = [.. entries] };
 
+    /// <summary>Returns the ledger without the entries after a revision.</summary>
+    public HistoryLedger UpTo(long revision) =>
+        new() { Entries = Entries.RemoveAll(entry => entry.Revision > revision) };
+
     /// <summary>Adds an entry, and keeps only the newest <paramref name="maxEntries"/> entries.</summary>
     internal HistoryLedger Add(HistoryEntry entry, int maxEntries)
     {
