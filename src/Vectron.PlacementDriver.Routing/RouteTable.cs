@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace Vectron.PlacementDriver.Routing;
 
@@ -19,7 +20,7 @@ public sealed class RouteTable
     public ulong LowestShardId { get; }
 
     /// <summary>Shard ids in ascending order of their key ranges.</summary>
-    public ImmutableArray<ulong> ShardIds => [.. shardIds];
+    public ImmutableArray<ulong> ShardIds => ImmutableCollectionsMarshal.AsImmutableArray(shardIds);
 
     /// <summary>Builds the table of a collection.</summary>
     /// <param name="routes">Each shard's id and range, in any order; together they cover the key space exactly.</param>

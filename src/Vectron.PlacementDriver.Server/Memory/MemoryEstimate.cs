@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Memory;
 
 /// <summary>
 /// Estimates the heap that a node needs for a state: for the state itself once its shards are busy, and for the copies
-/// that stay alive while all workers restart or a snapshot is written.
+/// that stay alive while all workers restart, or while a snapshot is written or installed.
 /// </summary>
 /// <remarks>
 /// The collector's own figures would not do. They include garbage, show a deletion only after a full collection, and
@@ -21,9 +21,11 @@ internal sealed class MemoryEstimate
 
     // This includes the worker's connection.
     private const long BytesPerWorker = 48 << 10;
-    private const long BytesPerCollection = 2_000;
+    private const long BytesPerCollection = 1_400;
     private const long BytesPerShard = 2_600;
     private const long BytesPerReplica = 250;
+
+    // An event, a change of the settings, an idempotency key or a reranker.
     private const long BytesPerSmallRecord = 600;
 
     // When all workers ask at once, each assignment list is in a response and in its connection's buffer.
@@ -35,6 +37,9 @@ internal sealed class MemoryEstimate
     // A burst of creations asks about the same state many times.
     private static readonly ConditionalWeakTable<PlacementSnapshot, MemoryEstimate> Estimates = [];
 
+    // Former workers are never dropped, and seldom change.
+    private static readonly ConditionalWeakTable<object, StrongBox<long>> BytesOfAbsentWorkers = [];
+
     private readonly long storageWorkerCount;
     private readonly long searchOnlyWorkerCount;
     private readonly long meanAddressBytes;
@@ -42,12 +47,13 @@ internal sealed class MemoryEstimate
 
     private MemoryEstimate(PlacementSnapshot state)
     {
-        var (addressBytes, heldCount, longestCount) = (0L, 0L, 0L);
+        var (addressBytes, heldCount, longestCount, folderBytes) = (0L, 0L, 0L, 0L);
         foreach (var worker in state.Workers.Values)
         {
             storageWorkerCount += worker.IsSearchOnly ? 0 : 1;
             addressBytes += worker.RaftAddress.Length;
             heldCount += worker.Shards.Count;
+            folderBytes += RecordSize.OfLeftFolders(worker);
             longestCount = Math.Max(longestCount, AssignmentCache.CountShards(state, worker));
         }
 
@@ -57,13 +63,21 @@ internal sealed class MemoryEstimate
 
         // A replica counts as soon as a factor asks for it. After a deletion, it counts until its worker releases it.
         var entryCount = Math.Max(wantedCount, heldCount);
+        var listBytes = OfLists(entryBytes * entryCount, entryBytes * longestCount);
+
+        // A node that installs a snapshot holds two states. It is behind then, and so answers no burst of heartbeats.
+        var pastBytes = OfPast(state);
+        var peakBytes = Math.Max(listBytes, pastBytes);
         totalBytes = BaseBytes
             + (BytesPerWorker * state.Workers.Count)
             + (BytesPerCollection * state.Collections.Count)
             + (BytesPerShard * state.Shards.Count)
             + (BytesPerReplica * wantedCount)
-            + OfLists(entryBytes * entryCount, entryBytes * longestCount)
-            + (BytesPerSmallRecord * (state.Idempotency.ByKey.Count + state.Rerankers.Count));
+            + (BytesPerSmallRecord * CountSmallRecords(state))
+            + (state.IncomingBackup?.TotalBytes ?? 0)
+            + folderBytes
+            + pastBytes
+            + peakBytes;
     }
 
     /// <summary>The bytes that a node needs for a state.</summary>
@@ -95,6 +109,19 @@ internal sealed class MemoryEstimate
 
     private static MemoryEstimate For(PlacementSnapshot state) => Estimates.GetValue(state, static key => new(key));
 
+    private static long CountSmallRecords(PlacementSnapshot state) =>
+        state.History.Count + state.SettingsHistory.Count + state.Idempotency.ByKey.Count + state.Rerankers.Count;
+
+    // The records that pile up with the years: former hosts, workers and nodes.
+    private static long OfPast(PlacementSnapshot state)
+    {
+        var absentWorkers = state.AbsentWorkers;
+        var workerBytes = BytesOfAbsentWorkers.GetValue(
+            absentWorkers, _ => new(absentWorkers.Values.Sum(absent => RecordSize.Of(absent.Worker))));
+        var nodeBytes = state.Peers.Values.Sum(RecordSize.Of);
+        return (RecordSize.OfFormerHost * state.FormerHostCount) + workerBytes.Value + nodeBytes;
+    }
+
     private static long OfLists(long allBytes, long longestBytes) =>
         (CopiesOfEachList * allBytes) + (CopiesOfLongestList * longestBytes);
 
@@ -124,7 +151,9 @@ internal sealed class MemoryEstimate
         var longestBytes = searchOnlyWorkerCount > 0
             ? shardCount * entryBytes
             : listBytes / Math.Max(1, storageWorkerCount);
-        return BytesPerCollection
+
+        // The creation also adds an event to the history.
+        return BytesPerCollection + BytesPerSmallRecord
             + (BytesPerShard * shardCount)
             + (BytesPerReplica * replicaCount)
             + OfLists(listBytes, longestBytes);

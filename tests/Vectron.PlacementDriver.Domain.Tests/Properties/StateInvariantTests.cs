@@ -17,6 +17,8 @@ public sealed class StateInvariantTests
     [Fact]
     public void Apply_AnyHistory_KeepsReferencesAndIndexesConsistent() => CheckAfterEachEntry((_, after) =>
     {
+        var formerHostCount = after.Shards.Values.Sum(shard => shard.FormerHosts.Length);
+        RequireInvariant(after.FormerHostCount == formerHostCount, "the number of former hosts is correct");
         foreach (var worker in after.Workers.Values)
         {
             RequireInvariant(worker.IsRetired || after.WorkerIdsByRaftAddress[worker.RaftAddress] == worker.Id, "the address index maps each worker's address to its id");

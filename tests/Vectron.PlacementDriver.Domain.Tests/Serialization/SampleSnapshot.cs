@@ -160,6 +160,7 @@ internal static class SampleSnapshot
             }),
             MovingShards = [9],
             MisreplicatedShards = [9],
+            FormerHostCount = 2,
             NextWorkerId = 5,
             NextShardId = 10,
             AssignmentsEpoch = 33,

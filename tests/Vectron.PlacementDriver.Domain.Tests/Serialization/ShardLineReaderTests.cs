@@ -19,12 +19,16 @@ public sealed class ShardLineReaderTests
     private const string ShardWithLeaderLine =
         """{"shard":{"id":2,"collection":"d\u00F6cs","dimension":4,"distance":"cosine","range":{"start":10,"end":18446744073709551615},"epoch":7,"replicationFactor":2,"replicas":[3,4],"bootstrapMembers":[3,1],"bootstrapped":true,"startedBy":[3],"leaderId":4,"leaderViews":[4,4],"placementReason":"as wished"}}""";
 
+    private const string MovedShardLine =
+        """{"shard":{"id":4,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":5,"replicationFactor":1,"replicas":[3],"bootstrapMembers":[1],"formerHosts":[{"workerId":1,"raftAddress":"w\u00F6:1","wasMember":true,"unixMs":7},{"workerId":2,"raftAddress":"w2:1","wasMember":false,"unixMs":0},{"workerId":2,"raftAddress":"","wasMember":true,"unixMs":9}],"configChangeId":12}}""";
+
     private const string UnsupportedShardLine =
         """{"shard":{"id":3,"collection":"docs","dimension":4,"distance":"dot","range":{"start":0,"end":9},"epoch":1,"replicationFactor":1,"replicas":[1],"bootstrapMembers":[1],"preferredLeaderId":1}}""";
 
     [Theory]
     [InlineData(NewShardLine)]
     [InlineData(ShardWithLeaderLine)]
+    [InlineData(MovedShardLine)]
     public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
         new ShardLineReader().TryRead(ToUtf8Line(line)).Should().BeEquivalentTo(Deserialize(ToUtf8Line(line)).Shard);
 
@@ -74,7 +78,7 @@ public sealed class ShardLineReaderTests
         var reader = new ShardLineReader();
         var parsedCount = 0;
 
-        byte[][] corpus = [ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine)];
+        byte[][] corpus = [ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine), ToUtf8Line(MovedShardLine)];
         _ = new Mutator(corpus, Seeds.First) { MinInputCount = 2_000 }.Run<UnreadableStateException>(line =>
         {
             if (reader.TryRead(line) is { } shard)

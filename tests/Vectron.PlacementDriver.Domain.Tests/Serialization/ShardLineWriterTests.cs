@@ -37,6 +37,7 @@ public sealed class ShardLineWriterTests
         }
 
         shards.Add(NewShard with { Outsiders = [], CopyRecords = [] });
+        shards.Add(NewShard with { FormerHosts = [new(0, "", WasMember: false, 0), new(5, "\u00F6+<:1", true, -1)] });
         shards.AddRange(Enum.GetValues<Distance>().Select(distance => NewShard with { Distance = distance }));
         shards.ForEach(AssertMatchesTheSerializer);
     }

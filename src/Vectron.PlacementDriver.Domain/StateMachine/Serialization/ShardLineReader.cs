@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Routing;
 
@@ -17,6 +18,8 @@ internal sealed class ShardLineReader
     private readonly LastValueCache<string> collectionNameCache = new(DomainJson.Default.String);
     private readonly LastValueCache<Distance> distanceCache = new(DomainJson.Default.Distance);
     private readonly LastValueCache<CodedMessage> reasonCache = new(DomainJson.Default.CodedMessage);
+    private readonly IdDictionary<LastValueCache<string>>.Builder addressCachesByWorkerId =
+        new IdDictionary<LastValueCache<string>>().ToBuilder();
 
     /// <summary>
     /// Parses a shard from a line, which must end with a line feed. Returns null if the line is damaged, is not a
@@ -54,6 +57,8 @@ internal sealed class ShardLineReader
         var leaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0;
         var leaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds(reusableIds: []) : [];
         var reason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner) : CodedMessage.Empty;
+        var formerHosts = scanner.TrySkip(",\"formerHosts\":"u8) ? scanner.ReadObjects(""u8, ReadFormerHost) : [];
+        var configChangeId = scanner.TrySkip(",\"configChangeId\":"u8) ? scanner.ReadUInt64() : 0;
         ulong? scrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null;
         var scrub = scanner.TrySkip(",\"scrub\":"u8) ? ReadScrub(ref scanner, replicas) : null;
         scanner.ExpectEnd("}}\n"u8);
@@ -78,6 +83,8 @@ internal sealed class ShardLineReader
             LeaderId = leaderId,
             LeaderViews = leaderViews,
             PlacementReason = reason!,
+            FormerHosts = formerHosts,
+            ConfigChangeId = configChangeId,
             ScrubbedEpoch = scrubbedEpoch,
             Scrub = scrub,
         };
@@ -92,6 +99,23 @@ internal sealed class ShardLineReader
         Collection = collectionNameCache.Deduplicate(shard.Collection),
         PlacementReason = reasonCache.Deduplicate(shard.PlacementReason),
     };
+
+    // Former hosts make up most of an old cluster's snapshot.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private FormerHost ReadFormerHost(ref CanonicalJsonScanner scanner)
+    {
+        var workerId = scanner.ReadUInt64("{\"workerId\":"u8);
+        if (addressCachesByWorkerId.GetValueOrDefault(workerId) is not { } addressCache)
+        {
+            addressCache = new LastValueCache<string>(DomainJson.Default.String);
+            addressCachesByWorkerId.Add(workerId, addressCache);
+        }
+
+        scanner.Expect(",\"raftAddress\":"u8);
+        var address = addressCache.Read(ref scanner);
+        var wasMember = scanner.ReadBoolean(",\"wasMember\":"u8);
+        return new FormerHost(workerId, address!, wasMember, scanner.ReadInt64(",\"unixMs\":"u8));
+    }
 
     private static KeyRange ReadRange(ref CanonicalJsonScanner scanner) =>
         new(scanner.ReadUInt64(",\"range\":{\"start\":"u8), scanner.ReadUInt64(",\"end\":"u8));

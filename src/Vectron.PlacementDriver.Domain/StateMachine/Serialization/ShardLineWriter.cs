@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -115,11 +116,30 @@ internal sealed class ShardLineWriter(IBufferWriter<byte> output, JsonSerializer
         json.Write("]"u8);
     }
 
+    // Former hosts make up most of an old cluster's snapshot.
+    private static void WriteFormerHosts(ref CanonicalJsonWriter json, ImmutableArray<FormerHost> hosts)
+    {
+        json.Write(",\"formerHosts\":["u8);
+        var separator = ""u8;
+        foreach (var host in hosts)
+        {
+            json.Write(separator);
+            separator = ","u8;
+            json.WriteNumber("{\"workerId\":"u8, host.WorkerId);
+            json.WriteString(",\"raftAddress\":"u8, host.RaftAddress);
+            json.WriteBoolean(",\"wasMember\":"u8, host.WasMember);
+            json.WriteNumber(",\"unixMs\":"u8, host.UnixMs);
+            json.Write("}"u8);
+        }
+
+        json.Write("]"u8);
+    }
+
     private void WriteHostsAndCopies(ref CanonicalJsonWriter json, Shard shard)
     {
         if (!shard.FormerHosts.IsEmpty)
         {
-            Serialize(ref json, ",\"formerHosts\":"u8, shard.FormerHosts);
+            WriteFormerHosts(ref json, shard.FormerHosts);
         }
 
         if (shard.ConfigChangeId != 0)

@@ -32,6 +32,8 @@ internal sealed class SnapshotBuilder
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
     private readonly List<ulong> neverLedShardIds = [];
+    private readonly FormerHostAddresses formerHostAddresses = new();
+    private long formerHostCount;
     private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
     private SnapshotGlobals? globals;
     private IncomingBackup? incomingBackup;
@@ -141,6 +143,7 @@ internal sealed class SnapshotBuilder
             MovingShards = ImmutableSortedSet.CreateRange(movingShardIds),
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicatedShardIds),
             NeverLedShards = ImmutableSortedSet.CreateRange(neverLedShardIds),
+            FormerHostCount = formerHostCount,
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
             Idempotency = new IdempotencyLedger
@@ -171,6 +174,8 @@ internal sealed class SnapshotBuilder
 
     private void AddShard(Shard shard)
     {
+        formerHostAddresses.Share(shard);
+        formerHostCount += shard.FormerHosts.Length;
         shards.Add(shard.Id, shard);
         if (shard.IsMoving)
         {

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// Keeps two things up to date whenever a shard changes, so that nobody has to scan all shards: its own sets of the
-/// shards that need attention, and what each worker in the draft stores about the shards that it hosts. A shard counts
-/// as active unless it is retiring.
+/// Keeps two things up to date whenever a shard changes, so that nobody has to scan all shards: its own sets and
+/// totals, and what each worker in the draft stores about the shards that it hosts. A shard counts as active unless it
+/// is retiring.
 /// </summary>
 internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialState)
 {
@@ -19,6 +19,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
 
     /// <summary>Active shards that have never had a leader.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards { get; private set; } = initialState.NeverLedShards;
+
+    /// <summary>The number of former hosts in all shards.</summary>
+    public long FormerHostCount { get; private set; } = initialState.FormerHostCount;
 
     /// <summary>Whether a shard is active and has never had a leader.</summary>
     public static bool HasNeverHadLeader(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
@@ -33,6 +36,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     /// </summary>
     public void Update(ulong shardId, Shard? before, Shard? after)
     {
+        FormerHostCount += (after?.FormerHosts.Length ?? 0) - (before?.FormerHosts.Length ?? 0);
         if (before is not null && after is not null && HasSameIndexedFields(before, after))
         {
             return;

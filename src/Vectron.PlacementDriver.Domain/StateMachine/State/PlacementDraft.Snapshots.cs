@@ -67,6 +67,7 @@ internal sealed partial class PlacementDraft
         MovingShards = hostIndex.MovingShards,
         MisreplicatedShards = hostIndex.MisreplicatedShards,
         NeverLedShards = hostIndex.NeverLedShards,
+        FormerHostCount = hostIndex.FormerHostCount,
         NextWorkerId = NextWorkerId,
         NextShardId = NextShardId,
         AssignmentsEpoch = AssignmentsEpoch,

@@ -129,6 +129,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Ids of the active shards that have never had a leader, ascending.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards { get; init; } = [];
 
+    /// <summary>The number of former hosts in all shards. It follows from the shards, and is not stored.</summary>
+    public long FormerHostCount { get; init; }
+
     /// <summary>The id of the next new worker.</summary>
     public ulong NextWorkerId { get; init; } = 1;
 

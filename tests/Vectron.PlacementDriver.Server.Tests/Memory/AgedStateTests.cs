@@ -1,0 +1,105 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Tests.Watching;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Server.Tests.Memory;
+
+/// <summary>Compares the estimate with what the records that pile up over the years really take after a start.</summary>
+public sealed class AgedStateTests
+{
+    private const int ShardCount = 200;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void FormerHosts_AreCountedAtTheirRealSize(bool hasRareMembers)
+    {
+        var (young, aged) = (LoadWithFormerHosts(1, hasRareMembers), LoadWithFormerHosts(41, hasRareMembers));
+
+        var realBytes = Measure(aged) - Measure(young);
+
+        aged.FormerHostCount.Should().Be(41 * ShardCount);
+        ((double)MemoryEstimate.Of(aged) - MemoryEstimate.Of(young)).Should().BeApproximately(realBytes, realBytes * 0.02);
+    }
+
+    [Fact]
+    public void AVeryOldState_HasRoomToInstallASnapshotBesideIt()
+    {
+        var young = BusyFleet.Create(workerCount: 3, ShardCount);
+        var aged = young with { FormerHostCount = 100_000_000 };
+
+        var addedBytes = MemoryEstimate.Of(aged) - MemoryEstimate.Of(young);
+
+        addedBytes.Should().BeCloseTo(2 * RecordSize.OfFormerHost * aged.FormerHostCount, 2 << 20);
+    }
+
+    [Fact]
+    public void FormerWorkersAndNodes_AddAtLeastTheirRealSize() => AssertCounted(cluster =>
+    {
+        RepeatedCommands.ByName["DropWorkers"].Play(cluster);
+        var address = $"{cluster.Text()}:1";
+        cluster.Apply(new Domain.Peers.RegisterPeer((ulong)cluster.Round, address, address, new string('b', 32), "1.0.0"));
+    });
+
+    [Fact]
+    public void Events_AddAtLeastTheirRealSize() => AssertCounted(cluster =>
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000 + cluster.Round)], "alice@example.com"));
+        cluster.Apply(RepeatingCluster.CreateRegistration("worker-1"));
+        cluster.Beat(1);
+        RepeatedCommands.ByName["MoveByHand"].Play(cluster);
+    });
+
+    [Fact]
+    public void ABackupThatIsBeingReceived_AddsItsSize()
+    {
+        var cluster = new RepeatingCluster();
+        var before = cluster.State;
+
+        RepeatedCommands.ByName["FailRestore"].Play(cluster);
+
+        var addedBytes = MemoryEstimate.Of(cluster.State) - MemoryEstimate.Of(before);
+        addedBytes.Should().BeGreaterThanOrEqualTo(cluster.State.IncomingBackup!.TotalBytes).And.BeGreaterThan(60_000);
+    }
+
+    private static void AssertCounted(Action<RepeatingCluster> playRound)
+    {
+        var cluster = new RepeatingCluster();
+        cluster.Populate();
+        var states = new List<PlacementSnapshot>();
+        for (cluster.Round = 1; cluster.Round <= 30; cluster.Round++)
+        {
+            playRound(cluster);
+            states.Add(cluster.State);
+        }
+
+        var (young, aged) = (Reload(states[9]), Reload(states[^1]));
+        var realBytes = Measure(aged) - Measure(young);
+        realBytes.Should().BeGreaterThan(10_000);
+        (MemoryEstimate.Of(aged) - MemoryEstimate.Of(young)).Should().BeInRange(realBytes, 3 * realBytes);
+    }
+
+    // A shard with a rare member is read by the serializer, and any other by the fast reader.
+    private static PlacementSnapshot LoadWithFormerHosts(int count, bool hasRareMembers)
+    {
+        var state = BusyFleet.Create(workerCount: 3, ShardCount);
+        var hosts = Enumerable.Range(100, count).Select(id => new FormerHost((ulong)id, $"worker-{id}:9191", true, 1));
+        var shards = state.Shards.Values.Select(shard =>
+            shard with { FormerHosts = [.. hosts], PreferredLeaderId = hasRareMembers ? 1UL : 0 });
+        return Reload(state with { Shards = state.Shards.SetItems(shards.ToDictionary(shard => shard.Id)) });
+    }
+
+    private static PlacementSnapshot Reload(PlacementSnapshot state)
+    {
+        using var snapshot = new MemoryStream();
+        SnapshotCodec.Write(state, snapshot);
+        snapshot.Position = 0;
+        return SnapshotCodec.Read(snapshot);
+    }
+
+    private static long Measure(PlacementSnapshot state) => HeapWalker.Measure(state, shared: PlacementSnapshot.Empty);
+}
