@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -16,7 +17,7 @@ public static partial class AssignmentListSize
     /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
     /// <returns>The worker; null if every list stays within the limit.</returns>
     internal static Worker? FindWorkerOverLimit(
-        IPlacementState state, string collection, ImmutableArray<ReplicaSet> replicaSets)
+        PlacementDraft state, string collection, ImmutableArray<ReplicaSet> replicaSets)
     {
         var addedBytesByWorkerId = new SortedDictionary<ulong, long>();
         foreach (var set in replicaSets)
@@ -28,9 +29,25 @@ public static partial class AssignmentListSize
             }
         }
 
+        long? maxEntryBytes = null;
         foreach (var (id, addedBytes) in addedBytesByWorkerId)
         {
-            if (state.FindWorker(id) is { } worker && EstimateList(state, worker) + addedBytes > MaxBytes)
+            if (state.FindWorker(id) is not { } worker)
+            {
+                continue;
+            }
+
+            // Summing a long list is slow, and most lists would fit even if all their entries were of the largest size.
+            if (!HasShortList(worker))
+            {
+                maxEntryBytes ??= EstimateLargestActiveEntry(state);
+                if (EstimateListAtMost(state, worker, maxEntryBytes.Value) + addedBytes <= MaxBytes)
+                {
+                    continue;
+                }
+            }
+
+            if (EstimateList(state, worker) + addedBytes > MaxBytes)
             {
                 return worker;
             }
@@ -38,6 +55,22 @@ public static partial class AssignmentListSize
 
         return null;
     }
+
+    /// <summary>An upper bound for the entry of any shard that is not retiring, found without a scan of the shards.</summary>
+    internal static long EstimateLargestActiveEntry(PlacementDraft state)
+    {
+        var nameBytes = state.CollectionNames.Select(CountJsonBytes).DefaultIfEmpty().Max();
+        var addressBytes = state.AllWorkers.Max(worker => worker.RaftAddress.Length);
+
+        // Any other active shard has as many replicas as its factor.
+        var unusualCounts = state.MisreplicatedShards.Select(id => state.FindShard(id)!.Replicas.Length);
+        var replicaCount = unusualCounts.Append(CollectionRule.MaxReplicationFactor).Max();
+        return EstimateEntry(nameBytes, replicaCount, (long)replicaCount * addressBytes);
+    }
+
+    // A retiring shard is measured, because its collection may be gone.
+    private static long EstimateListAtMost(IPlacementState state, Worker worker, long maxActiveEntryBytes) =>
+        (maxActiveEntryBytes * worker.Shards.Count) + SumEntries(state, worker.RetiringShards);
 
     /// <summary>The bytes of a worker's current list that count towards <see cref="MaxBytes"/>.</summary>
     /// <remarks>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -100,10 +101,12 @@ public static partial class AssignmentListSize
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
 
-    private static long SumEntries(IPlacementState state, Worker worker)
+    private static long SumEntries(IPlacementState state, Worker worker) => SumEntries(state, worker.Shards);
+
+    private static long SumEntries(IPlacementState state, ImmutableSortedSet<ulong> shardIds)
     {
         var bytes = 0L;
-        foreach (var id in worker.Shards)
+        foreach (var id in shardIds)
         {
             if (state.FindShard(id) is { } shard)
             {
@@ -141,7 +144,9 @@ public static partial class AssignmentListSize
             addressBytes += state.FindWorker(replica)?.RaftAddress.Length ?? 0;
         }
 
-        var nameBytes = JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
-        return EstimateEntry(nameBytes, replicas.Length, addressBytes);
+        return EstimateEntry(CountJsonBytes(collection), replicas.Length, addressBytes);
     }
+
+    private static int CountJsonBytes(string name) =>
+        CanonicalJsonWriter.MayNeedEscaping(name) ? JsonEncodedText.Encode(name).EncodedUtf8Bytes.Length : name.Length;
 }

@@ -7,6 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <summary>Validates the name, dimension and replication factor of a collection.</summary>
 public static class CollectionRule
 {
+    /// <summary>The highest replication factor.</summary>
+    internal const int MaxReplicationFactor = 7;
+
     /// <summary>The largest number of components of a vector.</summary>
     public const int MaxDimension = 65_536;
 
@@ -26,9 +29,9 @@ public static class CollectionRule
     /// <summary>Returns an error message for an invalid replication factor; null when it is valid.</summary>
     internal static string? ValidateReplicationFactor(int factor, bool isForced)
     {
-        if (factor is < 1 or > 7)
+        if (factor is < 1 or > MaxReplicationFactor)
         {
-            return InvariantText.Of($"replication_factor {factor} must be from 1 to 7");
+            return InvariantText.Of($"replication_factor {factor} must be from 1 to {MaxReplicationFactor}");
         }
 
         if (factor % 2 == 0 && !isForced)

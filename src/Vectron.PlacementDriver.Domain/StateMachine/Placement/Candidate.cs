@@ -12,8 +12,6 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     /// </summary>
     public const int MaxReplicaSets = 128;
 
-    private readonly Queue<ImmutableArray<ulong>> replicaSets = [];
-
     public ulong Id { get; } = worker.Id;
 
     public Worker Worker { get; } = worker;
@@ -48,7 +46,7 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     public bool KnowsExistingReplicaSets { get; set; }
 
     /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
-    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
+    public Queue<ImmutableArray<ulong>> ReplicaSets => field ??= [];
 
     /// <summary>
     /// While a shard is placed: how many shards the candidate shares with each worker chosen so far, added up.
@@ -120,6 +118,12 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     // Compares load / capacity with otherLoad / otherCapacity. Unlike RelativeLoad, this does not round.
     private static int CompareRelativeLoads(int load, ulong capacity, int otherLoad, ulong otherCapacity)
     {
+        // Most workers are equal, and a capacity is never 0.
+        if (capacity == otherCapacity)
+        {
+            return ((uint)load).CompareTo((uint)otherLoad);
+        }
+
         var scaledLoad = (UInt128)(uint)load * otherCapacity;
         var otherScaledLoad = (UInt128)(uint)otherLoad * capacity;
         return scaledLoad.CompareTo(otherScaledLoad);
@@ -128,15 +132,15 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     /// <summary>Adds a replica set that contains the candidate.</summary>
     public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
     {
-        replicaSets.Enqueue(replicaSet);
+        ReplicaSets.Enqueue(replicaSet);
         if (replicaSet[0] == Id)
         {
             FirstReplicaCount++;
         }
 
-        if (replicaSets.Count > MaxReplicaSets)
+        if (ReplicaSets.Count > MaxReplicaSets)
         {
-            var oldestSet = replicaSets.Dequeue();
+            var oldestSet = ReplicaSets.Dequeue();
             if (oldestSet[0] == Id)
             {
                 FirstReplicaCount--;

@@ -50,7 +50,8 @@ internal sealed class CandidatePool
         for (var i = 0; i < workers.Length; i++)
         {
             var worker = workers[i];
-            var rack = GetOrAddRack(worker.Location);
+            var sharesLocation = i > 0 && ReferenceEquals(worker.Location, workers[i - 1].Location);
+            var rack = sharesLocation ? candidates[i - 1].Rack : GetOrAddRack(worker.Location);
             candidates[i] = new Candidate(worker, getReplicaCount(worker), getCapacity(worker), rack)
             {
                 Excess = spread?.GetExcess(worker.Id),

@@ -13,6 +13,7 @@ internal sealed class FairShares
     private const int FractionBits = 32;
     private const long OneReplica = 1L << FractionBits;
 
+    private readonly ImmutableArray<Worker> workers;
     private readonly WorkerIndex index;
 
     // Each worker's share of one shard, from 0 to OneReplica, at the worker's position in the index.
@@ -26,22 +27,23 @@ internal sealed class FairShares
     public FairShares(
         ImmutableArray<Worker> workers, Func<Worker, ulong> getCapacity, int replicationFactor, int featureLevel)
     {
+        this.workers = workers;
         index = new WorkerIndex([.. workers]);
         replicasPerShard = new long[workers.Length];
         var weightedWorkers = workers.Select(
             (worker, position) => new WeightedWorker(position, worker.Location, getCapacity(worker)));
         var domains = GroupByDomain([.. weightedWorkers], featureLevel);
         DivideAmongDomains(domains, replicationFactor);
-        LargestFirst =
-        [
-            .. Enumerable.Range(0, workers.Length)
-                .OrderByDescending(position => replicasPerShard[position])
-                .Select(position => workers[position].Id),
-        ];
     }
 
     /// <summary>The ids of the workers, in descending order of their shares.</summary>
-    public ImmutableArray<ulong> LargestFirst { get; }
+    /// <remarks>Sorted on first use, because the placement of new shards does not need it.</remarks>
+    public IReadOnlyList<ulong> LargestFirst => field ??=
+    [
+        .. Enumerable.Range(0, workers.Length)
+            .OrderByDescending(position => replicasPerShard[position])
+            .Select(position => workers[position].Id),
+    ];
 
     /// <summary>
     /// A worker's share of a collection with this many shards, rounded down; 0 for an unknown worker.

@@ -96,7 +96,10 @@ public sealed class ReplicaPlacer
         {
             LoadExistingReplicaSets(next);
             chosen.Add(next);
-            RaiseSharedShardCounts(next, candidatesToReset);
+            if (chosen.Count < replicationFactor)
+            {
+                RaiseSharedShardCounts(next, candidatesToReset);
+            }
         }
 
         // The counts only break ties among this shard's workers. The next shard starts from 0.
@@ -151,13 +154,23 @@ public sealed class ReplicaPlacer
         }
 
         candidate.KnowsExistingReplicaSets = true;
-        var heldShards = candidate.Worker.Shards;
-        var skippedOldestCount = Math.Max(heldShards.Count - Candidate.MaxReplicaSets, 0);
-        for (var i = skippedOldestCount; i < heldShards.Count; i++)
+        var heldIds = candidate.Worker.Shards;
+        var newestIds = new ulong[Math.Min(heldIds.Count, Candidate.MaxReplicaSets)];
+        var position = newestIds.Length;
+        foreach (var id in heldIds.Reverse().Take(newestIds.Length))
         {
-            if (findShard(heldShards[i]) is { Retiring: false } shard)
+            newestIds[--position] = id;
+        }
+
+        // Most of these records are not in the processor's cache. Short, separate loops let it fetch many at once.
+        var shards = Array.ConvertAll(newestIds, findShard.Invoke);
+        var replicaSets = Array.ConvertAll(shards, shard => shard is { Retiring: false } ? shard.Replicas : []);
+        candidate.ReplicaSets.EnsureCapacity(replicaSets.Length + 1);
+        foreach (var replicaSet in replicaSets)
+        {
+            if (!replicaSet.IsEmpty)
             {
-                candidate.AddReplicaSet(shard.Replicas);
+                candidate.AddReplicaSet(replicaSet);
             }
         }
     }

@@ -62,10 +62,13 @@ internal ref struct CanonicalJsonWriter(IBufferWriter<byte> output)
         Write("]"u8);
     }
 
+    /// <summary>False if JSON has exactly one byte for each character of the text.</summary>
+    public static bool MayNeedEscaping(string text) => text.AsSpan().ContainsAnyExcept(NeverEscaped);
+
     public void WriteString(ReadOnlySpan<byte> prefix, string text)
     {
         Write(prefix);
-        if (text.AsSpan().ContainsAnyExcept(NeverEscaped))
+        if (MayNeedEscaping(text))
         {
             Flush();
             using var escapingWriter = new Utf8JsonWriter(output);

@@ -110,6 +110,11 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public IEnumerable<Worker> AllWorkers => workers.Values;
 
+    public IEnumerable<string> CollectionNames => collections.Keys;
+
+    /// <inheritdoc cref="HostIndex.MisreplicatedShards"/>
+    public ImmutableSortedSet<ulong> MisreplicatedShards => hostIndex.MisreplicatedShards;
+
     public ImmutableSortedSet<ulong> MovingShards => hostIndex.MovingShards;
 
     /// <summary>The ids of the active shards that have never had a leader.</summary>
