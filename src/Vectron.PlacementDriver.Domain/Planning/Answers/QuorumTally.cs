@@ -119,6 +119,11 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         Func<ulong, bool> isOtherWorkerInMaintenance = id =>
             !stopping.ContainsKey(id) && snapshot.FindWorker(id) is { IsInMaintenance: true };
 
+        if (!snapshot.Workers.Keys.Any(isOtherWorkerInMaintenance))
+        {
+            return [];
+        }
+
         // A worker whose maintenance has just ended is usually back soon, so here it counts towards the majority.
         Func<Replica, bool> countsTowardsMajority = replica =>
             countsAfterStop(replica) && !replica.Worker!.IsInMaintenance;

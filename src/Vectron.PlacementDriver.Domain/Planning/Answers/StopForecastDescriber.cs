@@ -54,14 +54,13 @@ internal static class StopForecastDescriber
 
     private static IEnumerable<string> DescribeDangers(PlacementSnapshot snapshot, StopForecast forecast)
     {
-        var uncountedIds = FindUncountedWorkers(snapshot, forecast, replica => replica.IsLive && !replica.TakesPart);
+        var (uncountedIds, behindIds) = FindUncountedWorkers(snapshot, forecast);
         if (uncountedIds.Length > 0)
         {
             yield return $"The replicas on {Wording.FormatWorkers(uncountedIds)} do not count: "
                 + "their worker may have crashed, or they name no leader, as while they open after a restart.";
         }
 
-        var behindIds = FindUncountedWorkers(snapshot, forecast, replica => replica.TakesPart && replica.IsBehind);
         if (behindIds.Length > 0)
         {
             yield return $"The replicas on {Wording.FormatWorkers(behindIds)} do not count: "
@@ -84,16 +83,34 @@ internal static class StopForecastDescriber
 
     // Finds the other workers whose replicas are live, but do not count towards a majority. The worker list shows them
     // as up, so an operator would not understand the forecast unless it names them.
-    private static ulong[] FindUncountedWorkers(
-        PlacementSnapshot snapshot, StopForecast forecast, Func<Replica, bool> isUncounted) =>
-    [
-        .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)
-            .SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]))
-            .Where(replica => isUncounted(replica) && !QuorumTally.CanRelyOn(replica))
-            .Select(replica => replica.WorkerId)
-            .Except(forecast.WorkerIds)
-            .Order(),
-    ];
+    private static (ImmutableArray<ulong> TakingNoPart, ImmutableArray<ulong> Behind) FindUncountedWorkers(
+        PlacementSnapshot snapshot, StopForecast forecast)
+    {
+        var (takingNoPart, behind) = (new IdSet(), new IdSet());
+        foreach (var shardId in forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy))
+        {
+            foreach (var replica in snapshot.GetReplicas(snapshot.Shards[shardId]))
+            {
+                if (!replica.IsLive || QuorumTally.CanRelyOn(replica))
+                {
+                    continue;
+                }
+
+                if (!replica.TakesPart)
+                {
+                    takingNoPart.Add(replica.WorkerId);
+                }
+                else if (replica.IsBehind)
+                {
+                    behind.Add(replica.WorkerId);
+                }
+            }
+        }
+
+        return (WithoutStopping(takingNoPart), WithoutStopping(behind));
+
+        ImmutableArray<ulong> WithoutStopping(IdSet ids) => [.. ids.ToAscending().Except(forecast.WorkerIds)];
+    }
 
     private static IEnumerable<string> DescribeLesserEffects(StopForecast forecast)
     {

@@ -150,11 +150,13 @@ public static class ChangeWarnings
         var findings = new List<Finding>();
         foreach (var checker in checkersWithMoves)
         {
-            var violatingIds = tallies
-                .Where(tally => checker.IsViolated(planning.Health, tally))
-                .Select(tally => tally.Shard.Id)
-                .ToList();
-            findings.AddRange(builder.BuildForShards(checker, violatingIds));
+            var violating = new ViolatingShards(checker);
+            foreach (var tally in tallies)
+            {
+                ViolatingShards.Check(planning.Health, tally, [violating]);
+            }
+
+            findings.AddRange(builder.BuildForShards(violating));
         }
 
         return findings;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
@@ -51,8 +50,9 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
     }
 
     /// <summary>Builds one finding for all shards that violate the checker's rule, if there are any.</summary>
-    public IEnumerable<Finding> BuildForShards(ShardChecker checker, List<ulong> sortedShardIds)
+    public IEnumerable<Finding> BuildForShards(ViolatingShards violating)
     {
+        var (checker, sortedShardIds) = (violating.Checker, violating.ShardIds);
         if (sortedShardIds.Count == 0)
         {
             yield break;
@@ -64,33 +64,9 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         {
             Count = sortedShardIds.Count,
             ShardIds = [.. sortedShardIds.Take(MaxListedIds)],
-            RelatedWorkerIds = FindWorkersWithMissingReplica(sortedShardIds),
+            RelatedWorkerIds = violating.WorkersWithMissingReplica.ToAscending(),
         };
     }
-
-    private ImmutableArray<ulong> FindWorkersWithMissingReplica(List<ulong> shardIds)
-    {
-        var snapshot = planning.Snapshot;
-        SortedSet<ulong> workerIds = [];
-        foreach (var shardId in shardIds)
-        {
-            var shard = snapshot.Shards[shardId];
-            foreach (var workerId in shard.Replicas)
-            {
-                if (IsMissing(snapshot.GetReplica(shard, workerId)))
-                {
-                    workerIds.Add(workerId);
-                }
-            }
-        }
-
-        return [.. workerIds];
-    }
-
-    // A replica that runs is missing too if it does not keep up with its group, or if its worker has just crashed.
-    private static bool IsMissing(in Replica replica) =>
-        replica is not { IsLive: true, OutsideSinceUnixMs: null }
-            or { Health: ReplicaHealth.Hung } or { IsBehind: true } or { Worker.IsSuspect: true };
 
     // The outlook for shards comes only from moves, so it is empty if no move can fix them.
     private MoveOutlook PlanShardOutlook(ShardChecker checker, List<ulong> sortedShardIds)

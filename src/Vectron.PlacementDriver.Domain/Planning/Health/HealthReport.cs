@@ -12,14 +12,14 @@ public sealed class HealthReport
     private readonly int[] workerCountsByHealth = new int[Enum.GetValues<WorkerHealth>().Length];
     private readonly int[] shardCountsByHealth = new int[Enum.GetValues<ShardHealth>().Length];
 
-    // Each shard checker has an entry. CheckShard adds the shards that violate its rule, in ascending order of id.
-    private readonly (ShardChecker Checker, List<ulong> ShardIds)[] violatingShardsByChecker;
+    // Each shard checker has an entry.
+    private readonly ViolatingShards[] violatingShardsByChecker;
 
     private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers, bool estimatesTime)
     {
         this.snapshot = snapshot;
         violatingShardsByChecker =
-            [.. checkers.OfType<ShardChecker>().Select(checker => (checker, new List<ulong>()))];
+            [.. checkers.OfType<ShardChecker>().Select(checker => new ViolatingShards(checker))];
 
         // This plan is never executed. It only lets the findings say which moves the driver would start.
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
@@ -34,7 +34,7 @@ public sealed class HealthReport
         {
             var tally = ShardTally.Of(snapshot, shard);
             AddToStatistics(tally);
-            CheckShard(context, tally);
+            ViolatingShards.Check(context, tally, violatingShardsByChecker);
         }
 
         var backlog = estimatesTime ? MoveBacklog.Find(context) : null;
@@ -90,16 +90,16 @@ public sealed class HealthReport
     public ImmutableArray<string> DescribeShardProblems(ulong shardId)
     {
         ImmutableArray<string> problems = [];
-        foreach (var (checker, shardIds) in violatingShardsByChecker)
+        foreach (var violating in violatingShardsByChecker)
         {
-            var isViolated = shardIds.BinarySearch(shardId) >= 0;
+            var isViolated = violating.ShardIds.BinarySearch(shardId) >= 0;
             if (!isViolated)
             {
                 continue;
             }
 
             var tally = ShardTally.Of(snapshot, snapshot.Shards[shardId]);
-            if (checker.Describe(snapshot, tally) is { } problem)
+            if (violating.Checker.Describe(snapshot, tally) is { } problem)
             {
                 problems = problems.Add(problem);
             }
@@ -137,24 +137,13 @@ public sealed class HealthReport
     private static bool HasUnverifiedOrMarkedCopy(in ShardTally tally) =>
         tally.UnverifiedCount > 0 || tally.Shard.FindMarkedReplica() != 0;
 
-    private void CheckShard(HealthContext context, in ShardTally tally)
-    {
-        foreach (var (checker, shardIds) in violatingShardsByChecker)
-        {
-            if (checker.IsViolated(context, tally))
-            {
-                shardIds.Add(tally.Shard.Id);
-            }
-        }
-    }
-
     private IEnumerable<Finding> BuildFindings(FindingBuilder builder, Checker checker) => checker switch
     {
-        ShardChecker shardChecker => builder.BuildForShards(shardChecker, GetViolatingShardIds(shardChecker)),
+        ShardChecker shardChecker => builder.BuildForShards(GetViolatingShards(shardChecker)),
         WorkerChecker workerChecker => builder.BuildForWorkers(workerChecker, snapshot.Workers.Values),
         _ => builder.BuildForCluster((ClusterChecker)checker),
     };
 
-    private List<ulong> GetViolatingShardIds(ShardChecker checker) =>
-        Array.Find(violatingShardsByChecker, entry => entry.Checker == checker).ShardIds;
+    private ViolatingShards GetViolatingShards(ShardChecker checker) =>
+        Array.Find(violatingShardsByChecker, entry => entry.Checker == checker)!;
 }

@@ -8,28 +8,21 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal sealed class MissingMembers
 {
-    private readonly SortedSet<ulong> silentIds = [];
-    private readonly SortedSet<ulong> runningIds = [];
-    private readonly bool hasRetired;
+    private readonly IdSet silentIds = new();
+    private readonly IdSet runningIds = new();
 
     // A worker that was retired because it named another disk gets its id back with the former one.
     private readonly SortedSet<ulong> idsWithFormerDisk = [];
 
+    private bool hasRetired;
+
     public MissingMembers(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)
     {
-        var replicas = shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id]));
-        foreach (var replica in replicas.Where(replica => !replica.IsLive))
+        foreach (var id in shardIds)
         {
-            if (!replica.IsDiskLost)
+            foreach (var replica in snapshot.GetReplicas(snapshot.Shards[id]))
             {
-                (replica.Worker!.Healthy ? runningIds : silentIds).Add(replica.WorkerId);
-                continue;
-            }
-
-            hasRetired = true;
-            if (replica.Worker is { DataIncarnation.Length: > 0 })
-            {
-                idsWithFormerDisk.Add(replica.WorkerId);
+                AddIfMissing(replica);
             }
         }
     }
@@ -38,7 +31,7 @@ internal sealed class MissingMembers
     public bool AreAllRetired => hasRetired && silentIds.Count == 0 && runningIds.Count == 0;
 
     /// <summary>The workers that send no heartbeats, in ascending order.</summary>
-    public IReadOnlyCollection<ulong> SilentIds => silentIds;
+    public IReadOnlyCollection<ulong> SilentIds => silentIds.ToAscending();
 
     /// <summary>Says how the shards can regain their majority, or what is left to do if they cannot.</summary>
     public string AdviseWithoutMajority()
@@ -68,12 +61,32 @@ internal sealed class MissingMembers
             : "stop no other worker until these shards have all their replicas; 'vectron-pd moves' shows the progress";
     }
 
+    private void AddIfMissing(in Replica replica)
+    {
+        if (replica.IsLive)
+        {
+            return;
+        }
+
+        if (!replica.IsDiskLost)
+        {
+            (replica.Worker!.Healthy ? runningIds : silentIds).Add(replica.WorkerId);
+            return;
+        }
+
+        hasRetired = true;
+        if (replica.Worker is { DataIncarnation.Length: > 0 })
+        {
+            idsWithFormerDisk.Add(replica.WorkerId);
+        }
+    }
+
     private string AdviseReturn() =>
-        hasRetired ? $"bring {Wording.FormatWorkers(silentIds)} back" : "bring the missing workers back";
+        hasRetired ? $"bring {Wording.FormatWorkers(SilentIds)} back" : "bring the missing workers back";
 
     private string AdviseWait()
     {
-        var workers = Wording.FormatWorkers(runningIds);
+        var workers = Wording.FormatWorkers(runningIds.ToAscending());
         return runningIds.Count == 1
             ? $"wait until {workers} runs its shards, or look for the cause in its log"
             : $"wait until {workers} run their shards, or look for the cause in their logs";

@@ -77,15 +77,9 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// Says why a worker's replicas would get no complete replacements; null if they would. Besides the two usual
     /// obstacles, the worker may hold the only replica of a shard.
     /// </summary>
-    internal string? FindObstacleToReplacing(Worker worker)
-    {
-        var holdsSoleReplicaOfShard = GetActiveShards(worker.Shards)
-            .Where(shard => shard is { Bootstrapped: true, Replicas.Length: 1 })
-            .Any(shard => shard.Replicas[0] == worker.Id);
-        return holdsSoleReplicaOfShard
-            ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
-            : DescribeObstacle(worker.Shards);
-    }
+    internal string? FindObstacleToReplacing(Worker worker) => HoldsSoleReplica(worker)
+        ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
+        : DescribeObstacle(worker.Shards);
 
     /// <summary>Whether a repair could give each of the shards a complete new replica.</summary>
     internal bool WouldNewReplicasBeComplete(IEnumerable<ulong> shardIds) => FindObstacle(shardIds) == Obstacle.None;
@@ -112,6 +106,22 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
     internal bool IsAnyBlockedByBasicWorker(IEnumerable<ulong> shardIds) =>
         hasBasicWorkers && GetActiveShards(shardIds).Any(IsBlockedByBasicWorker);
+
+    // This runs for every silent worker, so it avoids LINQ.
+    private bool HoldsSoleReplica(Worker worker)
+    {
+        foreach (var id in worker.ShardIds)
+        {
+            if (snapshot.FindShard(id) is { Bootstrapped: true, Replicas: [var soleId] } shard
+                && soleId == worker.Id
+                && HealthContext.ShouldCheck(shard))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private string? DescribeObstacle(IEnumerable<ulong> shardIds) => FindObstacle(shardIds) switch
     {

@@ -21,7 +21,14 @@ internal static class SignsOfLife
 
         foreach (var shardId in worker.ShardIds)
         {
-            foreach (var replica in snapshot.GetReplicas(snapshot.Shards[shardId]))
+            // Most shards have another leader, and need no look at their workers.
+            var shard = snapshot.Shards[shardId];
+            if (!shard.LeaderViews.AsSpan().Contains(worker.Id))
+            {
+                continue;
+            }
+
+            foreach (var replica in snapshot.GetReplicas(shard))
             {
                 if (replica.LeaderView == worker.Id && HasReportedWellAfter(replica, worker.LastHeartbeatUnixMs))
                 {

@@ -134,7 +134,7 @@ public static class MoveObstacle
             return 0;
         }
 
-        foreach (var id in worker.Shards)
+        foreach (var id in worker.ShardIds)
         {
             var shard = state.FindShard(id);
             if (shard is null || shard.LeaderId != workerId)

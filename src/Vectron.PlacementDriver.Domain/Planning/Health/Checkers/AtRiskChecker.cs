@@ -40,7 +40,8 @@ internal sealed class AtRiskChecker : ShardChecker
                     + "a shard with two replicas needs both for a majority");
         }
 
-        if (shardIds.Any(id => RestartedWorkers.HoldReplica(context.Snapshot, context.Snapshot.Shards[id])))
+        var isFrozen = context.Snapshot.Freeze is not null;
+        if (isFrozen && shardIds.Any(id => RestartedWorkers.HoldReplica(context.Snapshot, context.Snapshot.Shards[id])))
         {
             return $"stop no other worker; {RestartedWorkers.Advice}";
         }
