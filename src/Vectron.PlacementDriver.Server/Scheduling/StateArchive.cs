@@ -15,20 +15,21 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 internal sealed class StateArchive(IReplicationHost replication, TimeProvider time, long? maxBytes = null)
     : IScheduledTask
 {
-    private const int MinStates = 2;
     private const int MaxStates = 200;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    // Guards the queue, which requests read while the scheduler changes it. Only the scheduler uses the other fields.
+    // Guards the states, which requests read while the scheduler changes them.
     private readonly Lock sync = new();
-    private readonly Queue<ArchivedState> states = [];
+    private readonly Queue<EarlierState> earlierStates = [];
     private PlacementSnapshot? lastArchived;
+
+    // Only the scheduler changes these.
     private HistoryEntry? lastArchivedEvent;
     private long totalBytes;
     private long lastCheckTimestamp;
 
-    /// <summary>The estimated memory of the archived states.</summary>
+    /// <summary>The estimated memory of the states before the last archived one.</summary>
     public long CountedBytes => Volatile.Read(ref totalBytes);
 
     /// <summary>
@@ -66,7 +67,9 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         PlacementSnapshot? found;
         lock (sync)
         {
-            found = states.LastOrDefault(archived => archived.State.Revision <= revision)?.State;
+            found = lastArchived?.Revision <= revision
+                ? lastArchived
+                : earlierStates.LastOrDefault(earlier => earlier.State.Revision <= revision)?.State;
         }
 
         return found is null ? null : found with { History = current.History.UpTo(found.Revision) };
@@ -77,7 +80,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
     {
         lock (sync)
         {
-            return states.TryPeek(out var oldest) ? oldest.State.Revision : current.Revision;
+            return earlierStates.TryPeek(out var oldest) ? oldest.State.Revision : (lastArchived ?? current).Revision;
         }
     }
 
@@ -90,35 +93,36 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
             return;
         }
 
-        var changes = StateChanges.Between(lastArchived ?? state, state);
-        var addedBytes = RetainedMemory.Estimate(changes) + RetainedMemory.EstimateRest(state);
-        lastArchived = RetainedMemory.Trim(state);
+        var earlier = lastArchived is null ? null : new EarlierState(lastArchived, Estimate(lastArchived, state));
         lastArchivedEvent = lastEvent;
         lock (sync)
         {
-            states.Enqueue(new ArchivedState(lastArchived, addedBytes));
-            totalBytes += addedBytes;
-            while (HasTooManyStates(state))
+            lastArchived = RetainedMemory.Trim(state);
+            if (earlier is not null)
             {
-                var oldest = states.Dequeue();
-                totalBytes -= oldest.AddedBytes;
+                earlierStates.Enqueue(earlier);
+                totalBytes += earlier.Bytes;
+            }
+
+            var budgetBytes = maxBytes ?? RetainedMemory.GetBudgetBytes(state);
+            while (earlierStates.Count >= MaxStates || totalBytes > budgetBytes)
+            {
+                totalBytes -= earlierStates.Dequeue().Bytes;
             }
         }
+    }
+
+    // What a state keeps alive beyond its successor. New shards cost it nothing.
+    private static long Estimate(PlacementSnapshot state, PlacementSnapshot successor)
+    {
+        var changes = StateChanges.Between(state, successor);
+        var replaced = changes with { Shards = changes.Shards.RemoveAll(change => change.Before is null) };
+        return RetainedMemory.Estimate(replaced) + RetainedMemory.EstimateRest(state);
     }
 
     // Shards are not compared. Placement counts as changed when assignments change, or a move starts or ends.
     private static bool HasSamePlacement(PlacementSnapshot before, PlacementSnapshot after) =>
         before.AssignmentsEpoch == after.AssignmentsEpoch && ReferenceEquals(before.MovingShards, after.MovingShards);
 
-    private bool HasTooManyStates(PlacementSnapshot current)
-    {
-        if (states.Count <= MinStates)
-        {
-            return false;
-        }
-
-        return states.Count > MaxStates || totalBytes > (maxBytes ?? RetainedMemory.GetBudgetBytes(current));
-    }
-
-    private sealed record ArchivedState(PlacementSnapshot State, long AddedBytes);
+    private sealed record EarlierState(PlacementSnapshot State, long Bytes);
 }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Peers;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Memory;
@@ -8,7 +9,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Memory;
 
-/// <summary>Compares the estimate with what the records that pile up over the years really take after a start.</summary>
+/// <summary>Compares the estimate with what the records of an old cluster really take after a start.</summary>
 public sealed class AgedStateTests
 {
     private const int ShardCount = 200;
@@ -23,7 +24,8 @@ public sealed class AgedStateTests
         var realBytes = Measure(aged) - Measure(young);
 
         aged.FormerHostCount.Should().Be(41 * ShardCount);
-        ((double)MemoryEstimate.Of(aged) - MemoryEstimate.Of(young)).Should().BeApproximately(realBytes, realBytes * 0.02);
+        ((double)MemoryEstimate.Of(aged) - MemoryEstimate.Of(young))
+            .Should().BeApproximately(realBytes, realBytes * 0.02);
     }
 
     [Fact]
@@ -42,13 +44,13 @@ public sealed class AgedStateTests
     {
         RepeatedCommands.ByName["DropWorkers"].Play(cluster);
         var address = $"{cluster.Text()}:1";
-        cluster.Apply(new Domain.Peers.RegisterPeer((ulong)cluster.Round, address, address, new string('b', 32), "1.0.0"));
+        cluster.Apply(new RegisterPeer((ulong)cluster.Round, address, address, new string('b', 32), "1.0.0"));
     });
 
     [Fact]
     public void Events_AddAtLeastTheirRealSize() => AssertCounted(cluster =>
     {
-        cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000 + cluster.Round)], "alice@example.com"));
+        cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000 + cluster.Round)], "alice@host"));
         cluster.Apply(RepeatingCluster.CreateRegistration("worker-1"));
         cluster.Beat(1);
         RepeatedCommands.ByName["MoveByHand"].Play(cluster);

@@ -108,6 +108,21 @@ public sealed class StateArchiveTests
         archive.Find(replication.Current, pastRevision)!.History.Entries[^1].Revision.Should().Be(pastRevision);
     }
 
+    [Fact]
+    public void GetNextCommand_AfterALargeStateWasReplaced_DropsThatState()
+    {
+        var small = new StateArchive(replication, time, maxBytes: 50_000);
+        replication.Restore(BusyFleet.Create(workerCount: 3, shardCount: 100));
+        small.GetNextCommand();
+        var oldRevision = replication.Current.Revision;
+
+        replication.Restore(BusyFleet.Create(workerCount: 3, shardCount: 100) with { Revision = oldRevision + 10 });
+        time.Advance(TimeSpan.FromSeconds(1));
+        small.GetNextCommand();
+
+        small.GetOldestRevision(replication.Current).Should().Be(oldRevision + 10);
+    }
+
     private long PauseSchedulingAndArchive(string reason)
     {
         replication.Apply(new PauseScheduling(SchedulingKind.Drain, reason)).IsAccepted.Should().BeTrue();

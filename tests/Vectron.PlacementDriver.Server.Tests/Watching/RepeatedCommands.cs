@@ -32,7 +32,7 @@ internal static class RepeatedCommands
     private static readonly Type AdvanceClock = FindInternalCommand("AdvanceClock");
     private static readonly Type RecordOldBackup = FindInternalCommand("RecordOldBackup");
 
-    /// <summary>The commands that change nothing when they are repeated. Their round repeats them all the same.</summary>
+    /// <summary>The commands that change nothing when they are repeated.</summary>
     public static readonly Type[] WithoutEffect = [typeof(InitializeCluster), typeof(RaiseFeatureLevel), AdvanceClock];
 
     public static IReadOnlyDictionary<string, Round> ByName { get; } = new Round[]
@@ -60,7 +60,10 @@ internal static class RepeatedCommands
         new(ChangeRules, typeof(SetCollectionPlacement), typeof(SetDeleteProtection)),
         new(ReplaceUnledShard, typeof(ReplaceUnledShards)) { NeedsNewCluster = true },
         new(Import, typeof(ImportCluster)) { NeedsNewCluster = true },
-        new(FailRestore, typeof(BeginRestore), typeof(AddRestorePart), typeof(AbandonRestore)) { NeedsNewCluster = true },
+        new(FailRestore, typeof(BeginRestore), typeof(AddRestorePart), typeof(AbandonRestore))
+        {
+            NeedsNewCluster = true,
+        },
         new(Restore, typeof(FinishRestore)) { NeedsNewCluster = true },
         new(FindOldBackup, RecordOldBackup) { NeedsNewCluster = true },
     }.ToDictionary(round => round.Play.Method.Name);
@@ -169,7 +172,8 @@ internal static class RepeatedCommands
             new RegisterReranker("reranker:1", CreateTexts(cluster, 64), new(0, 0, 0), new("", "", ""))).Id;
         cluster.Apply(new RecordRerankerHeartbeat(id, WorkerLoad.None));
         cluster.Time.Advance(TimeSpan.FromMinutes(1));
-        cluster.Apply(new MarkRerankersSilent([new SilentReranker(id, cluster.State.Rerankers[id].LastHeartbeatUnixMs)]));
+        cluster.Apply(
+            new MarkRerankersSilent([new SilentReranker(id, cluster.State.Rerankers[id].LastHeartbeatUnixMs)]));
     }
 
     private static void Freeze(RepeatingCluster cluster)
@@ -213,7 +217,8 @@ internal static class RepeatedCommands
     {
         var shard = cluster.Shard;
         var reason = CodedMessage.FromText(string.Concat(CreateTexts(cluster, 4)));
-        cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, reason)]));
+        cluster.Apply(
+            new StartReshapes([new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, reason)]));
         cluster.Time.Advance(TimeSpan.FromDays(1));
         cluster.Apply(new ReviewReshapes([shard.Id]));
         cluster.BeatAll();
@@ -221,7 +226,8 @@ internal static class RepeatedCommands
 
     private static void ReplaceTenant(RepeatingCluster cluster)
     {
-        var options = new CollectionOptions(Shards: 16, ReplicationFactor: 3, CollectionPlacement.Anywhere, false, false);
+        var options =
+            new CollectionOptions(Shards: 16, ReplicationFactor: 3, CollectionPlacement.Anywhere, false, false);
         cluster.Apply(new CreateCollection(cluster.Text()[^100..], 4, Distance.Dot) { Options = options });
         cluster.BeatAll();
         cluster.Apply(new DeleteCollection(cluster.Text()[^100..]));
@@ -240,7 +246,8 @@ internal static class RepeatedCommands
     {
         var workerId = cluster.AddWorker();
         cluster.Apply(new RecordHeartbeat(workerId, WorkerLoad.None, [], [], [], []));
-        var options = new CollectionOptions(Shards: 4, ReplicationFactor: 1, CollectionPlacement.Anywhere, false, false);
+        var options =
+            new CollectionOptions(Shards: 4, ReplicationFactor: 1, CollectionPlacement.Anywhere, false, false);
         cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
         cluster.Apply(new ReplaceUnledShards([.. cluster.State.NeverLedShards]));
         cluster.Apply(new MarkWorkersDown([cluster.Silence(workerId)]));
@@ -252,7 +259,8 @@ internal static class RepeatedCommands
         ImportedWorker worker = new(1, $"{cluster.Text()}:1", $"{cluster.Text()}:2", SearchOnly: false, Healthy: true);
         var shards = KeyRange.SplitWhole(16).Select((range, i) => new ImportedShard((ulong)i + 1, range, 1, [1], 1));
         var collection = new ImportedCollection("docs", 4, Distance.Dot, 1, [.. shards]);
-        cluster.Apply(new ImportCluster($"{cluster.Round:x32}", "old:1", Part: 0, Parts: 2, [worker], [], [collection]));
+        cluster.Apply(
+            new ImportCluster($"{cluster.Round:x32}", "old:1", Part: 0, Parts: 2, [worker], [], [collection]));
     }
 
     private static void FailRestore(RepeatingCluster cluster)
@@ -278,14 +286,16 @@ internal static class RepeatedCommands
         var id = cluster.Apply(new BeginRestore(cluster.Text())).Id;
         cluster.Apply(new AddRestorePart(id, 0, [.. backup.ToArray()]));
         cluster.Apply(new FinishRestore(id, Parts: 1, Convert.ToHexStringLower(SHA256.HashData(backup.ToArray()))));
-        cluster.Host.Restore(cluster.State with { NextWorkerId = 1, NextShardId = 1, NextRerankerId = 1, Freeze = null });
+        cluster.Host.Restore(
+            cluster.State with { NextWorkerId = 1, NextShardId = 1, NextRerankerId = 1, Freeze = null });
     }
 
     private static void FindOldBackup(RepeatingCluster cluster)
     {
         var highestId = 1_000_000 * (ulong)cluster.Round;
         cluster.Time.Advance(TimeSpan.FromHours(1));
-        cluster.Apply((Command)Activator.CreateInstance(RecordOldBackup, 1UL, $"{cluster.Text()}:2", highestId, highestId)!);
+        cluster.Apply(
+            (Command)Activator.CreateInstance(RecordOldBackup, 1UL, $"{cluster.Text()}:2", highestId, highestId)!);
     }
 
     private static Type FindInternalCommand(string name) =>

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Watching;
 /// <summary>A cluster in which <see cref="RepeatedCommands"/> plays its rounds.</summary>
 internal sealed class RepeatingCluster
 {
-    /// <summary>The workers have enough replicas for the feed to defer the steps that change all their routes.</summary>
+    /// <summary>Enough for the feed to defer a step that changes all routes of a worker.</summary>
     public const int ShardCount = 88;
 
     public const int WorkerCount = 4;

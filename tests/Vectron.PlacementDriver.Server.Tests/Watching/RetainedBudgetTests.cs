@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
-/// <summary>Compares the objects that the archive and the feed really keep alive with what they have counted.</summary>
+/// <summary>Compares what the archive and the feed really keep alive with their counts and budgets.</summary>
 public sealed class RetainedBudgetTests(ITestOutputHelper output)
 {
     private const long BudgetBytes = 384 * 1024;
@@ -25,7 +25,8 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     // RetainedMemory.EstimateRest counts these.
     private static readonly string[] CountedRest =
     [
-        "Identity", "Settings", "Pauses", "Freeze", "SkippedShardIds", "ReservedWorkerIds", "LostStateSigns", "FirstDay",
+        "Identity", "Settings", "Pauses", "Freeze", "SkippedShardIds", "ReservedWorkerIds", "LostStateSigns",
+        "FirstDay",
     ];
 
     private static readonly string[] LeftOut =

@@ -17,7 +17,7 @@ internal sealed class ViolatingShards(ShardChecker checker)
     /// <summary>The workers whose replicas of these shards are missing.</summary>
     public IdSet WorkersWithMissingReplica { get; } = new();
 
-    /// <summary>Adds a shard to each list whose rule it violates. Shards must come in ascending order of id.</summary>
+    /// <summary>Adds a shard to each list whose rule it violates. Shards must come in order of id.</summary>
     public static void Check(HealthContext context, in ShardTally tally, ReadOnlySpan<ViolatingShards> lists)
     {
         var shard = tally.Shard;

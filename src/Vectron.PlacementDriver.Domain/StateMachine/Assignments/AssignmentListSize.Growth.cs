@@ -56,7 +56,7 @@ public static partial class AssignmentListSize
         return null;
     }
 
-    /// <summary>An upper bound for the entry of any shard that is not retiring, found without a scan of the shards.</summary>
+    /// <summary>An upper bound for the entry of any shard that is not retiring.</summary>
     internal static long EstimateLargestActiveEntry(PlacementDraft state)
     {
         var nameBytes = state.CollectionNames.Select(CountJsonBytes).DefaultIfEmpty().Max();
