@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
+using Vectron.PlacementDriver.Server.Memory;
 
 namespace Vectron.PlacementDriver.Testing;
 
@@ -68,6 +69,9 @@ public sealed class InMemoryReplicationHost : IReplicationHost
 
     /// <summary>The heap limit that the node reports; 0 for none.</summary>
     public long HeapLimitBytes { get; set; }
+
+    /// <summary>The heap that a node needs for the current state, by its own estimate.</summary>
+    public long EstimatedBytes => MemoryEstimate.Of(current);
 
     /// <summary>A survey of the members returns its report only when this task has completed.</summary>
     public Task SurveyDelay { get; set; } = Task.CompletedTask;

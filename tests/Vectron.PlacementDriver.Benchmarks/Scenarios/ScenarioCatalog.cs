@@ -43,7 +43,7 @@ internal static class ScenarioCatalog
         new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new WorkerCrashScenario(),
         new SteadyLoadScenario("steady", loadPercent: 70), new SteadyLoadScenario("tenants", loadPercent: 0),
         new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new ScrubScenario(),
-        new ScrubSampleScenario(),
+        new ScrubSampleScenario(), new AgingScenario(), new CreationCostScenario(),
         new NodeOutageScenario("node-outage", usesTls: false), new NodeOutageScenario("node-outage-tls", usesTls: true),
         new ProxyCostScenario("proxies", isForWorker: true, usesTls: false, maxWorkers: 1_000),
         new ProxyCostScenario("proxies-tls", isForWorker: true, usesTls: true, maxWorkers: 1_000),

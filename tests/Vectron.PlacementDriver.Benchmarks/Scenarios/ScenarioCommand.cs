@@ -51,7 +51,8 @@ internal static class ScenarioCommand
 
     private static readonly Option<int?> CollectionsOption = new("--collections")
     {
-        Description = "The number of collections in the scenario 'fleet'. If omitted, there are two per worker.",
+        Description =
+            "The number of collections. If omitted, the scenario 'fleet' has two per worker, and 'aging' 100.",
         Validators = { RequirePositive },
     };
 

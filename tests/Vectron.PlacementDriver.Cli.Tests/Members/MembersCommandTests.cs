@@ -121,7 +121,8 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
         await RunUntilSuccessAsync("members", "remove", "3", "--yes", "-a", leader.Addresses.Grpc);
 
-        await Eventually.ResultAsync(() => ListAsync(), text => !text.Contains(third.Addresses.Raft, StringComparison.Ordinal));
+        await Eventually.ResultAsync(
+            () => ListAsync(), text => !text.Contains(third.Addresses.Raft, StringComparison.Ordinal));
         (await ListAsync("--all")).Should().Contain(third.Addresses.Raft).And.Contain("is not a member");
         (await ListAsync("-o", "json")).Should().Contain(third.Addresses.Raft);
         before.Should().ContainMatch("vectron_pd_peer_append_duration_seconds_count*peer=\"3\"*")

@@ -22,21 +22,24 @@ public sealed class AssignmentListSizeTests
     [InlineData("plain", 9)]
     public void EstimateLargestActiveEntry_IsTheSizeOfTheWorstShard(string name, int replicaCount)
     {
-        var cluster = TestCluster.WithWorkers(9, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 7 });
+        var cluster = TestCluster.WithWorkers(
+            9, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 7 });
         cluster.CreateCollection("a").IsAccepted.Should().BeTrue();
         cluster.CreateCollection(name).IsAccepted.Should().BeTrue();
         var draft = new PlacementDraft(cluster.Current, cluster.Current.ClockUnixMs);
         var worst = cluster.Shard(2) with { Replicas = [.. cluster.Current.Workers.Keys.Take(replicaCount)] };
         draft.Put(worst);
 
-        AssignmentListSize.EstimateLargestActiveEntry(draft).Should().Be(AssignmentListSize.EstimateEntry(draft, worst));
+        AssignmentListSize.EstimateLargestActiveEntry(draft)
+            .Should().Be(AssignmentListSize.EstimateEntry(draft, worst));
     }
 
     [Fact]
     [Trait("Category", "Long")]
     public void CreateCollection_WhileDeletedShardsWithALongNameFillTheLists_IsRefused()
     {
-        var cluster = TestCluster.WithWorkers(1, new ClusterSettings { ShardsPerCollection = 2_500, ReplicationFactor = 1 });
+        var cluster = TestCluster.WithWorkers(
+            1, new ClusterSettings { ShardsPerCollection = 2_500, ReplicationFactor = 1 });
         var longName = new string('<', 200);
         cluster.CreateCollection(longName).IsAccepted.Should().BeTrue();
         cluster.ReportLeaders();
