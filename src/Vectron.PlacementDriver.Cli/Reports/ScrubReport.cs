@@ -67,6 +67,21 @@ internal sealed record ScrubReport(
     internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
         new Dictionary<ulong, ImmutableArray<ShardCopies>>();
 
+    /// <summary>Creates the report of some shards' outcomes, before anything is recorded.</summary>
+    public static ScrubReport Of(bool dryRun, IReadOnlyList<ShardOutcome> outcomes) => new(
+        dryRun,
+        outcomes.Count,
+        [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies())],
+        MarkFailure: null,
+        RecordFailure: null,
+        [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
+    {
+        Differences =
+            [.. outcomes.SelectMany(outcome => outcome.Differences, (outcome, pair) => (outcome.Shard.ShardId, pair))],
+        Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
+        ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
+    };
+
     /// <summary>Joins the reports of several batches of shards.</summary>
     public static ScrubReport Combine(bool dryRun, IReadOnlyList<ScrubReport> reports) => new(
         dryRun,

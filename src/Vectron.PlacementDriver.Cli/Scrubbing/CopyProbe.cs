@@ -4,10 +4,7 @@ using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>
-/// Reads one copy of a shard, and collects the scrub findings for that copy. After a failed call, the probe makes no
-/// further calls.
-/// </summary>
+/// <summary>Reads one copy of a shard. After a failed call, the probe makes no further calls.</summary>
 internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
 {
     // A ping asks for this vector, which need not exist.
@@ -15,30 +12,14 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
 
     private bool wasPinged;
 
-    /// <summary>The copy as the driver described it.</summary>
+    /// <summary>What the scrub has learned about the copy.</summary>
+    public CopyCheck Check { get; } = new(shard.ShardId, copy);
+
+    /// <inheritdoc cref="CopyCheck.Copy"/>
     public CopyDescription Copy => copy;
 
-    /// <summary>
-    /// Why the copy could not be checked; null if nothing has failed. An obstacle that the driver reported counts as a
-    /// failure from the start.
-    /// </summary>
-    public string? Failure { get; private set; } = NullIfEmpty(copy.Obstacle);
-
-    /// <summary>How the copy compares with the sample.</summary>
-    public CopyFindings Findings { get; set; } = new();
-
-    /// <summary>The ids that this replica's searches contributed to the sample.</summary>
-    public HashSet<string> FoundIds { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>How well the replica's searches find the vectors that it stores.</summary>
-    public SearchRecall Recall { get; set; }
-
-    /// <summary>Whether the replica has failed the <see cref="OldVectorCheck"/>.</summary>
-    public bool MissesOldVectors { get; set; }
-
-    // If the check did not finish, keep what the driver has recorded about the copy's search index.
-    private bool HasPoorIndex =>
-        Failure is null ? MissesOldVectors || Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
+    /// <inheritdoc cref="CopyCheck.Failure"/>
+    public string? Failure => Check.Failure;
 
     /// <summary>
     /// Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>. A search-only worker
@@ -78,43 +59,6 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         return response?.Vector;
     }
 
-    /// <summary>Records a failure, which stops all further calls to the copy. Only the first reason is kept.</summary>
-    public void RecordFailure(string reason) => Failure ??= reason;
-
-    /// <summary>Summarizes the findings.</summary>
-    public CopyResult ToResult() => new(
-        shard.ShardId,
-        copy.WorkerId,
-        copy.GrpcAddress,
-        copy.SearchOnly,
-        GetStatus(),
-        Findings.Sampled,
-        Findings.HeldPercent,
-        [.. Findings.Missing.Order(StringComparer.Ordinal)],
-        [.. Findings.Stale.Order(StringComparer.Ordinal)],
-        [.. Findings.Differing.Order(StringComparer.Ordinal)],
-        Failure,
-        copy.Marked,
-        NullIfEmpty(copy.Reason),
-        Recall.Sought,
-        Recall.Found,
-        HasPoorIndex)
-    {
-        MissesOldVectors = MissesOldVectors,
-    };
-
-    private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
-
-    private CopyStatus GetStatus() => this switch
-    {
-        { Findings.Missing.Count: > 0 } => CopyStatus.Lacking,
-        { Findings.Stale.Count: > 0 } => CopyStatus.Stale,
-        { Failure: not null } => CopyStatus.Unchecked,
-        { HasPoorIndex: true } => CopyStatus.PoorIndex,
-        { Findings.Differing.Count: > 0 } => CopyStatus.Differs,
-        _ => CopyStatus.Ok,
-    };
-
     // Returns null if the call fails. Any status other than normalError is also recorded as the Failure.
     private async Task<T?> TryCallAsync<T>(
         string method,
@@ -138,7 +82,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
             if (failure.StatusCode != normalError)
             {
                 var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
-                RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
+                Check.RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
             }
 
             return null;

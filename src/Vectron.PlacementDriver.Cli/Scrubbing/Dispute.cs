@@ -31,12 +31,8 @@ internal sealed record Dispute(
     bool IsExistenceUndecided,
     bool MayShardBeEmptied)
 {
-    /// <summary>
-    /// Creates the dispute for a vector on which the replicas disagree. The worker ids must be in the order of the
-    /// voters.
-    /// </summary>
-    public static Dispute Of(
-        ulong shardId, IReadOnlyList<ulong> workerIds, IReadOnlyList<Voter> voters, VectorReading reading)
+    /// <summary>Creates the dispute for a vector on which the replicas disagree.</summary>
+    public static Dispute Of(ulong shardId, IReadOnlyList<Voter> voters, VectorReading reading)
     {
         var vote = new ShardVote(voters, reading);
         var holders = voters.Where(voter => reading.IsHeldBy(voter.Position)).ToList();
@@ -59,8 +55,8 @@ internal sealed record Dispute(
             TiedWorkerIds: isTied ? GetIds(notOutvoted) : [],
             IsExistenceUndecided: !isJudgedToExist,
             MayShardBeEmptied: isJudgedToExist && areHoldersTooFewToOutvote);
-
-        ImmutableArray<ulong> GetIds(List<Voter> group) =>
-            [.. group.Select(voter => workerIds[voter.Position]).Order()];
     }
+
+    private static ImmutableArray<ulong> GetIds(IEnumerable<Voter> group) =>
+        [.. group.Select(voter => voter.WorkerId).Order()];
 }

@@ -31,7 +31,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     {
         foreach (var query in ChooseQueries(sample))
         {
-            if (replica.Recall.IsSettled)
+            if (replica.Check.Recall.IsSettled)
             {
                 return;
             }
@@ -49,7 +49,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         return collectionMetric == "dot" ? queries.Take(MaxDotQueries) : queries;
     }
 
-    private bool WasFoundByOthers(Vector vector) => others.Any(other => other.FoundIds.Contains(vector.Id));
+    private bool WasFoundByOthers(Vector vector) => others.Any(other => other.Check.FoundIds.Contains(vector.Id));
 
     private async Task SearchAndCountAsync(Vector query, CancellationToken cancellationToken)
     {
@@ -90,7 +90,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private void AddToRecall(string id, bool wasFound)
     {
         countedIds.Add(id);
-        replica.Recall = replica.Recall.Add(wasFound);
+        replica.Check.Recall = replica.Check.Recall.Add(wasFound);
     }
 
     // Decides whether a vector's absence from the results is the index's fault.

@@ -33,7 +33,7 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
         {
             foreach (var replica in replicas)
             {
-                replica.MissesOldVectors = await MissesOldestAsync(replica, remembered, cancellationToken);
+                replica.Check.MissesOldVectors = await MissesOldestAsync(replica, remembered, cancellationToken);
             }
         }
 

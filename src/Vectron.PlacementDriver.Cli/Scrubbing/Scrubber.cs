@@ -125,7 +125,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             // After a break, the report lists the unfinished shards as unchecked.
             for (var i = 0; i < shards.Length; i++)
             {
-                outcomes[i] ??= CreateUncheckedOutcome(shards[i], connections);
+                outcomes[i] ??= CreateUncheckedOutcome(shards[i]);
             }
         }
         catch (OperationCanceledException) when (gate.HasWithheldSearch)
@@ -162,10 +162,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private static CopyProbe[] CreateProbes(ShardCopies shard, Dictionary<string, WorkerConnection> connections) =>
         [.. shard.Copies.Select(copy => new CopyProbe(shard, copy, connections[copy.GrpcAddress]))];
 
-    private static ShardOutcome CreateUncheckedOutcome(
-        ShardCopies shard, Dictionary<string, WorkerConnection> connections)
+    private static ShardOutcome CreateUncheckedOutcome(ShardCopies shard)
     {
-        var blankResults = CreateProbes(shard, connections).Select(probe => probe.ToResult());
+        var blankResults = shard.Copies.Select(copy => new CopyCheck(shard.ShardId, copy).ToResult());
         var copies = blankResults.Select(result => result.AsUnchecked("the scrub stopped"));
         return new ShardOutcome(shard, [.. copies], Differences: []);
     }
@@ -200,21 +199,16 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private ScrubReport CreateReport(
         ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int deletedShardCount)
     {
-        var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.WithCurrentMark);
-        var emptyIds = outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId);
-        return new ScrubReport(
-            options.DryRun, outcomes.Length, [.. copies], recorder.MarkingError, recorder.RecordingError, [.. emptyIds])
+        var report = ScrubReport.Of(options.DryRun, outcomes);
+        return report with
         {
+            Copies = [.. report.Copies.Select(recorder.WithCurrentMark)],
+            MarkFailure = recorder.MarkingError,
+            RecordFailure = recorder.RecordingError,
             Breaks = [.. gate.Breaks],
             SkippedShards = deletedShardCount,
-            Differences = [.. outcomes.SelectMany(GetDifferences)],
-            Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
-            ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
         };
     }
-
-    private static IEnumerable<(ulong ShardId, CopyDifference Pair)> GetDifferences(ShardOutcome outcome) =>
-        outcome.Differences.Select(pair => (outcome.Shard.ShardId, pair));
 
     // Counts the finished shards, and applies ShouldStopAfterCopy to their results. This class is thread-safe.
     private sealed class ScrubProgress(

@@ -24,7 +24,7 @@ internal static class SearchOnlyCheck
     {
         if (FindBestReplica(replicas) is not { } referenceReplica)
         {
-            copy.RecordFailure("no replica could be read for comparison");
+            copy.Check.RecordFailure("no replica could be read for comparison");
             return;
         }
 
@@ -52,25 +52,26 @@ internal static class SearchOnlyCheck
         // A failed search does not throw, but returns no ids. So the findings count only if neither probe has failed.
         if (referenceReplica.Failure is not null)
         {
-            copy.RecordFailure($"the replica on worker {referenceReplica.Copy.WorkerId} stopped answering during the comparison");
+            copy.Check.RecordFailure(
+                $"the replica on worker {referenceReplica.Copy.WorkerId} stopped answering during the comparison");
         }
 
         if (copy.Failure is null)
         {
-            copy.Findings = new CopyFindings { Sampled = sampled, Correct = sampled - possiblyMissing.Count };
-            copy.Findings.Missing.AddRange(possiblyMissing.Keys);
+            copy.Check.Findings = new CopyFindings { Sampled = sampled, Correct = sampled - possiblyMissing.Count };
+            copy.Check.Findings.Missing.AddRange(possiblyMissing.Keys);
         }
     }
 
     // Prefers the fewest wrong vectors, and then a sound search index.
     private static CopyProbe? FindBestReplica(IReadOnlyList<CopyProbe> replicas) => replicas
         .Where(replica => replica.Failure is null)
-        .OrderBy(replica => replica.Findings.Missing.Count + replica.Findings.Stale.Count)
+        .OrderBy(replica => replica.Check.Findings.Missing.Count + replica.Check.Findings.Stale.Count)
         .ThenBy(HasClearlyPoorIndex)
         .FirstOrDefault();
 
     // Judges by this scrub's searches alone, whatever earlier scrubs have found.
-    private static bool HasClearlyPoorIndex(CopyProbe replica) => replica.Recall.IsPoor(wasPoor: false);
+    private static bool HasClearlyPoorIndex(CopyProbe replica) => replica.Check.Recall.IsPoor(wasPoor: false);
 
     // Chooses the ids to look for, each with its query vector. With the dot product metric, a search for a vector may
     // not return that vector. In that case, the id of the top result is used instead.

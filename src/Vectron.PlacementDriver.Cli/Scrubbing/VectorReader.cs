@@ -21,6 +21,8 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 
     private readonly Dictionary<string, int> confirmationsByPattern = new(StringComparer.Ordinal);
 
+    private IEnumerable<CopyCheck> Checks => replicas.Select(replica => replica.Check);
+
     /// <summary>Reads one vector. Returns null if the replicas differed while the vector kept changing.</summary>
     /// <returns>The replicas' answers, and the vector as one of them returned it, if any did.</returns>
     public async Task<(VectorReading Reading, Vector? AnyValue)?> ReadUnlessChangingAsync(
@@ -28,7 +30,7 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
     {
         // A value is null if the replica lacks the vector, or if its probe has a Failure. The reading tells them apart.
         var values = await GetAllAsync(id, cancellationToken);
-        var reading = VectorReading.Of(id, replicas, values);
+        var reading = VectorReading.Of(id, Checks, values);
         if (reading.IsUnanimous)
         {
             return (reading, FindAnyValue(values));
@@ -41,7 +43,7 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
         {
             var earlierValues = values;
             values = await GetAllAsync(id, cancellationToken);
-            reading = VectorReading.Of(id, replicas, values);
+            reading = VectorReading.Of(id, Checks, values);
             if (reading.IsUnanimous)
             {
                 return (reading, FindAnyValue(values));

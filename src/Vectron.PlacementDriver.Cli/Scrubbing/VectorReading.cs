@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -30,14 +29,14 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Answers)
     /// <summary>The answer of one replica.</summary>
     public int this[Voter voter] => Answers[voter.Position];
 
-    /// <summary>Labels the values that the replicas returned.</summary>
-    public static VectorReading Of(string id, IReadOnlyList<CopyProbe> replicas, Vector?[] values) =>
-        new(id, [.. values.Select((value, i) => GetAnswer(replicas[i], value, values))]);
+    /// <summary>Labels the values that the replicas returned. A null value means that the vector is absent.</summary>
+    public static VectorReading Of<T>(string id, IEnumerable<CopyCheck> replicas, T?[] values) =>
+        new(id, [.. replicas.Select((replica, i) => GetAnswer(replica, values[i], values))]);
 
     /// <summary>Whether a replica holds the vector, with any value.</summary>
     public bool IsHeldBy(int position) => Answers[position] > Absent;
 
-    private static int GetAnswer(CopyProbe replica, Vector? value, Vector?[] allValues)
+    private static int GetAnswer<T>(CopyCheck replica, T? value, T?[] allValues)
     {
         if (replica.Failure is not null)
         {

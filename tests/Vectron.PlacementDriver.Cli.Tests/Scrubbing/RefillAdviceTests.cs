@@ -120,17 +120,17 @@ public sealed class RefillAdviceTests
         foreach (var reading in readings)
         {
             var shard = new ShardCopies { ShardId = (ulong)shards.Count + 1, Collection = "docs" };
-            shard.Copies.AddRange(WorkerIds.Select((id, i) => new CopyDescription
+            shard.Copies.AddRange(voters.Select((kind, i) => ShardVoteTests.DescribeCopy(i, kind)));
+            foreach (var (copy, answer) in shard.Copies.Zip(reading))
             {
-                WorkerId = id,
-                Proven = voters[i] == 'o',
-                Obstacle = reading[i] == '?' ? "it sends no heartbeats" : "",
-            }));
+                copy.Obstacle = answer == '?' ? "it sends no heartbeats" : "";
+                results.Add(new CopyCheck(shard.ShardId, copy).ToResult());
+            }
+
             shards.Add(shard);
-            results.AddRange(shard.Copies.Select(copy => new CopyProbe(shard, copy, worker: null!).ToResult()));
             var equal = string.Concat(reading.Select(answer => answer == '?' ? '?' : '1'));
             var tally = ShardVoteTests.Vote(voters, [reading, equal, equal]);
-            disputes.AddRange(tally.GetDisputes(shard.ShardId, WorkerIds));
+            disputes.AddRange(tally.GetDisputes(shard.ShardId));
         }
 
         return new ScrubReport(DryRun: false, shards.Count, [.. results], null, null, [])

@@ -1,10 +1,12 @@
 using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
 /// <summary>Tests which replicas a scrub blames.</summary>
 /// <remarks>
-/// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>).
+/// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>), or
+/// is a newcomer (<c>n</c>).
 /// In a reading, a digit is a value, <c>-</c> is an absence and <c>?</c> is no answer.
 /// A verdict is <c>L</c>acking, <c>S</c>tale, <c>D</c>iffering or <c>.</c> for none.
 /// </remarks>
@@ -60,7 +62,7 @@ public sealed class ShardVoteTests
         HashSet<string>[] found = [[.. readings[..3].Select(reading => reading.Id)], foundByOthers, foundByOthers];
 
         var vote = new SampleTally(
-            [.. found.Select((ids, i) => new Voter(i, true, readings, ids))], readings);
+            [.. found.Select((ids, i) => new Voter(i, DescribeCopy(i, 'o'), readings, ids))], readings);
 
         Describe(vote).Should().Be("DDD");
         vote.ExampleIdByPair.Keys.Should().BeEquivalentTo([(1, 0), (2, 0)]);
@@ -80,9 +82,13 @@ public sealed class ShardVoteTests
     {
         var parsed = Parse(readings).ToArray();
         var allIds = parsed.Select(reading => reading.Id).ToHashSet();
-        var replicas = voters.Select((kind, i) => new Voter(i, kind == 'o', parsed, allIds));
+        var replicas = voters.Select((kind, i) => new Voter(i, DescribeCopy(i, kind), parsed, allIds));
         return new SampleTally([.. replicas], parsed);
     }
+
+    /// <summary>Describes the copy of the voter at a position. Worker ids begin at 1.</summary>
+    internal static CopyDescription DescribeCopy(int position, char kind) =>
+        new() { WorkerId = (ulong)position + 1, Proven = kind == 'o', Newcomer = kind == 'n' };
 
     private static IEnumerable<VectorReading> Parse(string[] readings) => readings.Select((reading, id) => new VectorReading(
         $"{id}", [.. reading.Select(version => version switch { '-' => VectorReading.Absent, '?' => VectorReading.Unknown, _ => version - '0' })]));

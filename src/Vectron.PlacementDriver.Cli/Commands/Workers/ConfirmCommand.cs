@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Output;
@@ -15,7 +14,7 @@ internal static class ConfirmCommand
 {
     private const string SamplingCaveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
 
-    private static readonly Option<bool> AllowEmpty = new("--allow-empty")
+    private static readonly Option<bool> AllowEmpty = new(CopyConfirmation.AllowEmptyOptionName)
     {
         Description = "Accept shards in which no replica returns a vector, because you know that they are empty",
     };
@@ -44,9 +43,9 @@ internal static class ConfirmCommand
         }
 
         var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
-        var shards = listing.Shards.Select(shard => WithoutOtherSearchOnlyCopies(shard, workerId)).ToImmutableArray();
-        var scrubReport = await scrubber.RunWithProgressAsync(shards, cancellationToken);
-        if (FindObstacle(scrubReport, shards, workerId, session.Get(AllowEmpty)) is { } obstacle)
+        var confirmation = new CopyConfirmation(workerId, listing);
+        var scrubReport = await scrubber.RunWithProgressAsync(confirmation.GetShardsToScrub(), cancellationToken);
+        if (confirmation.FindObstacle(scrubReport, session.Get(AllowEmpty)) is { } obstacle)
         {
             var refusal = $"worker {workerId} is not confirmed: {obstacle}";
             return await ShowRefusalAsync(session, scrubReport, refusal, cancellationToken);
@@ -58,7 +57,7 @@ internal static class ConfirmCommand
             CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
         }
 
-        var request = BuildRequest(id, listing);
+        var request = confirmation.CreateRequest();
         var scrubSummary = SummarizeScrub(scrubReport, workerId, listing.Shards.Length);
         var report = options.DryRun
             ? await DryRunAsync(session, request, scrubSummary, cancellationToken)
@@ -66,52 +65,6 @@ internal static class ConfirmCommand
         CommandOutput.Show(report, session.IsJsonOutput);
         return ExitCode.Done;
     }
-
-    // A scrub never compares against the copies on search-only workers. So another search-only worker that is
-    // unreachable must not block the confirmation.
-    private static ShardCopies WithoutOtherSearchOnlyCopies(ShardCopies shard, ulong workerId)
-    {
-        var filteredShard = shard.Clone();
-        filteredShard.Copies.Clear();
-        filteredShard.Copies.AddRange(shard.Copies.Where(copy => copy.WorkerId == workerId || !copy.SearchOnly));
-        return filteredShard;
-    }
-
-    private static string? FindObstacle(
-        ScrubReport report, ImmutableArray<ShardCopies> shards, ulong workerId, bool allowsEmpty)
-    {
-        if (report.StopReason is { } stopReason)
-        {
-            return stopReason;
-        }
-
-        // Any problem of this worker's copies prevents the confirmation. Another worker's copy prevents it only if that
-        // copy could not be read, because the comparison is then incomplete.
-        var dispensableSources = FindDispensableSources(shards).ToHashSet();
-        var problem = report.GetProblems().FirstOrDefault(copy => copy.WorkerId == workerId || IsNeededButUnread(copy));
-        if (problem is not null)
-        {
-            return problem.Describe();
-        }
-
-        if (allowsEmpty || report.EmptyShardIds.IsEmpty)
-        {
-            return null;
-        }
-
-        return $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. "
-            + $"If no vectors are expected there, add {AllowEmpty.Name}";
-
-        bool IsNeededButUnread(CopyResult copy) =>
-            copy.Failure is not null && !dispensableSources.Contains((copy.ShardId, copy.WorkerId));
-    }
-
-    private static IEnumerable<(ulong ShardId, ulong WorkerId)> FindDispensableSources(
-        ImmutableArray<ShardCopies> shards) =>
-        from shard in shards
-        from copy in shard.Copies
-        where copy.DispensableSource
-        select (shard.ShardId, copy.WorkerId);
 
     private static async Task<ExitCode> ShowRefusalAsync(
         Session session, ScrubReport report, string refusal, CancellationToken cancellationToken)
@@ -128,13 +81,6 @@ internal static class ConfirmCommand
         var mayHaveCrashedWorker = report.Break is not null;
         return mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
     }
-
-    private static ConfirmCopiesRequest BuildRequest(string workerId, CopyListing listing) => new()
-    {
-        WorkerId = workerId,
-        Revision = listing.Revision,
-        Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
-    };
 
     private static string SummarizeScrub(ScrubReport report, ulong workerId, int shardCount)
     {

@@ -1,0 +1,66 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// Makes the decisions of a shard's scrub: which copies vote, which ids are read, and what the readings mean. It calls
+/// no worker, so the simulator's scenarios use it too.
+/// </summary>
+/// <param name="shard">The shard.</param>
+/// <param name="checks">A check for each of the shard's copies, in their order.</param>
+internal sealed class ShardComparison(ShardCopies shard, IReadOnlyList<CopyCheck> checks)
+{
+    /// <summary>The copies that vote. A <see cref="VectorReading"/> has their answers in this order.</summary>
+    /// <remarks>If a move's dead source counted, the two other old replicas could never outvote the new one.</remarks>
+    public IReadOnlyList<CopyCheck> Voters { get; } =
+        [.. checks.Where(check => check.Copy is { SearchOnly: false, DispensableSource: false })];
+
+    /// <summary>Returns the ids in which earlier scrubs found the copies to differ, and the new sample.</summary>
+    public IEnumerable<string> GetIdsToRead(IEnumerable<string> sample) =>
+        shard.MissingVectorIds.Union(sample, StringComparer.Ordinal);
+
+    /// <summary>Holds a vote on each reading, and gives each voter its findings.</summary>
+    public SampleTally Vote(IEnumerable<VectorReading> readings)
+    {
+        VectorReading[] validReadings = [.. readings.Select(WithoutFailedVoters)];
+        var voters = Voters.Select((check, position) => new Voter(position, check.Copy, validReadings, check.FoundIds));
+        var tally = new SampleTally([.. voters], validReadings);
+        foreach (var (position, check) in Voters.Index())
+        {
+            check.Findings = tally.Findings[position];
+        }
+
+        return tally;
+    }
+
+    /// <summary>Creates the outcome from the vote, and from what the checks have learned since.</summary>
+    public ShardOutcome CreateOutcome(SampleTally tally)
+    {
+        // The tally names replicas by their positions, and the outcome names them by their workers.
+        var differences = tally.ExampleIdByPair.Select(difference => new CopyDifference
+        {
+            WorkerId = Voters[difference.Key.Other].Copy.WorkerId,
+            HolderId = Voters[difference.Key.Holder].Copy.WorkerId,
+            VectorId = difference.Value,
+        });
+        return new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], [.. differences])
+        {
+            Disputes = tally.GetDisputes(shard.ShardId),
+        };
+    }
+
+    // A replica that failed halfway was compared with only a part of the sample, so none of its answers count.
+    private VectorReading WithoutFailedVoters(VectorReading reading)
+    {
+        var answers = reading.Answers;
+        for (var position = 0; position < Voters.Count; position++)
+        {
+            if (Voters[position].Failure is not null)
+            {
+                answers = answers.SetItem(position, VectorReading.Unknown);
+            }
+        }
+
+        return reading with { Answers = answers };
+    }
+}
