@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
@@ -6,15 +7,14 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 /// <remarks>
 /// A reading has a character for each replica: a digit for a value, <c>-</c> for an absence, <c>n</c> for a newcomer's
 /// absence, <c>e</c> for an empty copy, which may have lost its store, and <c>?</c> for a lost or silent one.
-/// A newcomer stands for any copy with evidence, because the vote does not know whether that copy started empty.
+/// In this file, a newcomer starts empty. It stands for any copy with evidence, so the vote is not told that it is new.
 /// </remarks>
 public sealed partial class ShardVoteModelTests
 {
     // Vectors from before the first replacement, which newcomers lack, and from after the last, which all hold.
     private static readonly (int Old, int New)[] Backgrounds = [(0, 0), (0, 2), (5, 2)];
 
-    private static readonly Dictionary<int, Lazy<VectorHistory[]>> Histories =
-        ((int[])[3, 5]).ToDictionary(count => count, count => new Lazy<VectorHistory[]>(() => Explore(count)));
+    private static readonly ConcurrentDictionary<(int Replicas, bool Fills), VectorHistory[]> Histories = [];
 
     [Theory]
     [InlineData(3)]
@@ -75,20 +75,19 @@ public sealed partial class ShardVoteModelTests
         return !isSpared && alike.All(history => history.Values[copy] != history.Truth);
     }
 
-    private static VectorHistory[] Explore(int replicas) => [.. VectorHistory.Explore(replicas)];
-
     // The order of replicas does not matter, so it is enough to test the views that begin with the newcomers.
     private static IEnumerable<IGrouping<View, VectorHistory>> GroupByReading(
-        int replicas, int silent, bool hasOtherVectors) => Histories[replicas].Value
+        int replicas, int silent, bool hasOtherVectors, bool fillsNewcomers = false) => Histories
+        .GetOrAdd((replicas, fillsNewcomers), key => [.. VectorHistory.Explore(key.Replicas, key.Fills)])
         .GroupBy(history => View.Of(history, replicas - silent, hasOtherVectors))
         .Where(alike => int.IsPow2(alike.Key.Newcomers + 1) && alike.Key.Reading.Any(char.IsDigit));
 
-    private static bool[] Vote(View view, (int Old, int New) background)
+    private static bool[] Vote(View view, (int Old, int New) background, char newcomerKind = 'e')
     {
         string Fill(bool isOld) => string.Concat(
             view.Reading.Select((answer, i) => answer == '?' ? '?' : isOld && view.IsNewcomer(i) ? '-' : '1'));
         var tally = ShardVoteTests.Vote(
-            string.Concat(view.Reading.Select((_, i) => view.IsNewcomer(i) ? 'e' : 'o')),
+            string.Concat(view.Reading.Select((_, i) => view.IsNewcomer(i) ? newcomerKind : 'o')),
             [
                 view.Reading.Replace('n', '-').Replace('e', '-'),
                 .. Enumerable.Repeat(Fill(isOld: true), background.Old),

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 /// <summary>Tests which replicas a scrub blames.</summary>
 /// <remarks>
 /// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>), or
-/// is a newcomer (<c>n</c>).
+/// is a newcomer on a changed worker (<c>n</c>) or an unchanged one (<c>u</c>).
 /// In a reading, a digit is a value, <c>-</c> is an absence and <c>?</c> is no answer.
 /// A verdict is <c>L</c>acking, <c>S</c>tale, <c>D</c>iffering or <c>.</c> for none.
 /// </remarks>
@@ -29,6 +29,15 @@ public sealed class ShardVoteTests
     [InlineData("oee", "--1", "DDD")]
     [InlineData("oee", "-11", "L..")]
     [InlineData("oee", "122", "S..")]
+    [InlineData("oen", "122", "DDD")]
+    [InlineData("oen", "-11", "DDD")]
+    [InlineData("oon", "122", "DDD")]
+    [InlineData("oen", "121", ".S.")]
+    [InlineData("oen", "123", "DDD")]
+    [InlineData("een", "122", "DDD")]
+    [InlineData("eeu", "122", "S..")]
+    [InlineData("een", "-11", "L..")]
+    [InlineData("nnn", "11-", "..L")]
     [InlineData("eee", "11-", "..L")]
     [InlineData("eee", "1--", "DDD")]
     [InlineData("oo", "1-", "DD")]
@@ -87,8 +96,13 @@ public sealed class ShardVoteTests
     }
 
     /// <summary>Describes the copy of the voter at a position. Worker ids begin at 1.</summary>
-    internal static CopyDescription DescribeCopy(int position, char kind) =>
-        new() { WorkerId = (ulong)position + 1, Proven = kind == 'o', Newcomer = kind == 'n' };
+    internal static CopyDescription DescribeCopy(int position, char kind) => new()
+    {
+        WorkerId = (ulong)position + 1,
+        Proven = kind == 'o',
+        Newcomer = kind is 'n' or 'u',
+        FullSnapshots = kind == 'n',
+    };
 
     private static IEnumerable<VectorReading> Parse(string[] readings) => readings.Select((reading, id) => new VectorReading(
         $"{id}", [.. reading.Select(version => version switch { '-' => VectorReading.Absent, '?' => VectorReading.Unknown, _ => version - '0' })]));
