@@ -31,6 +31,17 @@ internal sealed record Dispute(
     bool IsExistenceUndecided,
     bool MayShardBeEmptied)
 {
+    /// <summary>
+    /// The workers with a complete copy, if the vote does not decide and all of them agree; otherwise empty.
+    /// </summary>
+    public ImmutableArray<ulong> TrustedWorkerIds { get; private init; } = [];
+
+    /// <summary>The workers that disagree with the <see cref="TrustedWorkerIds"/>.</summary>
+    public ImmutableArray<ulong> DistrustedWorkerIds { get; private init; } = [];
+
+    /// <summary>Whether the vote does not decide, but all copies without evidence against them agree.</summary>
+    public bool HasTrustedSide => !TrustedWorkerIds.IsEmpty;
+
     /// <summary>Creates the dispute for a vector on which the replicas disagree.</summary>
     public static Dispute Of(ulong shardId, IReadOnlyList<Voter> voters, VectorReading reading)
     {
@@ -46,7 +57,7 @@ internal sealed record Dispute(
         var notOutvoted = holders.Except(outvoted).ToList();
         var isTied = notOutvoted.DistinctBy(voter => reading[voter]).Count() > 1;
         var areHoldersTooFewToOutvote = holders.Count <= lacking.Count;
-        return new Dispute(
+        var dispute = new Dispute(
             shardId,
             reading.Id,
             GetIds(holders),
@@ -55,6 +66,19 @@ internal sealed record Dispute(
             TiedWorkerIds: isTied ? GetIds(notOutvoted) : [],
             IsExistenceUndecided: !isJudgedToExist,
             MayShardBeEmptied: isJudgedToExist && areHoldersTooFewToOutvote);
+        return isTied || !isJudgedToExist ? dispute.WithTrustedSide([.. holders, .. lacking], reading) : dispute;
+    }
+
+    private Dispute WithTrustedSide(List<Voter> answering, VectorReading reading)
+    {
+        var complete = answering.FindAll(voter => voter.IsComplete);
+        if (complete.DistinctBy(voter => reading[voter]).Count() != 1)
+        {
+            return this;
+        }
+
+        var others = answering.Where(voter => reading[voter] != reading[complete[0]]);
+        return this with { TrustedWorkerIds = GetIds(complete), DistrustedWorkerIds = GetIds(others) };
     }
 
     private static ImmutableArray<ulong> GetIds(IEnumerable<Voter> group) =>

@@ -56,10 +56,23 @@ internal static class RefillAdvice
             .. DescribeRepairs(report),
             .. WarnOfEmptiedShards(report),
             .. DescribeTies(report),
+            .. TrustAdvice.Describe(report),
             .. WarnOfHarmfulRefills(report),
             "Let a worker with a new disk register while it is still empty, before you copy a store to it.",
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
         ];
+    }
+
+    /// <summary>Names one or more workers, as in "workers 1, 2 and 3".</summary>
+    public static string FormatWorkers(ImmutableArray<ulong> ids)
+    {
+        if (ids.Length == 1)
+        {
+            return $"worker {ids[0]}";
+        }
+
+        var allButLast = string.Join(", ", ids[..^1]);
+        return $"workers {allButLast} and {ids[^1]}";
     }
 
     private static IEnumerable<string> DescribeAlternatives(ScrubReport report)
@@ -91,7 +104,7 @@ internal static class RefillAdvice
     // delete. The two cases need opposite refills, so the advice then has a plan for each.
     private static List<string> DescribeRepairs(ScrubReport report)
     {
-        var stepsIfExisting = DescribeSteps(new RefillPlan(report, assumesDeletes: false));
+        var stepsIfExisting = DescribeSteps(new RefillPlan(report, RefillAssumption.LostInserts));
         var possibleDeleteLines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.IsExistenceUndecided),
             dispute => $"Ids held by {FormatWorkers(dispute.HolderWorkerIds)} "
@@ -101,7 +114,7 @@ internal static class RefillAdvice
             return [.. stepsIfExisting.Select(Capitalize)];
         }
 
-        var stepsIfDeleted = DescribeSteps(new RefillPlan(report, assumesDeletes: true));
+        var stepsIfDeleted = DescribeSteps(new RefillPlan(report, RefillAssumption.MissedDeletes));
         return
         [
             .. possibleDeleteLines,
@@ -198,16 +211,5 @@ internal static class RefillAdvice
         return lines.Count > MaxExampleLines
             ? [.. lines.Take(MaxExampleLines), "Other workers disagree in the same way."]
             : lines;
-    }
-
-    private static string FormatWorkers(ImmutableArray<ulong> ids)
-    {
-        if (ids.Length == 1)
-        {
-            return $"worker {ids[0]}";
-        }
-
-        var allButLast = string.Join(", ", ids[..^1]);
-        return $"workers {allButLast} and {ids[^1]}";
     }
 }

@@ -18,45 +18,30 @@ internal sealed class RefillPlan
     private readonly HashSet<ulong> emptyShardIds;
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> wrongCopies = [];
 
-    // The copies with a value on which the vote of the replicas was tied.
+    // The copies that may be right or wrong, because neither the vote nor the assumption decides.
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> tiedCopies = [];
 
-    /// <summary>
-    /// Creates the plan. A scrub cannot always tell a lost insert from a missed delete, so the caller chooses which to
-    /// assume.
-    /// </summary>
-    /// <param name="report">The scrub.</param>
-    /// <param name="assumesDeletes">
-    /// If true, a copy is wrong if it holds a vector that may have been deleted. If false, a copy is wrong if it lacks
-    /// that vector.
-    /// </param>
-    public RefillPlan(ScrubReport report, bool assumesDeletes)
+    /// <summary>Creates the plan. A scrub cannot always tell which copy is right, so the caller assumes that.</summary>
+    public RefillPlan(ScrubReport report, RefillAssumption assumption)
     {
         this.report = report;
         results = report.Copies.ToDictionary(copy => (copy.ShardId, copy.WorkerId));
         emptyShardIds = [.. report.EmptyShardIds];
         foreach (var dispute in report.Disputes)
         {
-            wrongCopies.UnionWith(GetWrongWorkerIds(dispute, assumesDeletes).Select(id => (dispute.ShardId, id)));
-
-            // A tie over a vector's value matters only if the vector should still exist.
-            if (!CountsAsDeleted(dispute, assumesDeletes))
-            {
-                tiedCopies.UnionWith(dispute.TiedWorkerIds.Select(id => (dispute.ShardId, id)));
-            }
+            var (wrongIds, tiedIds) = Judge(dispute, assumption);
+            wrongCopies.UnionWith(wrongIds.Select(id => (dispute.ShardId, id)));
+            tiedCopies.UnionWith(tiedIds.Select(id => (dispute.ShardId, id)));
         }
     }
 
     /// <summary>The workers that have a wrong copy, in order of id.</summary>
     public IEnumerable<ulong> TargetIds => wrongCopies.Select(copy => copy.WorkerId).Distinct().Order();
 
-    /// <summary>Finds the workers that are targets under either assumption, without planning their refills.</summary>
-    public static IEnumerable<ulong> FindPossibleTargetIds(ScrubReport report)
-    {
-        var idsIfExisting = report.Disputes.SelectMany(dispute => GetWrongWorkerIds(dispute, assumesDeletes: false));
-        var idsIfDeleted = report.Disputes.SelectMany(dispute => GetWrongWorkerIds(dispute, assumesDeletes: true));
-        return idsIfExisting.Order().Union(idsIfDeleted.Order());
-    }
+    /// <summary>Finds the workers that are targets under any assumption, without planning their refills.</summary>
+    public static IEnumerable<ulong> FindPossibleTargetIds(ScrubReport report) => Enum.GetValues<RefillAssumption>()
+        .SelectMany(assumption => report.Disputes.SelectMany(dispute => Judge(dispute, assumption).WrongIds).Order())
+        .Distinct();
 
     /// <summary>Names the collections in which one of the targets has a wrong copy.</summary>
     public string DescribeDamagedCollections(IReadOnlySet<ulong> targetIds) => report.DescribeCollections(
@@ -79,7 +64,8 @@ internal sealed class RefillPlan
         }
 
         // There are candidates, so another scrub is worth the effort if this one missed some replicas.
-        if (!shards.All(HaveAllReplicasAnswered))
+        candidates.RemoveAll(candidate => IsDeadSource(candidate.WorkerId, shards));
+        if (candidates.Count == 0 || !shards.All(HaveAllVotersAnswered))
         {
             return (RefillOutlook.NotCompared, NoDonorId);
         }
@@ -97,13 +83,16 @@ internal sealed class RefillPlan
         return (RefillOutlook.Possible, bestFirst.First().WorkerId);
     }
 
-    private static IEnumerable<ulong> GetWrongWorkerIds(Dispute dispute, bool assumesDeletes) =>
-        CountsAsDeleted(dispute, assumesDeletes)
-            ? dispute.HolderWorkerIds
-            : dispute.LackingWorkerIds.Concat(dispute.OutvotedWorkerIds);
-
-    private static bool CountsAsDeleted(Dispute dispute, bool assumesDeletes) =>
-        assumesDeletes && dispute.IsExistenceUndecided;
+    private static (IEnumerable<ulong> WrongIds, IEnumerable<ulong> TiedIds) Judge(
+        Dispute dispute, RefillAssumption assumption) => assumption switch
+        {
+            // A tie over a vector's value matters only if the vector should still exist.
+            RefillAssumption.MissedDeletes when dispute.IsExistenceUndecided => (dispute.HolderWorkerIds, []),
+            RefillAssumption.TrustedCopies when dispute.HasTrustedSide => (dispute.DistrustedWorkerIds, []),
+            RefillAssumption.TrustedCopies when dispute.IsExistenceUndecided =>
+                ([], dispute.HolderWorkerIds.Concat(dispute.LackingWorkerIds)),
+            _ => (dispute.LackingWorkerIds.Concat(dispute.OutvotedWorkerIds), dispute.TiedWorkerIds),
+        };
 
     private List<Candidate> FindCandidates(ImmutableArray<ShardCopies> shards, ulong targetId)
     {
@@ -166,7 +155,7 @@ internal sealed class RefillPlan
     // The protocol calls a complete copy "proven".
     private static bool IsComplete(CopyDescription copy) => copy.Proven;
 
-    private bool HaveAllReplicasAnswered(ShardCopies shard)
+    private bool HaveAllVotersAnswered(ShardCopies shard)
     {
         if (emptyShardIds.Contains(shard.ShardId))
         {
@@ -175,9 +164,11 @@ internal sealed class RefillPlan
             return true;
         }
 
-        var replicas = shard.Copies.Where(copy => !copy.SearchOnly);
-        return replicas.All(replica => FindResult(shard, replica) is { Failure: null });
+        return shard.Copies.Where(ShardComparison.HasVote).All(copy => FindResult(shard, copy) is { Failure: null });
     }
+
+    private static bool IsDeadSource(ulong workerId, ImmutableArray<ShardCopies> shards) =>
+        shards.SelectMany(shard => shard.Copies).Any(copy => copy.WorkerId == workerId && copy.DispensableSource);
 
     private bool HasTiedCopy(ulong workerId, ImmutableArray<ShardCopies> shards) =>
         shards.Any(shard => tiedCopies.Contains((shard.ShardId, workerId)));

@@ -11,9 +11,11 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal sealed class ShardComparison(ShardCopies shard, IReadOnlyList<CopyCheck> checks)
 {
     /// <summary>The copies that vote. A <see cref="VectorReading"/> has their answers in this order.</summary>
+    public IReadOnlyList<CopyCheck> Voters { get; } = [.. checks.Where(check => HasVote(check.Copy))];
+
+    /// <summary>Whether a copy takes part in the vote.</summary>
     /// <remarks>If a move's dead source counted, the two other old replicas could never outvote the new one.</remarks>
-    public IReadOnlyList<CopyCheck> Voters { get; } =
-        [.. checks.Where(check => check.Copy is { SearchOnly: false, DispensableSource: false })];
+    public static bool HasVote(CopyDescription copy) => copy is { SearchOnly: false, DispensableSource: false };
 
     /// <summary>Returns the ids in which earlier scrubs found the copies to differ, and the new sample.</summary>
     public IEnumerable<string> GetIdsToRead(IEnumerable<string> sample) =>

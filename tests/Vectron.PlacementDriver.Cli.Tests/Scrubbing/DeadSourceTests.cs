@@ -38,6 +38,26 @@ public sealed class DeadSourceTests
     }
 
     [Fact]
+    public async Task Confirm_OfATargetThatRepeatsAnOlderCopy_IsRefused_AndTheCompleteCopyIsTrusted()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
+        var id = fixture.Docs.Write(20).First(id => fixture.Docs.GetShardId(id) == ShardId);
+        await StrandMoveAsync(fixture, olderCopyId: 3);
+
+        // Only worker 2 is without the vector, as if worker 3 had missed its delete and then filled worker 4.
+        fixture.Workers[1].LoseVector(id);
+
+        var confirmed = await ConfirmAsync(fixture);
+
+        confirmed.ExitCode.Should().Be(5, "{0}", confirmed);
+        confirmed.Errors.Should().Contain("on worker 4 differs from another replica");
+        confirmed.Output.Should().Contain("reason to trust worker 2")
+            .And.Contain("Worker 2 is the likely donor for worker 4.");
+        (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
+        fixture.Replication.Current.Shards[ShardId].Replicas.Should().Contain(1UL);
+    }
+
+    [Fact]
     public async Task Confirm_OfAnEmptyShard_NeedsAllowEmptyButNotTheSource()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
@@ -55,7 +75,7 @@ public sealed class DeadSourceTests
     private static Task<CliRun> ConfirmAsync(LiveWorkersFixture fixture, params string[] arguments) =>
         fixture.RunAsync(["worker", "confirm", "4", "--yes", "--rate", "100000", .. arguments]);
 
-    private static async Task StrandMoveAsync(LiveWorkersFixture fixture)
+    private static async Task StrandMoveAsync(LiveWorkersFixture fixture, ulong? olderCopyId = null)
     {
         // The long grace period keeps the live source in its group, and the pauses keep other moves away.
         (await fixture.RunAsync("settings", "set", "route_grace_ms=600000")).ExitCode.Should().Be(0);
@@ -77,7 +97,7 @@ public sealed class DeadSourceTests
         await Eventually.ResultAsync(
             () =>
             {
-                TakeProofAndMarkSourceDown(fixture);
+                TakeProofAndMarkSourceDown(fixture, olderCopyId);
                 return fixture.GetCopiesAsync();
             },
             copies => copies.Any(copy => copy.DispensableSource));
@@ -85,14 +105,15 @@ public sealed class DeadSourceTests
     }
 
     // A concurrent heartbeat can undo this edit, so the caller repeats it until it has held.
-    private static void TakeProofAndMarkSourceDown(LiveWorkersFixture fixture)
+    private static void TakeProofAndMarkSourceDown(LiveWorkersFixture fixture, ulong? olderCopyId)
     {
         var state = fixture.Replication.Current;
         var source = state.Workers[1] with { Healthy = false, DownSinceUnixMs = state.ClockUnixMs };
+        CopyRecord[] gaps = olderCopyId is { } id ? [new CopyRecord(id, CopyReason.Gap, state.Revision)] : [];
         var shard = state.Shards[ShardId] with
         {
             Move = state.Shards[ShardId].Move! with { SentVectors = false },
-            CopyRecords = [new CopyRecord(4, CopyReason.Late, state.Revision)],
+            CopyRecords = [.. gaps, new CopyRecord(4, CopyReason.Late, state.Revision)],
         };
         fixture.Replication.Restore(
             state with { Workers = state.Workers.SetItem(1, source), Shards = state.Shards.SetItem(ShardId, shard) });

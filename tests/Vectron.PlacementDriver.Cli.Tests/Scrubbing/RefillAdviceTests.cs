@@ -43,6 +43,77 @@ public sealed class RefillAdviceTests
         RefillAdvice.Describe(Scrub("ooo", readings.Split(' ')))
             .Should().ContainMatch(pattern).And.NotContainMatch("*efill * from worker*");
 
+    [Theory]
+    [InlineData("122", "The vote is tied between different values of workers 1, 2 and 3*")]
+    [InlineData("-11", IfDeleted + "refill workers 2 and 3 from worker 1.")]
+    [InlineData("1--", IfExisting + "refill workers 2 and 3 from worker 1.")]
+    public void Advice_IfOnlyOneCopyIsComplete_TrustsItAndStillAsksForTheSource(string reading, string undecided) =>
+        RefillAdvice.Describe(Scrub("oen", reading)).Should().ContainMatch(undecided).And.ContainInConsecutiveOrder(
+            "In shard 1, the driver has reason to trust worker 1, because it knows of no missed writes there. "
+                + "Worker 2 may have missed writes. "
+                + "Worker 3 joined later, and may only repeat the copy that filled it.",
+            "Worker 1 is the likely donor for workers 2 and 3.",
+            "A copy can miss writes unnoticed, so check the ids against your source before a refill.");
+
+    [Theory]
+    [InlineData("oon", "122")]
+    [InlineData("een", "1--")]
+    [InlineData("ooo", "11-")]
+    public void Advice_IfTheCompleteCopiesDisagreeOrDecide_TrustsNone(string voters, string reading) =>
+        RefillAdvice.Describe(Scrub(voters, reading))
+            .Should().NotContainMatch("*trust*").And.NotContainMatch("*likely*");
+
+    [Fact]
+    public void Advice_ForACompleteCopyThatTheVoteBlames_DoesNotTrustIt()
+    {
+        var report = Scrub("oee", "1--");
+        report = report with { Copies = report.Copies.SetItem(0, report.Copies[0] with { MissingIds = ["other"] }) };
+
+        RefillAdvice.Describe(report).Should().NotContainMatch("*trust*");
+    }
+
+    [Theory]
+    [InlineData("is unread in another shard")]
+    [InlineData("lacks another shard")]
+    [InlineData("is wrong in another shard")]
+    [InlineData("has a poor index")]
+    public void TrustedCopy_ThatFailsACheckOfThePlan_IsNoLikelyDonor(string flaw)
+    {
+        var report = Scrub("oen", "122", flaw switch
+        {
+            "is unread in another shard" => "?11",
+            "is wrong in another shard" => "-11",
+            _ => "111",
+        });
+        var otherShard = report.ShardsWithFindings[1];
+        if (flaw == "lacks another shard")
+        {
+            otherShard.Copies.RemoveAt(0);
+        }
+
+        report = flaw switch
+        {
+            "has a poor index" =>
+                report with { Copies = report.Copies.SetItem(0, report.Copies[0] with { PoorIndex = true }) },
+            "is wrong in another shard" =>
+                report with { Disputes = [report.Disputes[0], Scrub("ooo", "111", "-11").Disputes[0]] },
+            _ => report,
+        };
+
+        RefillAdvice.Describe(report).Should().ContainMatch("*trust worker 1*").And.NotContainMatch("*likely donor*");
+    }
+
+    [Theory]
+    [InlineData(true, RefillOutlook.Possible)]
+    [InlineData(false, RefillOutlook.NotCompared)]
+    internal void Donor_IsFoundWithoutADeadReplica_OnlyIfThatHasNoVote(bool isDispensable, RefillOutlook outlook)
+    {
+        var report = Scrub("ooo", "11-");
+        report.ShardsByWorker[3][0].Copies.Insert(0, new() { Proven = true, DispensableSource = isDispensable });
+
+        FindDonorOfWorker3(report).Should().Be((outlook, isDispensable ? 1UL : 0));
+    }
+
     [Fact]
     public void Advice_NamesOnlyTheDamagedCollections()
     {
@@ -84,7 +155,7 @@ public sealed class RefillAdviceTests
             from voters in (string[])["ooo", "ooe", "oee", "eee"]
             from first in readings[..^1]
             from second in readings[..^1]
-            let plan = new RefillPlan(Scrub(voters, first, second), assumesDeletes: false)
+            let plan = new RefillPlan(Scrub(voters, first, second), RefillAssumption.LostInserts)
             from refill in plan.TargetIds.Select(plan.FindDonor)
             where refill.Outlook == RefillOutlook.Possible
             select (First: first, Second: second, Donor: (int)refill.DonorId - 1)).ToList();
@@ -112,7 +183,7 @@ public sealed class RefillAdviceTests
         FindDonorOfWorker3(Scrub(voters, "11-", "???") with { EmptyShardIds = [2] }).DonorId.Should().Be(donorId);
 
     private static (RefillOutlook Outlook, ulong DonorId) FindDonorOfWorker3(ScrubReport report) =>
-        new RefillPlan(report, assumesDeletes: false).FindDonor(3);
+        new RefillPlan(report, RefillAssumption.LostInserts).FindDonor(3);
 
     private static ScrubReport Scrub(string voters, params string[] readings)
     {
