@@ -32,7 +32,6 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
         console.WriteLine(
             "Then run 'vectron-pd scrub --all': the backup does not know which copies were found incomplete after it "
             + "was taken.");
-        console.WriteLine("Run 'vectron-pd doctor' before that scrub, which erases findings about older vectors.");
     }
 
     /// <summary>A summary of the cluster state after the restore.</summary>

@@ -46,6 +46,14 @@ internal sealed class DueShards(PlacementDriverClient client)
         return [.. shardsOfFailingWorkers.Take(FailingShardsPerRound), .. otherShards.Value];
     }
 
+    /// <summary>Chooses further shards for a round, within the same limits.</summary>
+    public ShardCopies[] TakeForOneRound(IEnumerable<ShardCopies> shards)
+    {
+        var shardsByFailure = shards.ToLookup(HasFailingWorker);
+        var chosen = shardsByFailure[true].Take(FailingShardsPerRound).Concat(shardsByFailure[false]);
+        return [.. chosen.Take(ShardsPerRound)];
+    }
+
     /// <summary>Whether the running scrub could not read a copy, although its worker was not failing before.</summary>
     public bool IsNewFailure(CopyResult copy) => copy.Failure is not null && !failingWorkerIds.Contains(copy.WorkerId);
 

@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 /// <summary>Tests the search for remembered vectors. Only shard 1 holds vectors.</summary>
 public sealed class OldVectorCheckTests : IAsyncLifetime
 {
+    private readonly ScrubClock time = new();
     private LiveWorkersFixture fixture = null!;
     private ScrubFollower follower = null!;
     private string[] oldIds = [];
@@ -133,9 +134,56 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         void SetIsolated(bool value) => fixture.Workers.All.ToList().ForEach(worker => worker.SetIsolated(value));
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task ErasedFinding_ReturnsAfterAMinute_AndTheRevisitsEndWithTheFault()
+    {
+        await EraseFindingAsync();
+        await FollowScheduleAsync();
+        PoorIndex.Should().BeNull("the shard is not due, and its last visit was less than a minute ago");
+
+        await FollowScheduleAsync(after: Revisits.Interval);
+        PoorIndex.Should().NotBeNull();
+
+        Skip([]);
+        await FollowScheduleAsync(after: Revisits.Interval);
+        PoorIndex.Should().BeNull();
+
+        Skip(oldIds);
+        await FollowScheduleAsync(after: Revisits.Interval);
+        PoorIndex.Should().BeNull("a shard without the finding waits until it is due");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Revisits_OfADeletedCollection_DoNotStopTheScrubber()
+    {
+        await EraseFindingAsync();
+        (await fixture.RunAsync("collections", "delete", "docs", "--yes")).ExitCode.Should().Be(0);
+
+        (await FollowScheduleAsync(after: Revisits.Interval)).Should().NotContain("shard 1");
+    }
+
+    private async Task EraseFindingAsync()
+    {
+        await StartAsync();
+        Write(1);
+        await fixture.ReportWritesAsync();
+        Skip(oldIds);
+        await VisitAsync();
+        PoorIndex.Should().NotBeNull();
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+        PoorIndex.Should().BeNull();
+    }
+
+    private Task<string> FollowScheduleAsync(TimeSpan after = default)
+    {
+        time.Skip(after);
+        return VisitAsync(collection: null);
+    }
+
     private async Task StartAsync(int oldCount = 8, string distance = "cosine", WorkerKind kind = WorkerKind.Today)
     {
-        var time = new ScrubClock();
         fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, kind: kind);
         follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);
         oldIds = Write(oldCount);
@@ -157,11 +205,11 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
 
     private void Skip(string[] ids) => fixture.Workers.All.ToList().ForEach(worker => worker.SkipInSearches(ids));
 
-    private async Task<string> VisitAsync()
+    private async Task<string> VisitAsync(string? collection = "docs")
     {
         var run = await InProcessCli.CaptureAsync(async () =>
         {
-            await follower.RunRoundAsync("docs", CancellationToken.None);
+            await follower.RunRoundAsync(collection, CancellationToken.None);
             return ExitCode.Done;
         });
         return run.Output;
