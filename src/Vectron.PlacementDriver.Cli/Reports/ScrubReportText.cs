@@ -34,18 +34,20 @@ internal sealed class ScrubReportText(ScrubReport report)
         }
 
         Display.WriteTable(console, CreateWorkerTable());
-        var lines = DescribeProblems()
-            .Concat(DescribeVerdicts())
-            .Concat(GetRepairAdvice())
-            .Concat(GetIndexAdvice())
-            .Concat(DescribeRecordFailure())
-            .Concat(GetEmptyShardAdvice())
-            .Concat(DescribeIfNothingIsMissing());
-        foreach (var line in lines)
+        foreach (var line in DescribeFindings())
         {
             console.WriteLine(line);
         }
     }
+
+    /// <summary>Returns the lines below the table: the findings and the advice.</summary>
+    public IEnumerable<string> DescribeFindings() => DescribeProblems()
+        .Concat(DescribeVerdicts())
+        .Concat(GetRepairAdvice())
+        .Concat(GetIndexAdvice())
+        .Concat(DescribeRecordFailure())
+        .Concat(GetEmptyShardAdvice())
+        .Concat(DescribeIfNothingIsMissing());
 
     private TextTable CreateWorkerTable()
     {
@@ -234,8 +236,9 @@ internal sealed class ScrubReportText(ScrubReport report)
         var markedWorkerIds = report.Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct();
         foreach (var id in markedWorkerIds.Order())
         {
-            yield return $"Worker {id} is still marked by an earlier scrub. "
-                + $"If it was the target or the donor of a refill, run 'vectron-pd worker confirm {id}'.";
+            yield return $"Worker {id} is still marked by an earlier scrub. If it was the target or the donor of a "
+                + "refill, or if later writes have replaced all that it missed, "
+                + $"run 'vectron-pd worker confirm {id}'.";
         }
     }
 }
