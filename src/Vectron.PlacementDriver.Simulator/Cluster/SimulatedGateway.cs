@@ -41,6 +41,18 @@ internal sealed class SimulatedGateway(
     /// <summary>Whether each write deletes its key instead of inserting it.</summary>
     public bool DeletesOnly { get; init; }
 
+    /// <summary>How many of 100 writes of <see cref="GenerateLoad"/> give an earlier vector a new value.</summary>
+    public int UpdatePercent { get; set; }
+
+    /// <summary>How many of 100 such writes delete an earlier vector. Updates take their share first.</summary>
+    public int DeletePercent { get; set; }
+
+    /// <summary>
+    /// Takes the shard, the worker and the key of a read that missed a write. If it returns true, the read counts as
+    /// <see cref="RequestOutcome.Incomplete"/>, which fails a run only when all vectors are read at its end.
+    /// </summary>
+    public Func<ulong, ulong, ulong, bool> ExcusesWrongRead { get; set; } = (_, _, _) => false;
+
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
     {
@@ -72,7 +84,11 @@ internal sealed class SimulatedGateway(
         var outcomes = new List<RequestOutcome?>();
         foreach (var key in keys)
         {
-            Upsert(collection, key, retryUntil: timeline.Elapsed + UpsertRetryTime, OnWriteCompleted);
+            Upsert(collection, CreateFirstWrite(key), retryUntil: timeline.Elapsed + UpsertRetryTime, outcome =>
+            {
+                TrackIfWritten(collection, key, outcome);
+                OnWriteCompleted(outcome);
+            });
         }
 
         void OnWriteCompleted(RequestOutcome? outcome)
@@ -97,7 +113,7 @@ internal sealed class SimulatedGateway(
     {
         bool TryWriteVector(ShardStatus shard, ulong key)
         {
-            var outcome = CallWorker(shard, key, isWrite: true);
+            var outcome = Write(shard, CreateFirstWrite(key));
             TrackIfWritten(collection, key, outcome);
             return outcome == RequestOutcome.Served;
         }
@@ -131,11 +147,32 @@ internal sealed class SimulatedGateway(
             return;
         }
 
-        Upsert(collection, key, retryUntil: timeline.Elapsed + UpsertRetryTime, outcome =>
+        var write = ChooseWrite(collection, key);
+        Upsert(collection, write, retryUntil: timeline.Elapsed + UpsertRetryTime, outcome =>
         {
+            var isNewKey = write.Key == key;
+            if (isNewKey)
+            {
+                TrackIfWritten(collection, key, outcome);
+            }
+
             Requests.Record(outcome, timeline.Elapsed);
             ReadAndSearch(collection, querySeed: key);
         });
+    }
+
+    private VectorWrite CreateFirstWrite(ulong key) => new(key, IsDeletion: DeletesOnly);
+
+    private VectorWrite ChooseWrite(string collection, ulong newKey)
+    {
+        // The new key is random already, so it can make this choice too.
+        var percentile = (int)(newKey % 100);
+        if (percentile < UpdatePercent + DeletePercent && writtenVectors.PickRandomKey(collection) is { } earlierKey)
+        {
+            return new VectorWrite(earlierKey, IsDeletion: percentile >= UpdatePercent);
+        }
+
+        return CreateFirstWrite(newKey);
     }
 
     private void ReadAndSearch(string collection, ulong querySeed)
@@ -146,7 +183,7 @@ internal sealed class SimulatedGateway(
             routes.CallWithShard(
                 collection,
                 earlierKey,
-                call: shard => CallWorker(shard, earlierKey, isWrite: false),
+                call: shard => Read(shard, earlierKey),
                 onCompleted: outcome => Requests.Record(outcome, timeline.Elapsed));
         }
 
@@ -175,21 +212,20 @@ internal sealed class SimulatedGateway(
         new GatewayReadBack(timeline, routes, collections, writtenVectors, ReadVector, onCompleted).Start();
 
     private RequestOutcome? ReadVector(GetCollectionStatusResponse status, ulong key) =>
-        CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false);
+        Read(CachedRoutes.FindShard(status, key), key);
 
-    private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted)
+    private void Upsert(string collection, VectorWrite write, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted)
     {
-        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite: true), RetryOrComplete);
+        routes.CallWithShard(collection, write.Key, shard => Write(shard, write), RetryOrComplete);
 
         void RetryOrComplete(RequestOutcome? outcome)
         {
             if (outcome == RequestOutcome.NoLeader && timeline.Elapsed < retryUntil)
             {
-                timeline.Schedule(UpsertRetryDelay, () => Upsert(collection, key, retryUntil, onCompleted));
+                timeline.Schedule(UpsertRetryDelay, () => Upsert(collection, write, retryUntil, onCompleted));
                 return;
             }
 
-            TrackIfWritten(collection, key, outcome);
             onCompleted(outcome);
         }
     }
@@ -203,13 +239,21 @@ internal sealed class SimulatedGateway(
         }
     }
 
-    private RequestOutcome? CallWorker(ShardStatus shard, ulong key, bool isWrite)
+    private RequestOutcome? Write(ShardStatus shard, VectorWrite write) =>
+        FindRouteLeader(shard)?.Write(shard.ShardId, shard.ShardEpoch, write);
+
+    private RequestOutcome? Read(ShardStatus shard, ulong key)
+    {
+        var worker = FindRouteLeader(shard);
+        var outcome = worker?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite: false);
+        var isExcused = outcome == RequestOutcome.WrongAnswer && ExcusesWrongRead(shard.ShardId, worker!.Id, key);
+        return isExcused ? RequestOutcome.Incomplete : outcome;
+    }
+
+    private SimulatedWorker? FindRouteLeader(ShardStatus shard)
     {
         var hasLeader = shard.LeaderGrpcAddress.Length > 0;
         var address = hasLeader ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault(defaultValue: "");
-        var worker = findWorker(address);
-        return isWrite && DeletesOnly
-            ? worker?.Write(shard.ShardId, shard.ShardEpoch, new VectorWrite(key, IsDeletion: true))
-            : worker?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
+        return findWorker(address);
     }
 }

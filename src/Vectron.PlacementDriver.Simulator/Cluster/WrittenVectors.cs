@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
 /// Remembers the keys of acknowledged writes, so that the gateway can read them back. For a very large collection it
-/// keeps a random sample.
+/// keeps a random sample. A deleted key stays, because a read must not find its vector.
 /// </summary>
 internal sealed class WrittenVectors(Random random)
 {

@@ -109,6 +109,24 @@ internal sealed partial class ContractInspector(ImmutableArray<IContractCheck> c
         }
     }
 
+    /// <inheritdoc cref="ObservedCluster.RecordBackup"/>
+    public void RecordBackup()
+    {
+        lock (gate)
+        {
+            Cluster.RecordBackup();
+        }
+    }
+
+    /// <inheritdoc cref="ObservedCluster.RecordRestore"/>
+    public void RecordRestore()
+    {
+        lock (gate)
+        {
+            Cluster.RecordRestore();
+        }
+    }
+
     /// <summary>
     /// Records that the driver's state was replaced by an older copy without the driver's knowledge. The driver may
     /// therefore have forgotten the latest epochs that it sent.
@@ -117,7 +135,7 @@ internal sealed partial class ContractInspector(ImmutableArray<IContractCheck> c
     {
         lock (gate)
         {
-            Cluster.WasSilentlyRestored = true;
+            Cluster.RecordSilentRestore();
         }
     }
 

@@ -31,9 +31,6 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> ReshapedShardIds { get; } = [];
 
-    /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
-    public bool WasSilentlyRestored { get; set; }
-
     /// <summary>Parses a worker id: a positive decimal number without a sign, spaces or leading zeros.</summary>
     public static bool TryParseId(string text, out ulong id)
     {

@@ -28,6 +28,7 @@ internal sealed partial class ShardGroup
         }
 
         replica.FollowsLog = true;
+        ForgetHarmlessGaps(replica);
     }
 
     // For example, a replica that has applied 5 writes loses writes 6 to 8 if upToWriteCount is 8.

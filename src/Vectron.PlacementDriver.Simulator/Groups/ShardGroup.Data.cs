@@ -22,7 +22,7 @@ internal sealed partial class ShardGroup
     /// <summary>Whether a vector was ever deleted.</summary>
     public bool HasDeletion { get; private set; }
 
-    /// <summary>Whether data is lost: no member has a copy, or some write is missing on every member.</summary>
+    /// <summary>Whether data is lost: no member has a copy, or none has some key's latest value.</summary>
     public bool HasLostData
     {
         get
@@ -33,7 +33,7 @@ internal sealed partial class ShardGroup
             }
 
             var hasAnyCopy = memberIds.Any(HasFirstCopy);
-            return !hasAnyCopy || IsAnyWriteMissingOnAllMembers();
+            return !hasAnyCopy || IsAnyKeyWrongOnAllMembers();
         }
     }
 
@@ -55,10 +55,9 @@ internal sealed partial class ShardGroup
     public bool HasMissedWrites(ulong workerId) =>
         replicas.GetValueOrDefault(workerId) is not { HasFirstCopy: true, Gaps.IsEmpty: true };
 
-    /// <summary>Whether a replica has applied the newest write of a key.</summary>
+    /// <summary>Whether a key was written to this group, and a replica has its latest value or deletion.</summary>
     public bool HasLatestWrite(ulong workerId, ulong key) =>
-        latestPositionByKey.TryGetValue(key, out var position)
-        && !IsInAnyRange(GetGapsAndUnappliedWrites(workerId), position);
+        latestPositionByKey.ContainsKey(key) && HasLatestValue(key, GetGapsAndUnappliedWrites(workerId));
 
     /// <summary>
     /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
@@ -93,7 +92,7 @@ internal sealed partial class ShardGroup
     private bool HasEveryWrite(ulong workerId) =>
         replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true, FollowsLog: true, Gaps.IsEmpty: true };
 
-    private bool IsAnyWriteMissingOnAllMembers()
+    private bool IsAnyKeyWrongOnAllMembers()
     {
         // Start with all writes, and keep only the parts that each member in turn is missing.
         List<WriteRange> missingEverywhere = [new WriteRange(From: 0, To: writes.Count)];
@@ -106,7 +105,8 @@ internal sealed partial class ShardGroup
             }
         }
 
-        return true;
+        // A later write may have replaced the missing ones.
+        return GetKeysIn(missingEverywhere).Any(key => !memberIds.Any(workerId => HasLatestWrite(workerId, key)));
     }
 
     private static List<WriteRange> FindOverlaps(List<WriteRange> ranges, WriteRange[] otherRanges)
@@ -129,11 +129,19 @@ internal sealed partial class ShardGroup
 
     private void AppendWrite(VectorWrite write, int batchSize = 1)
     {
-        writes.Add(write with { PreviousPosition = GetLatestPosition(write.Key) });
+        var previousPosition = GetLatestPosition(write.Key);
+        writes.Add(write with { PreviousPosition = previousPosition });
         latestPositionByKey[write.Key] = writes.Count - 1;
         HasHadVectors |= !write.IsDeletion;
         HasDeletion |= write.IsDeletion;
         AssignRaftIndexToLastWrite(batchSize);
+        if (previousPosition != VectorWrite.NoPosition)
+        {
+            foreach (var replica in replicas.Values.Where(replica => replica.FollowsLog))
+            {
+                ForgetHarmlessGaps(replica);
+            }
+        }
     }
 
     // A gap is permanent. The newest writes, which the replica has not applied yet, may still arrive.

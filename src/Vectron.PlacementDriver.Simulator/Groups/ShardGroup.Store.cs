@@ -17,7 +17,7 @@ internal sealed partial class ShardGroup
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
     public StoredVector? FindVector(ulong workerId, ulong key) =>
-        FindLatestAppliedWrite(key, GetGapsAndUnappliedWrites(workerId))?.Vector;
+        FindValue(key, GetGapsAndUnappliedWrites(workerId)) is { } position ? writes[position].Vector : null;
 
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
@@ -104,30 +104,6 @@ internal sealed partial class ShardGroup
     }
 
     // Returns each key's newest write outside the missing ranges, unless that write deletes the vector.
-    private IEnumerable<VectorWrite> GetEffectiveWrites(WriteRange[] missing)
-    {
-        foreach (var key in latestPositionByKey.Keys)
-        {
-            if (FindLatestAppliedWrite(key, missing) is { IsDeletion: false } write)
-            {
-                yield return write;
-            }
-        }
-    }
-
-    private VectorWrite? FindLatestAppliedWrite(ulong key, WriteRange[] missing)
-    {
-        var position = GetLatestPosition(key);
-        while (position != VectorWrite.NoPosition)
-        {
-            if (!IsInAnyRange(missing, position))
-            {
-                return writes[position];
-            }
-
-            position = writes[position].PreviousPosition;
-        }
-
-        return null;
-    }
+    private IEnumerable<VectorWrite> GetEffectiveWrites(WriteRange[] missing) =>
+        GetValuesExcluding(missing).Values.Select(position => writes[position]);
 }

@@ -56,6 +56,14 @@ internal sealed partial class ShardGroups
     public bool IsInitialMemberWithoutCopy(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.IsInitialMemberWithoutCopy(workerId));
 
+    /// <inheritdoc cref="ShardGroup.GetLatestValues"/>
+    public Dictionary<ulong, int> GetLatestValues(ulong shardId) =>
+        WithGroup(shardId, (group, _) => group.GetLatestValues()) ?? [];
+
+    /// <inheritdoc cref="ShardGroup.GetValues"/>
+    public Dictionary<ulong, int> GetValues(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.GetValues(workerId)) ?? [];
+
     /// <inheritdoc cref="ShardGroup.GetStoredVectors"/>
     public StoredVector[] GetStoredVectors(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.GetStoredVectors(workerId)) ?? [];

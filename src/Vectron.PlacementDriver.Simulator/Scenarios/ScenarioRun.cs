@@ -59,6 +59,9 @@ internal sealed partial class ScenarioRun
     /// <summary>Ends the run with a failure that no waiting can heal, such as a violated safety rule.</summary>
     public void Fail(string reason) => Finish([reason], lastCheck: null, isPermanentFailure: true);
 
+    /// <summary>Plays a step that the scenario does not have, for an operator outside the scenario.</summary>
+    public void Play(ScenarioStep step) => stepPlayer.Play(step);
+
     private bool IsFinished => Report is not null;
 
     private TimeSpan StepsEndAt => readyAt + scenario.LastStepEnd;

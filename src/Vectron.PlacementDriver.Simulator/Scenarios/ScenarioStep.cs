@@ -21,13 +21,16 @@ internal sealed record ScenarioStep
     /// </summary>
     public string Workers { get; init; } = "";
 
+    /// <summary>The number of the worker whose store a <c>refill</c> step copies.</summary>
+    public int Donor { get; init; }
+
     /// <summary>The collection to create, delete or change.</summary>
     public string Collection { get; init; } = "";
 
     /// <summary>The setting to change.</summary>
     public string Setting { get; init; } = "";
 
-    /// <summary>The new value of the setting or of the replication factor.</summary>
+    /// <summary>The new value of the setting or of the replication factor, or the percentage of writes.</summary>
     public long Value { get; init; }
 
     /// <summary>
@@ -59,6 +62,8 @@ internal sealed record ScenarioStep
             StepKind.Driver => $"driver ({Fault})",
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
+            StepKind.UpdateVectors or StepKind.DeleteVectors => FormattableString.Invariant($"{Do} ({Value} %)"),
+            StepKind.Refill => FormattableString.Invariant($"Refill (donor {Donor})"),
             _ => Do.ToString(),
         };
         var target = this switch

@@ -84,4 +84,16 @@ internal enum StepKind
 
     /// <summary>Kills workers and erases their disks. They stay down.</summary>
     Destroy,
+
+    /// <summary>Some of the gateway's writes update earlier vectors, forever or for the step's duration.</summary>
+    UpdateVectors,
+
+    /// <summary>Some of the gateway's writes delete earlier vectors, forever or for the step's duration.</summary>
+    DeleteVectors,
+
+    /// <summary>Gives workers the recommended changes. Those that run are down for the step's duration.</summary>
+    Upgrade,
+
+    /// <summary>Gives workers a donor's store. They and the donor are down for the step's duration.</summary>
+    Refill,
 }

@@ -52,6 +52,15 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.PauseWrites:
                 ApplyForDuration(step, isActive => cluster.Gateway.AreWritesPaused = isActive);
                 break;
+            case StepKind.UpdateVectors:
+                ApplyForDuration(step, isActive => cluster.Gateway.UpdatePercent = isActive ? (int)step.Value : 0);
+                break;
+            case StepKind.DeleteVectors:
+                ApplyForDuration(step, isActive => cluster.Gateway.DeletePercent = isActive ? (int)step.Value : 0);
+                break;
+            case StepKind.Refill:
+                Refill(step);
+                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -183,6 +192,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Readdress:
                 ChangeAddress(process);
                 break;
+            case StepKind.Upgrade:
+                Upgrade(process, step.For);
+                break;
             case StepKind.Drain:
                 Drain(process);
                 break;
@@ -201,12 +213,46 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Timeline.Schedule(downtime, () => process.Start(GetStartDelay(process)));
     }
 
+    private void Upgrade(WorkerProcess process, TimeSpan downtime)
+    {
+        if (process.IsUp)
+        {
+            Restart(process, downtime);
+        }
+
+        process.Worker.Profile = process.Worker.Profile with { Kind = WorkerKind.FullSnapshots };
+    }
+
+    private void Refill(ScenarioStep step)
+    {
+        var donor = cluster.GetProcess(step.Donor);
+        Restart(donor, step.For);
+        foreach (var target in cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess))
+        {
+            Restart(target, step.For);
+            foreach (var shardId in target.Worker.Disk.Directories.Keys)
+            {
+                cluster.Groups.CopyStoreFromDonor(shardId, target.Id, donor.Id);
+            }
+        }
+    }
+
     private void InjectDriverFault(ScenarioStep step)
     {
-        if (step.Fault == DriverFault.SilentRestore)
+        switch (step.Fault)
         {
-            cluster.Inspector.RecordSilentRestore();
-            cluster.Groups.RecordSilentRestore();
+            case DriverFault.Backup:
+                cluster.Inspector.RecordBackup();
+                break;
+            case DriverFault.Restore:
+                cluster.Inspector.RecordRestore();
+                break;
+            case DriverFault.SilentRestore:
+                cluster.Inspector.RecordSilentRestore();
+                cluster.Groups.RecordSilentRestore();
+                break;
+            default:
+                break;
         }
 
         cluster.Network.InjectFault(step.Fault, step.For);
@@ -252,7 +298,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         var changes = addressChangesByWorker.GetValueOrDefault(process.Number) + 1;
         addressChangesByWorker[process.Number] = changes;
         process.Kill();
-        process.Worker.Profile = cluster.Scenario.GetWorkerProfile(process.Number, changes);
+        var address = cluster.Scenario.GetWorkerProfile(process.Number, changes).GrpcAddress;
+        process.Worker.Profile = process.Worker.Profile with { GrpcAddress = address };
         process.Start(GetStartDelay(process));
     }
 

@@ -20,7 +20,7 @@ internal enum RequestOutcome
     /// <summary>The worker cannot commit: the shard has no leader, the worker is not a member, or its replica hangs.</summary>
     NoLeader,
 
-    /// <summary>A search was served from a copy that lacks vectors, although another running replica has them all.</summary>
+    /// <summary>A copy that lacks vectors served the request, although another running replica has them all.</summary>
     Incomplete,
 
     /// <summary>
@@ -31,4 +31,10 @@ internal enum RequestOutcome
 
     /// <summary>A fan-out search also covered a deleted collection of the same name, and found its vectors.</summary>
     DeletedVectors,
+
+    /// <summary>
+    /// A search was served by a replica that was installing a snapshot. An install can begin between two heartbeats,
+    /// while gateways still have the replica in their routes.
+    /// </summary>
+    Installing,
 }

@@ -50,7 +50,7 @@ internal sealed partial class SimulatedWorker
             return RequestOutcome.NoLeader;
         }
 
-        // The gateway reads only vectors that it has written, so the vector must exist.
+        // The gateway reads only vectors that it has written, so the copy must have the latest write.
         return exists ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
     }
 
@@ -72,7 +72,12 @@ internal sealed partial class SimulatedWorker
             return RequestOutcome.Served;
         }
 
-        // An initial member without its first copy gets its own outcome, because the driver cannot detect that case.
+        // These two cases get their own outcomes, because the driver cannot detect them in time.
+        if (groups.IsInstalling(shardId, Id))
+        {
+            return RequestOutcome.Installing;
+        }
+
         return groups.IsInitialMemberWithoutCopy(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete;
     }
 

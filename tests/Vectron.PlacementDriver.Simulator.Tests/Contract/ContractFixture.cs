@@ -203,6 +203,8 @@ internal sealed class ContractFixture
         });
 
     /// <summary>Records that the driver's state was replaced by an older copy without the driver's knowledge.</summary>
+    public void RecordBackup() => inspector.RecordBackup();
+
     public void RecordSilentRestore() => inspector.RecordSilentRestore();
 
     private void Inspect(Exchange exchange) => inspector.Inspect(exchange);

@@ -47,6 +47,23 @@ public sealed class ResponseChecksTests
     }
 
     [Fact]
+    public void Heartbeat_RefusedAfterASilentRestore_IsABreachOnlyIfTheOlderStateKnowsTheWorker()
+    {
+        var fixture = ContractFixture.WithWorkers();
+        fixture.RecordBackup();
+        fixture.Observe(
+            new RegisterWorkerRequest { GrpcAddress = "later:6201", RaftAddress = "later:7201" },
+            new RegisterWorkerResponse { WorkerId = "9", Success = true });
+        fixture.RecordSilentRestore();
+
+        fixture.Observe(new HeartbeatRequest { WorkerId = "9" }, new HeartbeatResponse { Message = "who are you" });
+        fixture.Breaches.Should().BeEmpty();
+        fixture.Observe(new HeartbeatRequest { WorkerId = "1" }, new HeartbeatResponse { Message = "who are you" });
+
+        fixture.FailedChecks.Should().Equal("heartbeat-accepted");
+    }
+
+    [Fact]
     public void Heartbeat_UnknownWorkerAccepted_IsABreach()
     {
         var fixture = ContractFixture.WithWorkers();

@@ -57,7 +57,7 @@ public sealed class LargeShardTests(ITestOutputHelper output)
         var earlierReport = VirtualScenario.Play(scenario, featureLevel: LastLevelThatIgnoresLag);
 
         AssertNoSearchFailed(report);
-        var missedEarlier = earlierReport.Searches.GetCount(RequestOutcome.Incomplete);
+        var missedEarlier = earlierReport.Searches.GetCount(RequestOutcome.Installing);
         output.WriteLine($"missed at feature level {LastLevelThatIgnoresLag}: {missedEarlier}");
         missedEarlier.Should().BePositive();
     }

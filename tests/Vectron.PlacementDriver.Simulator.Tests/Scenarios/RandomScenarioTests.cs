@@ -53,6 +53,15 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         Play(firstSeed, lastSeed, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyDamagedCopies_ScrubsAndTheirAdviceDoNoHarm()
+    {
+        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 30);
+
+        Play(firstSeed, lastSeed, RandomDamage.Of, PlayWithRepairs);
+    }
+
     [Theory]
     [InlineData(26, "*is called silent, although its heartbeats arrive")]
     [InlineData(42, "*got a gap, although it lacks nothing")]
@@ -113,31 +122,38 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         int firstSeed, int lastSeed, Func<int, Scenario> createScenario, Func<Scenario, ScenarioVerdict>? play = null)
     {
         var failureMessages = new List<string>();
-        var exemptions = new List<Exemption>();
+        var verdicts = new List<(IReadOnlySet<Exemption> Exemptions, int RefillCount)>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
             var scenario = createScenario(seed);
-            if (FindFailure(scenario, play ?? Play, exemptions) is { } failure)
+            if (FindFailure(scenario, PlayAndCount) is { } failure)
             {
                 failureMessages.Add($"seed {seed}: {scenario.Kind}: {failure}");
             }
         }
 
+        output.WriteLine($"refills: {verdicts.Sum(verdict => verdict.RefillCount)}");
+        var exemptions = verdicts.SelectMany(verdict => verdict.Exemptions).Order();
         foreach (var (exemption, count) in exemptions.CountBy(exemption => exemption))
         {
             output.WriteLine($"{count} of {lastSeed - firstSeed + 1} seeds needed the exemption {exemption}");
         }
 
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
+
+        ScenarioVerdict PlayAndCount(Scenario scenario)
+        {
+            var verdict = (play ?? Play)(scenario);
+            verdicts.Add((verdict.Exemptions, verdict.RefillCount));
+            return verdict;
+        }
     }
 
-    private static string? FindFailure(
-        Scenario scenario, Func<Scenario, ScenarioVerdict> play, List<Exemption> exemptions)
+    private static string? FindFailure(Scenario scenario, Func<Scenario, ScenarioVerdict> play)
     {
         try
         {
             var verdict = play(scenario);
-            exemptions.AddRange(verdict.Exemptions);
             return verdict.Failures.Length == 0 ? null : DescribeFailure(verdict);
         }
         catch (Exception crash)
@@ -183,6 +199,10 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     private static ScenarioVerdict PlayWithOperator(Scenario scenario) =>
         ScenarioVerdict.Play(scenario, hasOperator: true);
+
+    // Early scrubs stop most damage from spreading, so most operators come late.
+    private static ScenarioVerdict PlayWithRepairs(Scenario scenario) => ScenarioVerdict.PlayWithRepairs(
+        scenario, scenario.Seed % 4 == 0 ? OperatorHabit.RunsScrubber : OperatorHabit.ComesLate);
 
     private static (int First, int Last) GetSeedRange(int defaultCount)
     {

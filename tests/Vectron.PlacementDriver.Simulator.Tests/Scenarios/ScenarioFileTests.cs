@@ -91,6 +91,30 @@ public sealed class ScenarioFileTests
         ScenarioFile.Parse(ScenarioFile.Serialize(scenario), "again").Should().BeEquivalentTo(scenario);
     }
 
+    [Fact]
+    public void Serialize_ScenariosWithDamage_RoundTrip()
+    {
+        Scenario[] scenarios = [.. Enumerable.Range(1, 20).Select(RandomDamage.Of)];
+
+        var parsed = scenarios.Select(scenario => ScenarioFile.Parse(ScenarioFile.Serialize(scenario), "again"));
+
+        parsed.SelectMany(scenario => scenario.Steps).Should().Equal(scenarios.SelectMany(scenario => scenario.Steps))
+            .And.Contain(step => step.Donor > 0);
+    }
+
+    [Theory]
+    [InlineData(""" "do": "update_vectors" """, "value is 0, must be a percentage from 1 to 100")]
+    [InlineData(""" "do": "delete_vectors", "value": 101 """, "value is 101, must be a percentage")]
+    [InlineData(""" "do": "refill", "workers": "1" """, "donor is 0, must be 1 to 3")]
+    [InlineData(""" "do": "refill", "workers": "1-2", "donor": 2 """, "the donor must not be among the workers")]
+    [InlineData(""" "do": "kill", "workers": "1", "donor": 2 """, "donor is allowed only for refill steps")]
+    public void Parse_InvalidStep_SaysWhatIsWrong(string fields, string expected)
+    {
+        var parse = () => ScenarioFile.Parse($$"""{ "workers": 3, "steps": [ { "at": "1s", {{fields}} } ] }""", "file");
+
+        parse.Should().Throw<ScenarioFormatException>().WithMessage($"file: *{expected}*");
+    }
+
     [Theory]
     [InlineData("""{ "workers": 0 }""", "workers is 0, must be 1 to 10000")]
     [InlineData("""{ "workers": 3, "colour": 1 }""", "$.colour is unknown; valid fields are about, seed, workers")]

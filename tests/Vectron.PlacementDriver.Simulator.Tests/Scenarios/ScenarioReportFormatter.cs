@@ -32,7 +32,9 @@ internal static class ScenarioReportFormatter
 
     private static string FormatSearchCounts(RequestTally tally)
     {
-        var incomplete = tally.GetCount(RequestOutcome.Incomplete) + tally.GetCount(RequestOutcome.Behind);
+        var incomplete = tally.GetCount(RequestOutcome.Incomplete)
+            + tally.GetCount(RequestOutcome.Behind)
+            + tally.GetCount(RequestOutcome.Installing);
         return $"served {tally.GetCount(RequestOutcome.Served)}, incomplete {incomplete}, failed {tally.FailedCount - incomplete}";
     }
 }

@@ -25,6 +25,9 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     /// <summary>The exemptions that the run needed.</summary>
     public IReadOnlySet<Exemption> Exemptions { get; init; } = new HashSet<Exemption>();
 
+    /// <summary>How many refills the operator made.</summary>
+    public int RefillCount { get; init; }
+
     /// <summary>
     /// Whether the run failed only because some shards have no spare worker, and the driver reports that no move can
     /// start. A shard has no spare worker if every usable worker is a current or former member.
@@ -55,41 +58,100 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     public static ScenarioVerdict Play(
         Scenario scenario, bool hasOperator = false, int featureLevel = FeatureLevels.Newest)
     {
-        var exemptions = new HashSet<Exemption>();
-        var state = PlacementSnapshot.Empty;
         var mustReachEnd = scenario.Kind is WorkerKind.FullSnapshots or WorkerKind.ForgetsIndex;
         var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
-        var report = VirtualScenario.Play(
-            scenario with { End = end }, (_, latestState) => state = latestState, featureLevel, prepare: Prepare);
+        VirtualScenario run = null!;
+        var report = VirtualScenario.Play(scenario with { End = end }, featureLevel: featureLevel, prepare: Prepare);
         var failures = report.IsPermanentFailure || mustReachEnd
             ? report.MissedGoals
-            : CheckLimitedWorkerRun(report, state);
-        return new(report, [.. failures, .. CheckSearches(report)], state) { Exemptions = exemptions };
+            : CheckLimitedWorkerRun(report, run.Driver.Current);
+        return Create(run, report, failures, FindExemptionForSearches(scenario));
 
-        void Prepare(VirtualScenario run)
+        void Prepare(VirtualScenario newRun)
         {
+            run = newRun;
             if (FalseAlarmCheck.AppliesTo(scenario))
             {
-                FalseAlarmCheck.Attach(run, exemptions);
+                FalseAlarmCheck.Attach(run);
             }
 
             if (hasOperator)
             {
-                SimulatedOperator.Attach(run, exemptions);
+                SimulatedOperator.Attach(run, OperatorHabit.FollowsFindings);
             }
         }
     }
 
-    // Searches may return incomplete results in three cases: the scenario has search-only workers, it erases the disk
-    // of a worker that reports no disk id, or a snapshot's install begins between two heartbeats. In these cases, the
-    // driver cannot know which vectors the worker lacks.
-    private static IEnumerable<string> CheckSearches(ScenarioReport report) =>
-        report.Searches.GetCount(RequestOutcome.Incomplete) is > 0 and var count
-        && report.Scenario.SearchOnly == 0
-        && report.Scenario.InstallTime == TimeSpan.Zero
-        && (report.Scenario.ReportsDiskIds || report.Scenario.Steps.All(step => step.Do != StepKind.Wipe))
-            ? [$"{count} searches were answered by an incomplete replica while a complete one was running"]
-            : [];
+    /// <summary>Plays a scenario that damages copies. In the end, the operator must have repaired them all.</summary>
+    public static ScenarioVerdict PlayWithRepairs(Scenario scenario, OperatorHabit habit)
+    {
+        VirtualScenario run = null!;
+        var report = VirtualScenario.Play(scenario, prepare: newRun =>
+        {
+            run = newRun;
+            WrongReadCheck.Attach(run);
+            SimulatedOperator.Attach(run, habit);
+        });
+        var failures = report.MissedGoals.IsEmpty ? FindWrongCopies(run) : report.MissedGoals;
+        return Create(run, report, failures, Exemption.SearchOfDamagedCopy);
+    }
+
+    private static ScenarioVerdict Create(
+        VirtualScenario run, ScenarioReport report, IEnumerable<string> failures, Exemption? exemptionForSearches)
+    {
+        if (run.Cluster.Inspector.Cluster.WasForgottenWorkerRefused)
+        {
+            run.Exemptions.Add(Exemption.ForgottenWorker);
+        }
+
+        if (report.Searches.GetCount(RequestOutcome.Installing) > 0)
+        {
+            run.Exemptions.Add(Exemption.SearchDuringInstall);
+        }
+
+        string[] allFailures = [.. failures, .. CheckSearches(run, report, exemptionForSearches)];
+        return new(report, allFailures, run.Driver.Current)
+        {
+            Exemptions = run.Exemptions,
+            RefillCount = run.RefillCount,
+        };
+    }
+
+    private static string[] CheckSearches(VirtualScenario run, ScenarioReport report, Exemption? exemption)
+    {
+        var count = report.Searches.GetCount(RequestOutcome.Incomplete);
+        if (count == 0)
+        {
+            return [];
+        }
+
+        if (exemption is null)
+        {
+            return [$"{count} searches were answered by an incomplete replica while a complete one was running"];
+        }
+
+        run.Exemptions.Add(exemption.Value);
+        return [];
+    }
+
+    // In these cases, the driver cannot know which vectors a worker lacks.
+    private static Exemption? FindExemptionForSearches(Scenario scenario)
+    {
+        if (scenario.SearchOnly > 0)
+        {
+            return Exemption.SearchWithSearchOnlyWorkers;
+        }
+
+        var hasUnreportedWipe = !scenario.ReportsDiskIds && scenario.Steps.Any(step => step.Do == StepKind.Wipe);
+        return hasUnreportedWipe ? Exemption.SearchAfterUnreportedWipe : null;
+    }
+
+    private static IEnumerable<string> FindWrongCopies(VirtualScenario run) =>
+        from shard in run.Driver.Current.Shards.Values
+        where !shard.Retiring
+        from workerId in shard.Replicas
+        where !run.GetTruth(shard.Id).IsRight(workerId)
+        select $"shard {shard.Id} is still wrong on worker {workerId}, and nothing asks for a repair";
 
     private static IEnumerable<string> CheckLimitedWorkerRun(ScenarioReport report, PlacementSnapshot state)
     {

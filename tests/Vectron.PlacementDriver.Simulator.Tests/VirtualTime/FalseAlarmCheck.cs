@@ -22,22 +22,17 @@ internal sealed class FalseAlarmCheck
     private static readonly TimeSpan FindingsInterval = TimeSpan.FromMinutes(1);
 
     private readonly VirtualScenario run;
-    private readonly ISet<Exemption> exemptions;
 
-    private FalseAlarmCheck(VirtualScenario run, ISet<Exemption> exemptions)
-    {
-        this.run = run;
-        this.exemptions = exemptions;
-    }
+    private FalseAlarmCheck(VirtualScenario run) => this.run = run;
 
     /// <summary>Whether the workers are honest, and have all the recommended changes.</summary>
     public static bool AppliesTo(Scenario scenario) =>
         scenario.Kind == WorkerKind.FullSnapshots && scenario.Steps.All(step => step.Do != StepKind.Lie);
 
     /// <summary>Checks the run from now on, and records the exemptions that it needs.</summary>
-    public static void Attach(VirtualScenario run, ISet<Exemption> exemptions)
+    public static void Attach(VirtualScenario run)
     {
-        var check = new FalseAlarmCheck(run, exemptions);
+        var check = new FalseAlarmCheck(run);
         run.Applied += check.CheckGaps;
         run.HeartbeatArrived += check.CheckSender;
 
@@ -78,7 +73,7 @@ internal sealed class FalseAlarmCheck
     {
         if (FindExemption(before, shard, workerId) is { } exemption)
         {
-            exemptions.Add(exemption);
+            run.Exemptions.Add(exemption);
             return;
         }
 

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// <summary>
 /// Checks routes against the driver's state. A replica is complete if it counts as holding all of the shard's vectors.
 /// If a shard has a complete, serving replica, the shard's route must leave out every worker that is known to be dead
-/// and every replica that may be incomplete.
+/// and every replica that may be incomplete. That does not hold for a complete replica that lacked something
+/// in a scrub.
 /// </summary>
 internal static class RouteInvariant
 {
@@ -39,6 +40,7 @@ internal static class RouteInvariant
     private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong workerId) => state.Workers[workerId].IsServing && state.IsComplete(shard, workerId);
 
     private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndComplete(state, shard, workerId)
+        && shard.Scrub?.Differences?.Any(difference => difference.WorkerId == workerId) != true
         && shard.Move?.TargetId != workerId
         && state.GetReplica(shard, workerId) is { TakesPart: true, IsBehind: false, IsLeaving: false }
         && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;

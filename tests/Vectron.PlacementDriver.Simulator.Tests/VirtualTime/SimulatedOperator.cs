@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
@@ -7,6 +8,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Groups;
+using DescribeCopiesRequest = Vectron.PlacementDriver.Protocol.Admin.V1.DescribeCopiesRequest;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
@@ -26,16 +28,22 @@ internal sealed partial class SimulatedOperator
     private static readonly TimeSpan RoundInterval = TimeSpan.FromMinutes(1);
 
     private readonly VirtualScenario run;
-    private readonly ISet<Exemption> exemptions;
+    private readonly OperatorHabit habit;
     private readonly SimulatedScrubber scrubber;
+    private readonly SimulatedRefill refill;
+    private readonly SimulatedRepair repair;
     private readonly Dictionary<WorkerProcess, int> roundsOff = [];
     private Dictionary<string, int> roundsFollowed = [];
+    private bool isFinalScrubDue;
 
-    private SimulatedOperator(VirtualScenario run, ISet<Exemption> exemptions)
+    private SimulatedOperator(VirtualScenario run, OperatorHabit habit)
     {
         this.run = run;
-        this.exemptions = exemptions;
-        scrubber = new SimulatedScrubber(run.Driver, Cluster.Groups);
+        this.habit = habit;
+        scrubber = new SimulatedScrubber(run);
+        refill = new SimulatedRefill(run, scrubber);
+        repair = new SimulatedRepair(run, scrubber, refill);
+        isFinalScrubDue = habit != OperatorHabit.FollowsFindings;
     }
 
     private SimulatedCluster Cluster => run.Cluster;
@@ -43,8 +51,12 @@ internal sealed partial class SimulatedOperator
     private PlacementSnapshot State => run.Driver.Current;
 
     /// <summary>Operates the run from now on, and records the exemptions that it needs.</summary>
-    public static void Attach(VirtualScenario run, ISet<Exemption> exemptions) =>
-        run.Cluster.Timeline.Schedule(RoundInterval, new SimulatedOperator(run, exemptions).PlayRound);
+    public static void Attach(VirtualScenario run, OperatorHabit habit) =>
+        run.Cluster.Timeline.Schedule(RoundInterval, new SimulatedOperator(run, habit).PlayRound);
+
+    /// <summary>Returns the ids that a group of a match has captured.</summary>
+    public static IEnumerable<ulong> ParseIds(Match match, string group = "id") =>
+        match.Groups[group].Captures.Select(id => ulong.Parse(id.Value, CultureInfo.InvariantCulture));
 
     private void PlayRound()
     {
@@ -54,22 +66,39 @@ internal sealed partial class SimulatedOperator
             roundsOff[process] = process.IsUp ? 0 : roundsOff.GetValueOrDefault(process) + 1;
         }
 
-        if (!run.Driver.IsServing)
+        var isAway = habit == OperatorHabit.ComesLate && !run.AreStepsOver;
+        if (isAway || !run.Driver.IsServing)
         {
             return;
         }
 
-        var findings = HealthReport.Of(State).Findings;
-        if (findings.Any(finding => finding.CheckName == "copies-marked"))
+        if (refill.IsUnderWay)
         {
-            exemptions.Add(Exemption.MarkedCopy);
+            refill.Continue();
+            return;
         }
 
+        ScrubUnasked();
+        var findings = HealthReport.Of(State).Findings;
         AddWorkerIfAdvised(findings);
         Finding[] followed = [.. findings.Where(Follow)];
         if (run.AreStepsOver)
         {
             FailIfFollowedInVain(followed);
+        }
+    }
+
+    private void ScrubUnasked()
+    {
+        if (isFinalScrubDue && run.AreStepsOver)
+        {
+            // Only a scrub of every copy can show a loss that the driver has not noticed.
+            var report = scrubber.Scrub(new DescribeCopiesRequest { All = true });
+            isFinalScrubDue = report.Copies.Any(copy => copy.Failure is not null);
+        }
+        else if (habit == OperatorHabit.RunsScrubber)
+        {
+            scrubber.Scrub(new DescribeCopiesRequest { Due = DueShards.ShardsPerRound });
         }
     }
 
@@ -111,26 +140,46 @@ internal sealed partial class SimulatedOperator
             DeleteUnknownId(GetShardsOfCollections(finding));
         }
 
-        var asksForScrub = advice.Contains("'vectron-pd scrub", StringComparison.Ordinal) && State.Freeze is null;
+        // The advice may ask for a scrub only after a freeze, or once all workers have been changed.
+        var isScrubForLater = State.Freeze is not null || advice.Contains("once all do", StringComparison.Ordinal);
+        var asksForScrub = advice.Contains("'vectron-pd scrub", StringComparison.Ordinal) && !isScrubForLater;
         if (asksForScrub)
         {
-            scrubber.Scrub(GetShardsOfCollections(finding));
+            ScrubAndRepair(finding);
         }
 
-        // The command itself suggests --allow-empty for shards that should be empty.
-        ulong[] idsToConfirm = [.. Confirm().Matches(advice).SelectMany(ParseIds).Where(State.Workers.ContainsKey)];
-        foreach (var id in idsToConfirm.Distinct())
+        ulong[] idsToConfirm = [.. Confirm().Matches(advice).SelectMany(match => ParseIds(match))];
+        foreach (var id in idsToConfirm.Distinct().Where(State.Workers.ContainsKey))
         {
-            scrubber.Confirm(id, shouldBeEmpty: shard => !Cluster.Groups.HasHadVectors(shard.Id));
+            scrubber.Confirm(id);
         }
 
         return asksForWrite || asksForScrub || idsToConfirm.Length > 0;
     }
 
+    private void ScrubAndRepair(Finding finding)
+    {
+        var requests = finding.Advice.Contains("'vectron-pd scrub --all'", StringComparison.Ordinal)
+            ? [new DescribeCopiesRequest { All = true }]
+            : GetCollections(finding).Select(name => new DescribeCopiesRequest { Collection = name });
+        foreach (var request in requests)
+        {
+            var report = scrubber.Scrub(request);
+
+            // A refill restarts workers, so it would undo the scenario's later steps.
+            if (run.AreStepsOver && !refill.IsUnderWay)
+            {
+                repair.Follow(report);
+            }
+        }
+    }
+
+    private string[] GetCollections(Finding finding) =>
+        [.. finding.ShardIds.Select(id => State.Shards[id].Collection).Distinct()];
+
     private Shard[] GetShardsOfCollections(Finding finding) =>
     [
-        .. finding.ShardIds.Select(id => State.Shards[id].Collection)
-            .Distinct()
+        .. GetCollections(finding)
             .SelectMany(name => State.Collections[name].Routes.ShardIds)
             .Select(id => State.Shards[id]),
     ];
@@ -149,7 +198,7 @@ internal sealed partial class SimulatedOperator
     {
         if (advice.Contains("--force", StringComparison.Ordinal))
         {
-            exemptions.Add(Exemption.ForcedFreezeEnd);
+            run.Exemptions.Add(Exemption.ForcedFreezeEnd);
             Apply(new LeaveFreeze(Force: true), "freeze leave --force");
             return true;
         }
@@ -207,14 +256,14 @@ internal sealed partial class SimulatedOperator
         {
             var subject = $"{finding.CheckName}: {finding.Problem}";
             rounds[subject] = roundsFollowed.GetValueOrDefault(subject) + 1;
-            if (rounds[subject] > MaxRounds && !exemptions.Contains(Exemption.MarkedCopy))
+            if (rounds[subject] > MaxRounds)
             {
                 run.Fail($"this advice does not work: {subject}; {finding.Advice}");
             }
         }
 
         roundsFollowed = rounds;
-        run.IsOperatorBusy = followed.Length > 0 && !exemptions.Contains(Exemption.MarkedCopy);
+        run.IsOperatorBusy = followed.Length > 0 || isFinalScrubDue;
     }
 
     private WorkerProcess? FindProcessWithDisk(ulong workerId) =>
@@ -240,9 +289,6 @@ internal sealed partial class SimulatedOperator
         var outcome = run.Driver.Apply(command);
         Cluster.Log($"the operator runs '{name}': {(outcome.IsAccepted ? "done" : outcome.Message)}");
     }
-
-    private static IEnumerable<ulong> ParseIds(Match match) =>
-        match.Groups["id"].Captures.Select(id => ulong.Parse(id.Value, CultureInfo.InvariantCulture));
 
     [GeneratedRegex(@"[Bb]ring workers? (?<id>\d+)(?:(?:, | and )(?<id>\d+))*.{0,20} back")]
     private static partial Regex BringBack();

@@ -1,95 +1,114 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Simulator.Groups;
-using Vectron.PlacementDriver.Testing.VirtualTime;
+using System.Globalization;
+using Google.Protobuf;
+using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Does what <c>vectron-pd scrub</c> and <c>worker confirm</c> do, with a sample that misses nothing. The rules are
-/// those of the command line's <c>ScrubRecordBuilder</c>, <c>ShardVote</c> and <c>ConfirmCommand</c>.
+/// Runs <c>vectron-pd scrub</c> and <c>worker confirm</c> in virtual time. This class only reads the simulated copies,
+/// with a sample that misses nothing, and calls the driver. The command line's own code makes every decision.
 /// </summary>
-internal sealed class SimulatedScrubber(VirtualDriver driver, ShardGroups groups)
+/// <remarks>A vector's id is its key in decimal. No index is poor, so there are no searches.</remarks>
+internal sealed class SimulatedScrubber(VirtualScenario run)
 {
-    public void Scrub(IEnumerable<Shard> shards)
+    private readonly RepairCheck check = new(run);
+
+    /// <summary>Scrubs the shards that the request lists, and returns a report that can give advice.</summary>
+    public ScrubReport Scrub(DescribeCopiesRequest request)
     {
-        var state = driver.Current;
-        Record(state, [.. shards.Select(shard => Read(state, shard))]);
+        var report = Scrub(List(request).Shards);
+        var targetIds = RefillPlan.FindPossibleTargetIds(report);
+        return report with { ShardsByWorker = targetIds.ToDictionary(id => id, id => ListShardsOf(id).Shards) };
     }
 
-    /// <summary>Confirms a worker's copies, unless the command would refuse.</summary>
-    /// <param name="workerId">The worker.</param>
-    /// <param name="shouldBeEmpty">Whether a shard should have no vectors, for <c>--allow-empty</c>.</param>
-    public void Confirm(ulong workerId, Predicate<Shard> shouldBeEmpty)
+    /// <summary>Confirms a worker's copies, unless the command or the driver refuses.</summary>
+    public void Confirm(ulong workerId)
     {
-        var state = driver.Current;
-        Reading[] readings =
-            [.. WorkerCopies.GetShards(state, state.Workers[workerId]).Select(shard => Read(state, shard))];
-        Record(state, readings);
-        if (readings.Any(reading => !reading.HasNeededReplicas || reading.LackingIds.Contains(workerId)))
+        var listing = ListShardsOf(workerId);
+        if (listing.Shards.IsEmpty)
         {
             return;
         }
 
-        if (readings.All(reading => reading.HasVectors || shouldBeEmpty(reading.Shard)))
+        var confirmation = new CopyConfirmation(workerId, listing);
+        var report = Scrub(confirmation.GetShardsToScrub());
+
+        // The command suggests --allow-empty "if no vectors are expected there".
+        var allowsEmpty = report.EmptyShardIds.All(id => run.GetTruth(id).IsEmpty);
+        var refusal = confirmation.FindObstacle(report, allowsEmpty) ?? FindRefusal(confirmation.CreateRequest());
+        run.Cluster.Log($"the operator runs 'worker confirm {workerId}': {refusal ?? "done"}");
+        if (refusal is null)
         {
-            var shards = readings.Select(reading => new CheckedShard(reading.Shard.Id, reading.Shard.Epoch));
-            driver.Apply(new ConfirmCopies(workerId, state.Revision, [.. shards]));
+            check.CheckConfirmation(workerId, listing.Shards);
         }
     }
 
-    private Reading Read(PlacementSnapshot state, Shard shard)
+    public CopyListing ListShardsOf(ulong workerId) => List(new DescribeCopiesRequest { WorkerId = Format(workerId) });
+
+    public static ulong ParseKey(string vectorId) => ulong.Parse(vectorId, CultureInfo.InvariantCulture);
+
+    private static string Format(ulong number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private ScrubReport Scrub(ImmutableArray<ShardCopies> shards)
     {
-        var voterIds = shard.Replicas.RemoveAll(id => WorkerCopies.IsDispensableSource(state.GetReplica(shard, id)));
-        var answeringIds = voterIds.RemoveAll(id => !Answers(state.GetReplica(shard, id)));
-        var lackingIds = answeringIds.RemoveAll(id => !groups.HasWorseCopy(shard.Id, id));
-        var hasVectors = answeringIds.Any(id => groups.CountVectors(shard.Id, id) > 0);
-        return new Reading(shard, voterIds.Length, answeringIds, hasVectors ? lackingIds : [], hasVectors);
+        ShardOutcome[] outcomes = [.. shards.Select(Compare)];
+        if (outcomes.Length > 0)
+        {
+            var request = new RecordScrubRequest { Shards = { outcomes.Select(outcome => outcome.ToRecord()) } };
+            FindRefusal(request).Should().BeNull();
+        }
+
+        return ScrubReport.Of(dryRun: false, outcomes);
     }
 
-    private bool Answers(in Replica replica) =>
-        WorkerCopies.FindObstacleToComparison(replica) is null && groups.CanServe(replica.Shard.Id, replica.WorkerId);
-
-    private void Record(PlacementSnapshot state, Reading[] readings)
+    private ShardOutcome Compare(ShardCopies shard)
     {
-        if (readings.Length > 0)
+        var truth = run.GetTruth(shard.ShardId);
+        CopyCheck[] checks = [.. shard.Copies.Select(copy => new CopyCheck(shard.ShardId, copy))];
+        var comparison = new ShardComparison(shard, checks);
+        foreach (var voter in comparison.Voters)
         {
-            var outcome = driver.Apply(new RecordScrub([.. readings.Select(reading => ToRecord(state, reading))]));
-            outcome.IsAccepted.Should().BeTrue();
+            CollectSample(voter, shard.ShardId, truth);
+        }
+
+        var ids = comparison.GetIdsToRead(comparison.Voters.SelectMany(voter => voter.FoundIds));
+        var outcome = comparison.CreateOutcome(comparison.Vote(ids.Select(Read)));
+        check.CheckMarks(outcome, truth);
+        return outcome;
+
+        VectorReading Read(string id)
+        {
+            int?[] values = [.. comparison.Voters.Select(voter => truth.FindValue(voter.Copy.WorkerId, ParseKey(id)))];
+            return VectorReading.Of(id, comparison.Voters, values);
         }
     }
 
-    private ScrubbedShard ToRecord(PlacementSnapshot state, Reading reading)
+    private void CollectSample(CopyCheck voter, ulong shardId, ShardTruth truth)
     {
-        var shard = reading.Shard;
-        var index = ScrubSchedule.GetAppliedIndex(state, shard);
-        if (!reading.HasVectors && index > 0)
+        if (!run.Cluster.Groups.CanServe(shardId, voter.Copy.WorkerId))
         {
-            var haveAllAnswered = reading.AnsweringIds.Length == shard.Replicas.Length;
-            var empty = new ScrubResult(state.Revision, index, [], []) { IsEmpty = haveAllAnswered ? true : null };
-            return new ScrubbedShard(shard.Id, shard.Epoch, [], [], empty);
+            voter.RecordFailure("it does not answer");
         }
 
-        var holderIds = reading.AnsweringIds.RemoveRange(reading.LackingIds);
-        var areHoldersMajority = 2 * holderIds.Length > reading.VoterCount;
-        var findings = reading.LackingIds
-            .Where(id => areHoldersMajority || groups.CountVectors(shard.Id, id) == 0)
-            .Select(id => new CopyFinding(id, CopyVerdict.Lacking, HeldPercent: 0));
-        var differences = reading.LackingIds.SelectMany(_ => holderIds, (id, holder) => new CopyDifference(id, holder));
-        var result = new ScrubResult(state.Revision, index, [.. findings], [.. differences]);
-        return new ScrubbedShard(shard.Id, shard.Epoch, reading.AnsweringIds, [], result);
+        if (voter.Failure is null)
+        {
+            voter.FoundIds.UnionWith(truth.GetKeys(voter.Copy.WorkerId).Select(Format));
+        }
     }
 
-    private sealed record Reading(
-        Shard Shard,
-        int VoterCount,
-        ImmutableArray<ulong> AnsweringIds,
-        ImmutableArray<ulong> LackingIds,
-        bool HasVectors)
+    private CopyListing List(DescribeCopiesRequest request)
     {
-        public bool HasNeededReplicas => AnsweringIds.Length == VoterCount;
+        var (response, status, detail) = run.Driver.Call(request);
+        status.Should().Be(StatusCode.OK, detail);
+        var page = (DescribeCopiesResponse)response!;
+        page.More.Should().BeFalse("the scenarios' shards fit on one page");
+        return new CopyListing(page.Revision, [.. page.Shards]);
     }
+
+    private string? FindRefusal(IMessage request) =>
+        run.Driver.Call(request) is { Status: not StatusCode.OK } failure ? failure.Detail : null;
 }

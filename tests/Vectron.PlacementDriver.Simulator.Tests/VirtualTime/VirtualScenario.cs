@@ -54,6 +54,12 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <inheritdoc cref="ScenarioRun.IsOperatorBusy"/>
     public bool IsOperatorBusy { get => run.IsOperatorBusy; set => run.IsOperatorBusy = value; }
 
+    /// <summary>The exemptions that the run's checks have needed.</summary>
+    public HashSet<Exemption> Exemptions { get; } = [];
+
+    /// <summary>How many refills the operator has made.</summary>
+    public int RefillCount { get; set; }
+
     /// <summary>Plays a scenario to its end.</summary>
     /// <param name="scenario">The scenario.</param>
     /// <param name="onStateChanged">Called with the time and the state after each command.</param>
@@ -82,6 +88,12 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     /// <summary>Ends the run with a failure.</summary>
     public void Fail(string reason) => run.Fail(reason);
+
+    /// <inheritdoc cref="ScenarioRun.Play"/>
+    public void Play(ScenarioStep step) => run.Play(step);
+
+    /// <summary>What a shard and its copies hold now.</summary>
+    public ShardTruth GetTruth(ulong shardId) => new(Cluster.Groups, shardId);
 
     public void Send(IMessage request, Action<DriverCallResult> onCompleted)
     {

@@ -234,6 +234,8 @@ public sealed class VirtualDriver : IDisposable
             SetMaintenanceRequest maintenance =>
                 GetCompletedResult(CreateWorkerService().SetMaintenance(maintenance, context)),
             DescribeCopiesRequest copies => GetCompletedResult(CreateWorkerService().DescribeCopies(copies, context)),
+            RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),
+            ConfirmCopiesRequest confirm => GetCompletedResult(CreateWorkerService().ConfirmCopies(confirm, context)),
 
             // The service computes forecasts on another thread.
             CanStopRequest canStop => OperationsResponses.Of(

@@ -34,13 +34,19 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
             yield return "ok is false, but the message field gives no reason";
         }
 
-        // An older state does not know the workers that registered later.
-        if (cluster.WasSilentlyRestored)
+        if (sender is null || HeartbeatRefusal.IsOnPurpose(response))
         {
             yield break;
         }
 
-        if (sender is not null && !HeartbeatRefusal.IsOnPurpose(response) && !MayBeRefused(request, sender))
+        // An older state does not know the workers that registered later.
+        if (cluster.ForgottenWorkerIds.Contains(sender.Id))
+        {
+            cluster.WasForgottenWorkerRefused = true;
+            yield break;
+        }
+
+        if (!MayBeRefused(request, sender))
         {
             yield return $"worker {sender.Id} is registered but got ok = false: {response.Message}";
         }
