@@ -42,8 +42,9 @@ internal static class RecordSize
             + OfHeartbeatData(worker) + OfLeftFolders(worker);
     }
 
-    /// <summary>The lists of a worker that every heartbeat replaces.</summary>
-    public static long OfHeartbeatData(Worker worker) => OfArray(worker.ShardLoads) + OfArray(worker.Indexes);
+    /// <summary>The lists that every heartbeat replaces, unless both versions share them.</summary>
+    public static long OfNewHeartbeatData(Worker before, Worker after) =>
+        before.ShardLoads == after.ShardLoads && before.Indexes == after.Indexes ? 0 : OfHeartbeatData(after);
 
     /// <summary>The folders that deleted shards have left on a worker.</summary>
     public static long OfLeftFolders(Worker worker) => worker.LeftFolders is { Folders: var folders }
@@ -75,6 +76,8 @@ internal static class RecordSize
     /// <summary>A present or former node of the driver.</summary>
     public static long Of(Peer peer) =>
         BytesPerRecord + OfTexts(peer.GrpcAddress, peer.RaftAddress, peer.Incarnation, peer.Version);
+
+    private static long OfHeartbeatData(Worker worker) => OfArray(worker.ShardLoads) + OfArray(worker.Indexes);
 
     private static long OfArray<T>(ImmutableArray<T> array) => (long)Unsafe.SizeOf<T>() * array.Length;
 

@@ -87,16 +87,8 @@ internal sealed class FeedStep
         + (Changes.Settings is null ? 0 : BytesPerSettingsChange);
 
     // A routine heartbeat makes no step. So no later step counts the data that such a heartbeat replaces.
-    private static long EstimateNewHeartbeatData(EntityChange<Worker> change)
-    {
-        if (change is not { Before: { } before, After: { } after })
-        {
-            return 0;
-        }
-
-        var isShared = before.ShardLoads == after.ShardLoads && before.Indexes == after.Indexes;
-        return isShared ? 0 : RecordSize.OfHeartbeatData(after);
-    }
+    private static long EstimateNewHeartbeatData(EntityChange<Worker> change) =>
+        change is { Before: { } before, After: { } after } ? RecordSize.OfNewHeartbeatData(before, after) : 0;
 
     private static long EstimateRouteBytes(ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {

@@ -21,14 +21,7 @@ internal static class SignsOfLife
 
         foreach (var shardId in worker.ShardIds)
         {
-            // Most shards have another leader, and need no look at their workers.
-            var shard = snapshot.Shards[shardId];
-            if (!shard.LeaderViews.AsSpan().Contains(worker.Id))
-            {
-                continue;
-            }
-
-            foreach (var replica in snapshot.GetReplicas(shard))
+            foreach (var replica in snapshot.GetReplicas(snapshot.Shards[shardId]))
             {
                 if (replica.LeaderView == worker.Id && HasReportedWellAfter(replica, worker.LastHeartbeatUnixMs))
                 {
