@@ -1,40 +1,57 @@
+using Vectron.PlacementDriver.Protocol.V1;
+
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
-/// <content>Tracks which workers the driver may have forgotten, because its state went back in time.</content>
+/// <content>Tracks which workers and replicas the driver may have forgotten when its state went back in time.</content>
 internal sealed partial class ObservedCluster
 {
-    private HashSet<ulong> workerIdsInBackup = [];
+    private readonly HashSet<ulong> forgottenWorkerIds = [];
+    private readonly HashSet<(ulong WorkerId, ulong ShardId)> forgottenReplicas = [];
+    private ulong[] workerIdsInBackup = [];
+    private (ulong WorkerId, ulong ShardId)[] replicasInBackup = [];
 
     /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public bool WasSilentlyRestored { get; private set; }
 
-    /// <summary>The workers that had not registered yet when a restored state was saved.</summary>
-    public HashSet<ulong> ForgottenWorkerIds { get; } = [];
+    /// <summary>Whether the driver has refused a heartbeat that <see cref="ReportsForgottenState"/>.</summary>
+    public bool WasForgottenStateRefused { get; set; }
 
-    /// <summary>Whether the driver has refused a heartbeat of one of the <see cref="ForgottenWorkerIds"/>.</summary>
-    public bool WasForgottenWorkerRefused { get; set; }
+    private IEnumerable<(ulong WorkerId, ulong ShardId)> EverAssignedReplicas =>
+        Workers.Values.SelectMany(worker => worker.EverAssignedShardIds, (worker, shardId) => (worker.Id, shardId));
+
+    /// <summary>Whether a worker registered, or got a shard that it runs, after a restored state was saved.</summary>
+    public bool ReportsForgottenState(ObservedWorker sender, HeartbeatRequest heartbeat) =>
+        forgottenWorkerIds.Contains(sender.Id)
+        || ObservedWorker.GetReportedShardIds(heartbeat).Any(id => forgottenReplicas.Contains((sender.Id, id)));
 
     /// <summary>Records that the driver's state was saved.</summary>
-    public void RecordBackup() => workerIdsInBackup = [.. Workers.Keys];
+    public void RecordBackup()
+    {
+        workerIdsInBackup = [.. Workers.Keys];
+        replicasInBackup = [.. EverAssignedReplicas];
+    }
 
     /// <summary>Records that the backup and the state have changed places without the driver's knowledge.</summary>
     public void RecordSilentRestore()
     {
         WasSilentlyRestored = true;
-        ForgetWorkersThatTheBackupLacks();
+        ForgetWhatTheBackupLacks();
         RecordBackup();
     }
 
     /// <summary>Records that the backup is being restored.</summary>
     public void RecordRestore()
     {
-        // After a silent restore, the backup lacks the workers that the older state has registered since.
+        // After a silent restore, the backup lacks what the older state has done since.
         if (WasSilentlyRestored)
         {
-            ForgetWorkersThatTheBackupLacks();
+            ForgetWhatTheBackupLacks();
         }
     }
 
-    private void ForgetWorkersThatTheBackupLacks() =>
-        ForgottenWorkerIds.UnionWith(Workers.Keys.Except(workerIdsInBackup));
+    private void ForgetWhatTheBackupLacks()
+    {
+        forgottenWorkerIds.UnionWith(Workers.Keys.Except(workerIdsInBackup));
+        forgottenReplicas.UnionWith(EverAssignedReplicas.Except(replicasInBackup));
+    }
 }

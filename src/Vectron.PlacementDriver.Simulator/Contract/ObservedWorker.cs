@@ -42,14 +42,15 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     public bool HasForeignState { get; set; }
 
     /// <summary>
-    /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker does not
-    /// report its running shards, so its leader reports are used instead.
+    /// The shards that a heartbeat reports as running. A basic worker does not report those, so its leader reports are
+    /// used instead.
     /// </summary>
-    public bool ReportsUnassignedShard(HeartbeatRequest heartbeat)
-    {
-        var reportedShardIds = heartbeat.RunningShards.Count > 0
+    public static IEnumerable<ulong> GetReportedShardIds(HeartbeatRequest heartbeat) =>
+        heartbeat.RunningShards.Count > 0
             ? heartbeat.RunningShards
             : heartbeat.ShardLeaderInfo.Select(report => report.ShardId);
-        return !EverAssignedShardIds.IsSupersetOf(reportedShardIds);
-    }
+
+    /// <summary>Whether a heartbeat reports a running shard that was never assigned to the worker.</summary>
+    public bool ReportsUnassignedShard(HeartbeatRequest heartbeat) =>
+        !EverAssignedShardIds.IsSupersetOf(GetReportedShardIds(heartbeat));
 }

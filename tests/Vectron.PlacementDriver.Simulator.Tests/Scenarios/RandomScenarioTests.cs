@@ -62,6 +62,27 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         Play(firstSeed, lastSeed, RandomDamage.Of, PlayWithRepairs);
     }
 
+    // In seed 110, the right copy is complete. In seed 216, it has a gap.
+    [Theory]
+    [InlineData(110)]
+    [InlineData(216)]
+    [Trait("Category", "Long")]
+    public void Play_DamagedCopyFillsAMovesTarget_TheTwoOutvoteNoRightValue(int seed)
+    {
+        var verdict = PlayWithRepairs(RandomDamage.Of(seed));
+
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
+        verdict.Report.Moves.Should().BePositive();
+    }
+
+    // In seed 21, the shard was emptied. In seed 348, later updates have replaced those that the copy missed.
+    [Theory]
+    [InlineData(21)]
+    [InlineData(348)]
+    [Trait("Category", "Long")]
+    public void Play_MarkedCopyThatNeedsNoRefill_IsConfirmedAsAdvised(int seed) =>
+        PlayWithRepairs(RandomDamage.Of(seed)).Failures.Should().BeEmpty();
+
     [Theory]
     [InlineData(26, "*is called silent, although its heartbeats arrive")]
     [InlineData(42, "*got a gap, although it lacks nothing")]
@@ -80,7 +101,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     {
         var verdict = PlayWithOperator(RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots));
 
-        verdict.Failures.Should().BeEmpty();
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.EventLog.Should().ContainMatch("*the operator starts worker 4");
     }
 
@@ -90,7 +111,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     {
         var verdict = PlayWithOperator(RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots));
 
-        verdict.Failures.Should().BeEmpty();
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.Tally.FailedChanges.Should().BePositive();
     }
 

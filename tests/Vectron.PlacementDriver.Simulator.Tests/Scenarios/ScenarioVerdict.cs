@@ -99,7 +99,7 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     private static ScenarioVerdict Create(
         VirtualScenario run, ScenarioReport report, IEnumerable<string> failures, Exemption? exemptionForSearches)
     {
-        if (run.Cluster.Inspector.Cluster.WasForgottenWorkerRefused)
+        if (run.Cluster.Inspector.Cluster.WasForgottenStateRefused)
         {
             run.Exemptions.Add(Exemption.ForgottenWorker);
         }

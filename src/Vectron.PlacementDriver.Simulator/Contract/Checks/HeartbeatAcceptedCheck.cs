@@ -39,10 +39,10 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
             yield break;
         }
 
-        // An older state does not know the workers that registered later.
-        if (cluster.ForgottenWorkerIds.Contains(sender.Id))
+        // An older state does not know the workers that registered later, or the replicas that were added later.
+        if (cluster.ReportsForgottenState(sender, request))
         {
-            cluster.WasForgottenWorkerRefused = true;
+            cluster.WasForgottenStateRefused = true;
             yield break;
         }
 
