@@ -53,10 +53,11 @@ internal static partial class SecretText
         return HidePasswords(Scheme + address)[Scheme.Length..];
     }
 
-    private static bool IsEncoded(string word) =>
-        (IsBase64(word) || IsUrlSafeBase64(word)) && !word.Split('/', '-', '_').All(IsOrdinaryName);
+    // Some tokens are a prefix and a UUID, whose short groups may all look ordinary.
+    private static bool IsEncoded(string word) => (IsBase64(word) || IsUrlSafeBase64(word))
+        && (UuidRegex().IsMatch(word) || !word.Split('/', '-', '_').All(IsOrdinaryName));
 
-    // Random base64 mixes both cases within a few characters, and a key in one case is long and unbroken.
+    // Random text switches often between the cases, or between letters and digits.
     private static bool IsOrdinaryName(string part) =>
         (part.Length < MinEncodedLength && OneCaseRegex().IsMatch(part)) || CapitalizedWordsRegex().IsMatch(part);
 
@@ -70,12 +71,17 @@ internal static partial class SecretText
         text.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '=')
         && text.Any(char.IsAsciiLetterUpper) && text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiDigit);
 
-    [GeneratedRegex(@"^([a-z0-9]*|[A-Z0-9]*)\z", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}", RegexOptions.ExplicitCapture)]
+    private static partial Regex UuidRegex();
+
+    // Such as node1, s3bucket and 20270104T120000Z.
+    [GeneratedRegex(@"^(([0-9]*[a-z]*){2}|([0-9]*[A-Z]*){2})\z", RegexOptions.ExplicitCapture)]
     private static partial Regex OneCaseRegex();
 
-    // Such as Backup2, weeklyBackup, VectronPD and Backup20270104T120000Z.
+    // Such as Backup2, weeklyBackup, MyCluster, PostgreSQL, VectronPDBackup and Backup20270104T120000Z.
     [GeneratedRegex(
-        @"^([a-z]*|[A-Z]{2}|[0-9]+)(([A-Z][a-z]{2,}|Of|To|In|On|At)[0-9]*)+([A-Z]{2}|T[0-9]{4,}Z?)?\z",
+        @"^([a-z]*|[A-Z]{2}|[0-9]+)(([A-Z][a-z]{2,}|Of|To|In|On|At|My)[0-9]*)+"
+            + @"([A-Z]{2,3}|[A-Z]{3}[a-z]{3,}[0-9]*|T[0-9]{4,}Z?)?\z",
         RegexOptions.ExplicitCapture)]
     private static partial Regex CapitalizedWordsRegex();
 
