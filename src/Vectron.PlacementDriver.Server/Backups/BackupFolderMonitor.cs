@@ -54,10 +54,18 @@ internal sealed partial class BackupFolderMonitor(
     {
         Sighting? before = null;
         RunCheck(() => before = Look());
-        var file = save();
-        if (before is not null)
+        string file;
+        try
         {
-            RunCheck(() => Judge(before));
+            file = save();
+        }
+        finally
+        {
+            // A failed save may have made the folder anew, which no later look could tell.
+            if (before is not null && Directory.Exists(folder))
+            {
+                RunCheck(() => Judge(before));
+            }
         }
 
         if (risk is null)
@@ -132,7 +140,7 @@ internal sealed partial class BackupFolderMonitor(
         lastCheckTimestamp = time.GetTimestamp();
         var table = new MountTable((readMounts ?? MountTable.ReadText)());
         var mount = table.Find(realFolder);
-        if (mount is null || soundMount is null)
+        if (mount is null || soundMount is null || mount.ShowsSameFolderAs(soundMount, realFolder))
         {
             return (mount, HasShareGone: false);
         }
@@ -180,7 +188,7 @@ internal sealed partial class BackupFolderMonitor(
             return null;
         }
 
-        if (sighting.Mount is { } mount && lastJudgedMount is not null && mount != lastJudgedMount)
+        if (sighting.Mount is { } mount && lastJudgedMount?.ShowsSameFolderAs(mount, realFolder) == false)
         {
             return CreateRisk(
                 $"is now on the mount {Format(mount)}, where its earlier backups are missing",

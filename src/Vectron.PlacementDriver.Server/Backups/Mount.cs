@@ -15,6 +15,13 @@ internal sealed record Mount(string Point, string Type, string Source, string Ro
     /// <summary>Whether a path without symbolic links is the mount point, or lies below it.</summary>
     public bool Holds(string path) => $"{path}/".StartsWith($"{Point.TrimEnd('/')}/", StringComparison.Ordinal);
 
+    /// <summary>Whether a path leads to the same folder on both mounts, as after a bind mount onto itself.</summary>
+    public bool ShowsSameFolderAs(Mount other, string path) =>
+        Holds(path) && other.Holds(path) && Locate(path) == other.Locate(path);
+
+    private (string Type, string Source, string Path) Locate(string path) =>
+        (Type, Source, Root.TrimEnd('/') + path[Point.TrimEnd('/').Length..]);
+
     private static string ResolveLinks(string path, int remainingLinks)
     {
         path = Path.TrimEndingDirectorySeparator(path);

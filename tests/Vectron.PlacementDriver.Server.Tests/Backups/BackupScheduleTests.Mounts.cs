@@ -84,6 +84,52 @@ public sealed partial class BackupScheduleTests
     }
 
     [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenABindMountOntoItselfGoes_ReportsNothing()
+    {
+        mounts = [RootMount, DescribeBindOntoItself()];
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        mounts = [RootMount];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        await RunAfterAsync(schedule, Hour);
+
+        folderLog.Lines.Should().BeEmpty();
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenABindMountOntoItselfFollowsAJobThatTookTheFiles_ReportsNothing()
+    {
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+
+        Array.ForEach(BackupFiles, File.Delete);
+        mounts = [RootMount, DescribeBindOntoItself()];
+        await RunAfterAsync(schedule, Hour);
+
+        folderLog.Lines.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Observe_WhenASaveIntoAMissingFolderFails_ReportsARiskOnlyIfItMadeTheFolder(bool makesFolder)
+    {
+        using var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+        Directory.Delete(BackupDirectory, recursive: true);
+
+        var save = () => folderMonitor!.Observe(() =>
+        {
+            Directory.CreateDirectory(makesFolder ? BackupDirectory : root);
+            throw new IOException("No space left on device");
+        });
+
+        save.Should().Throw<IOException>();
+        (folderMonitor!.Risk is not null).Should().Be(makesFolder);
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
     public async Task Run_WhileALookAtANewMountHangs_GoesOnAndStartsNoOtherLook()
     {
         var answer = new TaskCompletionSource<bool>();
@@ -197,6 +243,9 @@ public sealed partial class BackupScheduleTests
 
     private string DescribeShare(int id, int parentId = 22) =>
         $"{id} {parentId} 0:{id} / {Mount.ResolveLinks(root)} rw - nfs4 nas:/pd rw";
+
+    private string DescribeBindOntoItself() =>
+        $"40 22 8:1 {Mount.ResolveLinks(root)} {Mount.ResolveLinks(root)} rw - ext4 /dev/sda1 rw";
 
     // Between two backups, another thread looks at the files.
     private Task WaitForRiskAsync(bool isExpected) => Eventually.TrueAsync(() =>
