@@ -6,10 +6,13 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
 /// Escapes the string values in a log line. Names, paths and reasons come from callers, and must not be able to inject line
-/// breaks or terminal control codes. Passwords in URLs are hidden.
+/// breaks or terminal control codes. Passwords in URLs are hidden, and so is a request's query.
 /// </summary>
 internal sealed class LogEscapingEnricher : ILogEventEnricher
 {
+    // At the debug level, ASP.NET logs each request with its query, which may hold a token.
+    private const string QueryProperty = "QueryString";
+
     /// <inheritdoc/>
     public void Enrich(LogEvent logEvent, ILogEventPropertyFactory propertyFactory)
     {
@@ -22,7 +25,7 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
             }
 
             // Both methods return the same string instance if they change nothing.
-            var escaped = VisibleText.Of(SecretText.HidePasswords(text));
+            var escaped = name == QueryProperty ? "" : VisibleText.Of(SecretText.HidePasswords(text));
             if (!ReferenceEquals(escaped, text))
             {
                 escapedProperties ??= [];

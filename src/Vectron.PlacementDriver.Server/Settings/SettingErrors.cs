@@ -65,9 +65,15 @@ internal sealed class SettingErrors
         return $"\"{escaped}\"";
     }
 
-    /// <summary>Like <see cref="Quote(string)"/>, but also hides several lines that stand in place of a path.</summary>
+    /// <summary>Like <see cref="Quote(string)"/>, but also hides a URL's query, and several lines as a path.</summary>
     public static string Quote(RawSettingValue value)
     {
+        if (value.Setting == NodeSettings.OtlpEndpoint && value.Text.Split('?', 2) is [var address, var query])
+        {
+            // Before an @, the question mark may be part of a password.
+            return query.Contains('@', StringComparison.Ordinal) ? SecretText.Placeholder : Quote($"{address}?***");
+        }
+
         var isPath = value.Setting.Kind is SettingKind.File or SettingKind.Folder;
         return isPath && SecretText.IsInPlaceOfPath(value.Text) ? SecretText.Placeholder : Quote(value.Text);
     }

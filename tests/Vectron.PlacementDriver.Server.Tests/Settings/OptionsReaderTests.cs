@@ -133,6 +133,8 @@ public sealed class OptionsReaderTests
     [InlineData("-log-level 1", "must be one of debug")]
     [InlineData("-log-format xml", "must be one of auto, text, json")]
     [InlineData("-otlp-endpoint collector:4317", "-otlp-endpoint = \"collector:4317\": must be a URL such as")]
+    [InlineData("-otlp-endpoint otel:4317/?key=hunter2", "-otlp-endpoint = \"otel:4317/?***\": must be a URL")]
+    [InlineData("-otlp-endpoint anna:hunter?2@otel:4317", "-otlp-endpoint = (hidden): must be a URL")]
     [InlineData("-otlp-endpoint ftp://collector", "must be a URL such as http://collector:4317")]
     [InlineData("-trace-percent 101", "-trace-percent = \"101\": must be a whole number from 0 to 100")]
     [InlineData("-max-queue 0", "-max-queue = \"0\": must be a whole number from 1 to 1000000")]
