@@ -1,3 +1,4 @@
+using System.Globalization;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Settings;
@@ -28,9 +29,12 @@ internal static class OverriddenSettings
                 yield return $"{winner.Name} is given more than once, and only its last value is used: {Show(winner)}";
             }
 
-            if (getVariable(setting.Variable) is { } variable && IsHidden(variable, winner))
+            foreach (var name in new[] { setting.Variable, setting.GoVariableName }.OfType<string>())
             {
-                yield return $"{setting.Variable} is ignored, because the flag {winner.Name} = {Show(winner)} wins";
+                if (getVariable(name) is { } variable && IsHidden(variable, winner))
+                {
+                    yield return $"{name} is ignored, because the flag {winner.Name} = {Show(winner)} wins";
+                }
             }
         }
     }
@@ -68,7 +72,7 @@ internal static class OverriddenSettings
     {
         if (setting.Kind is SettingKind.File or SettingKind.Folder)
         {
-            return Path.TrimEndingDirectorySeparator(text);
+            return string.IsNullOrWhiteSpace(text) ? text : Path.TrimEndingDirectorySeparator(GetFullPath(text));
         }
 
         text = text.Trim();
@@ -78,6 +82,26 @@ internal static class OverriddenSettings
         }
 
         var isTime = setting.Kind is SettingKind.Time or SettingKind.Milliseconds;
-        return isTime && GoDuration.TryParse(text, out var duration) ? duration.ToString() : text.ToUpperInvariant();
+        if (isTime && GoDuration.TryParse(text, out var duration))
+        {
+            return duration.ToString();
+        }
+
+        return ulong.TryParse(text, CultureInfo.InvariantCulture, out var number)
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : text.ToUpperInvariant();
+    }
+
+    private static string GetFullPath(string path)
+    {
+        try
+        {
+            return Path.GetFullPath(path);
+        }
+        catch (IOException)
+        {
+            // The working directory was deleted. A node with absolute paths starts anyway.
+            return path;
+        }
     }
 }

@@ -18,11 +18,15 @@ public sealed class OverriddenSettingsTests : IDisposable
     [InlineData("-insecure -insecure=false", "", "-insecure is given more than once*: \"false\"")]
     [InlineData("-data-dir b", "VECTRON_PD_DATA_DIR=a", "VECTRON_PD_DATA_DIR is ignored*-data-dir = \"b\" wins")]
     [InlineData("-backup-dir=", "VECTRON_PD_BACKUP_DIR=/data", "VECTRON_PD_BACKUP_DIR is ignored*= \"\" wins")]
+    [InlineData("-replication-factor 3", "VECTRON_REPLICATION_FACTOR=5", "VECTRON_REPLICATION_FACTOR*\"3\" wins")]
     public void ValueThatLoses_IsReportedOnceWithTheWinner(string flags, string variable, string pattern) =>
         Find(flags, variable).Should().ContainSingle().Which.Should().Match(pattern);
 
     [Theory]
     [InlineData("-data-dir a -data-dir a/", "")]
+    [InlineData("-backup-dir ./b", "VECTRON_PD_BACKUP_DIR=b")]
+    [InlineData("-max-workers 100", "VECTRON_PD_MAX_WORKERS=0100")]
+    [InlineData("-replication-factor 5", "VECTRON_REPLICATION_FACTOR=+5")]
     [InlineData("-insecure", "VECTRON_PD_INSECURE=1")]
     [InlineData("-backup-interval 1h", "VECTRON_PD_BACKUP_INTERVAL=60m\r")]
     [InlineData("-log-format json", "VECTRON_PD_LOG_FORMAT=JSON")]
@@ -30,6 +34,10 @@ public sealed class OverriddenSettingsTests : IDisposable
     [InlineData("", "VECTRON_PD_DATA_DIR=a")]
     public void SameValueOrNone_IsNotReported(string flags, string variable) =>
         Find(flags, variable).Should().BeEmpty();
+
+    [Fact]
+    public void SamePath_RelativeAndAbsolute_IsNotReported() =>
+        Find("-data-dir b", $"VECTRON_PD_DATA_DIR={Path.GetFullPath("b")}").Should().BeEmpty();
 
     [Fact]
     public void DefaultsOfTheImage_AreNotReported()
