@@ -56,8 +56,8 @@ internal static class RefillAdvice
             .. DescribeRepairs(report),
             .. WarnOfEmptiedShards(report),
             .. DescribeTies(report),
-            .. TrustAdvice.Describe(report),
             .. WarnOfHarmfulRefills(report),
+            .. TrustAdvice.Describe(report),
             "Let a worker with a new disk register while it is still empty, before you copy a store to it.",
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
         ];
@@ -184,6 +184,9 @@ internal static class RefillAdvice
         // The operator may decide to refill any worker with a finding, even if the advice does not name it.
         var likelyTargetIds = report.Copies.Where(HasFinding).Select(copy => copy.WorkerId).ToHashSet();
         var seenPairs = new HashSet<(ulong HolderId, ulong LackingId)>();
+        var absences = report.Disputes
+            .SelectMany(dispute => dispute.LackingWorkerIds, (dispute, id) => (dispute.ShardId, WorkerId: id))
+            .ToHashSet();
         foreach (var (shardId, difference) in report.Differences)
         {
             var holderId = difference.HolderId;
@@ -191,8 +194,10 @@ internal static class RefillAdvice
             var isNewPair = seenPairs.Add((holderId, lackingId));
             if (isNewPair && likelyTargetIds.Contains(holderId))
             {
+                // A copy that lacks no id can differ only in values.
+                var effect = absences.Contains((shardId, lackingId)) ? "remove" : "change";
                 yield return $"Refilling worker {holderId} from worker {lackingId} "
-                    + $"would remove vectors of shard {shardId}, such as '{difference.VectorId}'.";
+                    + $"would {effect} vectors of shard {shardId}, such as '{difference.VectorId}'.";
             }
         }
     }

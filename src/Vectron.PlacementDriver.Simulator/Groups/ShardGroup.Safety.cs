@@ -20,6 +20,11 @@ internal sealed partial class ShardGroup
 
     private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
 
+    /// <summary>
+    /// Whether a scrub has told the driver that a right copy is wrong. Removing a right copy is then not its mistake.
+    /// </summary>
+    public bool WasDriverMisled { get; set; }
+
     private int CompleteReplicaCount => memberIds.Count(IsComplete);
 
     /// <summary>Records that an operator has changed the replication factor, so fewer replicas may be enough.</summary>
@@ -110,7 +115,7 @@ internal sealed partial class ShardGroup
     // A complete replica may be removed only if the reliable members still reach the floor.
     private string? FindProblemRemovingRunningReplica(ulong removedId, int reliableCount, DateTimeOffset requestedAt)
     {
-        if (!IsComplete(removedId))
+        if (!IsComplete(removedId) || WasDriverMisled)
         {
             return null;
         }

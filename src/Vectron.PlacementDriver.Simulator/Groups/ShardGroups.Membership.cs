@@ -39,6 +39,9 @@ internal sealed partial class ShardGroups
         ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
 
+    /// <summary>Sets <see cref="ShardGroup.WasDriverMisled"/>.</summary>
+    public void RecordWrongMark(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDriverMisled = true);
+
     /// <summary>Records that the driver's state was replaced by an older copy.</summary>
     public void RecordSilentRestore()
     {

@@ -226,6 +226,12 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void Refill(ScenarioStep step)
     {
         var donor = cluster.GetProcess(step.Donor);
+        if (donor.Id == 0 || donor.HasLostDisk)
+        {
+            cluster.Log($"skipped: worker {step.Donor} has no store to copy");
+            return;
+        }
+
         Restart(donor, step.For);
         foreach (var target in cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess))
         {

@@ -114,6 +114,22 @@ public sealed class RefillAdviceTests
         FindDonorOfWorker3(report).Should().Be((outlook, isDispensable ? 1UL : 0));
     }
 
+    [Theory]
+    [InlineData("1--", "remove")]
+    [InlineData("122", "change")]
+    public void Advice_SaysWhatARefillDoesToTheVectorsOfItsTarget(string reading, string effect)
+    {
+        var report = Scrub("oen", reading);
+        report = report with
+        {
+            Copies = report.Copies.SetItem(0, report.Copies[0] with { DifferingIds = ["0"] }),
+            Differences = [(1, new CopyDifference { HolderId = 1, WorkerId = 2, VectorId = "0" })],
+        };
+
+        RefillAdvice.Describe(report).Should()
+            .Contain($"Refilling worker 1 from worker 2 would {effect} vectors of shard 1, such as '0'.");
+    }
+
     [Fact]
     public void Advice_NamesOnlyTheDamagedCollections()
     {

@@ -83,6 +83,16 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     public void Play_MarkedCopyThatNeedsNoRefill_IsConfirmedAsAdvised(int seed) =>
         PlayWithRepairs(RandomDamage.Of(seed)).Failures.Should().BeEmpty();
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_DrainAfterTheVoteHasFailedInAnEmptiedShard_IsNoMistakeOfTheDriver()
+    {
+        var verdict = PlayWithRepairs(RandomDamage.Of(seed: 1600));
+
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
+        verdict.Exemptions.Should().Contain(Exemption.EmptiedShard);
+    }
+
     [Theory]
     [InlineData(26, "*is called silent, although its heartbeats arrive")]
     [InlineData(42, "*got a gap, although it lacks nothing")]

@@ -54,6 +54,12 @@ internal enum Exemption
     /// <summary>A distrusted copy that had missed a delete, and a newcomer, outvoted another such copy.</summary>
     OutvotedByMissedDelete,
 
+    /// <summary>The likely donor had missed writes unnoticed. The advice says to check the source for that.</summary>
+    LikelyDonorWithUnnoticedLoss,
+
+    /// <summary>A route named a distrusted copy that lacked nothing in a scrub, while the complete ones did.</summary>
+    RouteToHolder,
+
     /// <summary>The right copies were empty, because a copy had missed the deletes that emptied the shard.</summary>
     EmptiedShard,
 }

@@ -14,6 +14,13 @@ internal sealed class RepairCheck(VirtualScenario run)
     {
         foreach (var copy in outcome.Results.Where(copy => outcome.ShouldMark(copy) && truth.IsRight(copy.WorkerId)))
         {
+            run.Cluster.Groups.RecordWrongMark(outcome.Shard.ShardId);
+            if (truth.IsEmpty)
+            {
+                run.Exemptions.Add(Exemption.EmptiedShard);
+                continue;
+            }
+
             var keys = copy.MissingIds.Concat(copy.StaleIds).Select(SimulatedScrubber.ParseKey);
             FailUnlessExempt(outcome.Shard, truth, copy.WorkerId, keys, $"a right copy is marked: {copy.Describe()}");
         }
@@ -30,6 +37,12 @@ internal sealed class RepairCheck(VirtualScenario run)
                 var keys = truth.FindWrongKeys(workerId).Where(key => truth.IsRight(other.WorkerId, key));
                 var harm = $"worker {workerId} is confirmed, but lacks writes that worker {other.WorkerId} has "
                     + $"in shard {shard.ShardId}";
+                if (truth.IsEmpty && keys.Any())
+                {
+                    run.Exemptions.Add(Exemption.EmptiedShard);
+                    continue;
+                }
+
                 FailUnlessExempt(shard, truth, other.WorkerId, keys, harm);
             }
         }
@@ -45,7 +58,7 @@ internal sealed class RepairCheck(VirtualScenario run)
         foreach (var shard in shardsOfTarget)
         {
             var truth = run.GetTruth(shard.ShardId);
-            ulong[] keys = [.. truth.FindWrongKeys(donorId).Where(key => truth.IsRight(targetId, key))];
+            var keys = FindEndangeredKeys(truth, targetId, donorId);
             var harm = $"the advice to refill worker {targetId} from worker {donorId} destroys writes "
                 + $"of shard {shard.ShardId}";
             FailUnlessExempt(shard, truth, targetId, keys, harm);
@@ -54,6 +67,26 @@ internal sealed class RepairCheck(VirtualScenario run)
 
         return isHarmless;
     }
+
+    /// <summary>Checks that a likely donor takes no right value from its target, unless it seems complete.</summary>
+    public void CheckLikelyDonor(ulong targetId, ulong donorId, IEnumerable<ShardCopies> shardsOfTarget)
+    {
+        foreach (var shard in shardsOfTarget)
+        {
+            var seemsComplete = shard.Copies.Any(copy => copy.WorkerId == donorId && copy.Proven);
+            if (!seemsComplete)
+            {
+                CheckRefill(targetId, donorId, [shard]);
+            }
+            else if (FindEndangeredKeys(run.GetTruth(shard.ShardId), targetId, donorId).Length > 0)
+            {
+                run.Exemptions.Add(Exemption.LikelyDonorWithUnnoticedLoss);
+            }
+        }
+    }
+
+    private static ulong[] FindEndangeredKeys(ShardTruth truth, ulong targetId, ulong donorId) =>
+        [.. truth.FindWrongKeys(donorId).Where(key => truth.IsRight(targetId, key))];
 
     private void FailUnlessExempt(
         ShardCopies shard, ShardTruth truth, ulong rightId, IEnumerable<ulong> keys, string harm)
@@ -70,16 +103,11 @@ internal sealed class RepairCheck(VirtualScenario run)
         }
     }
 
-    private static Exemption? FindExemption(ShardCopies shard, ShardTruth truth, ulong rightId, ulong key)
+    private Exemption? FindExemption(ShardCopies shard, ShardTruth truth, ulong rightId, ulong key)
     {
-        if (truth.IsEmpty && !truth.GetKeys(rightId).Any())
-        {
-            return Exemption.EmptiedShard;
-        }
-
         // A write reaches a majority. So a majority without it has a copy that got its store from another.
         var voters = shard.Copies.Where(ShardComparison.HasVote).ToArray();
-        var wrongVoters = Array.FindAll(voters, copy => !truth.IsRight(copy.WorkerId, key));
+        var wrongVoters = Array.FindAll(voters, copy => Answers(shard, copy) && !truth.IsRight(copy.WorkerId, key));
         if (2 * wrongVoters.Count(copy => !copy.Newcomer) > voters.Length)
         {
             return Exemption.OutvotedByUnknownClone;
@@ -98,6 +126,9 @@ internal sealed class RepairCheck(VirtualScenario run)
 
         return truth.Exists(key) ? null : Exemption.OutvotedByMissedDelete;
     }
+
+    private bool Answers(ShardCopies shard, CopyDescription copy) =>
+        copy.Obstacle.Length == 0 && run.Cluster.Groups.CanServe(shard.ShardId, copy.WorkerId);
 
     private static string DescribeCopies(ShardCopies shard, ShardTruth truth, ulong key) => string.Join(
         ", ",

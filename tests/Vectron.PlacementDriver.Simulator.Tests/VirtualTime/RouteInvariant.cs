@@ -8,13 +8,12 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// <summary>
 /// Checks routes against the driver's state. A replica is complete if it counts as holding all of the shard's vectors.
 /// If a shard has a complete, serving replica, the shard's route must leave out every worker that is known to be dead
-/// and every replica that may be incomplete. That does not hold for a complete replica that lacked something
-/// in a scrub.
+/// and every replica that may be incomplete.
 /// </summary>
 internal static class RouteInvariant
 {
     /// <returns>A description of the violation, or null.</returns>
-    public static string? Check(PlacementSnapshot state, GetCollectionStatusResponse status)
+    public static string? Check(PlacementSnapshot state, GetCollectionStatusResponse status, ISet<Exemption> exemptions)
     {
         foreach (var route in status.Shards)
         {
@@ -29,6 +28,12 @@ internal static class RouteInvariant
                 if (!shard.Replicas.Any(workerId => state.Workers[workerId].GrpcAddress == address && IsServingAndComplete(state, shard, workerId))
                     && !state.Workers.Values.Any(worker => worker is { IsSearchOnly: true, IsServing: true } && worker.GrpcAddress == address))
                 {
+                    if (IsBetterHolder(state, shard, address))
+                    {
+                        exemptions.Add(Exemption.RouteToHolder);
+                        continue;
+                    }
+
                     return $"the route of shard {shard.Id} contains {address}, which is dead or incomplete, although a complete replica is available";
                 }
             }
@@ -37,10 +42,18 @@ internal static class RouteInvariant
         return null;
     }
 
+    // Whether a scrub found that every complete replica that can serve lacks something, but the one at the address not.
+    private static bool IsBetterHolder(PlacementSnapshot state, Shard shard, string address)
+    {
+        var lackingIds = (shard.Scrub?.Differences ?? []).Select(difference => difference.WorkerId).ToArray();
+        var workers = shard.Replicas.Except(lackingIds).Select(id => state.Workers[id]).ToArray();
+        return workers.Any(worker => worker.IsServing && worker.GrpcAddress == address)
+            && !workers.Any(worker => CanServeRequests(state, shard, worker.Id));
+    }
+
     private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong workerId) => state.Workers[workerId].IsServing && state.IsComplete(shard, workerId);
 
     private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndComplete(state, shard, workerId)
-        && shard.Scrub?.Differences?.Any(difference => difference.WorkerId == workerId) != true
         && shard.Move?.TargetId != workerId
         && state.GetReplica(shard, workerId) is { TakesPart: true, IsBehind: false, IsLeaving: false }
         && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;

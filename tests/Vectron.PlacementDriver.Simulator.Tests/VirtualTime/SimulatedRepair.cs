@@ -21,6 +21,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     public void Follow(ScrubReport report)
     {
         string[] lines = [.. new ScrubReportText(report).DescribeFindings()];
+        CheckLikelyDonors(report, lines);
         foreach (var id in FindWorkersToConfirm(report, lines))
         {
             scrubber.Confirm(id);
@@ -43,6 +44,19 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         else if (!steps.Any(WaitStep().IsMatch) && HasLine(lines, "In a tie"))
         {
             RepairBySource(report);
+        }
+    }
+
+    // The operator does not rely on this hint, because the advice says to check the source.
+    private void CheckLikelyDonors(ScrubReport report, string[] lines)
+    {
+        foreach (var hint in lines.Select(line => LikelyDonor().Match(line)))
+        {
+            foreach (var id in SimulatedOperator.ParseIds(hint))
+            {
+                var donorId = SimulatedOperator.ParseIds(hint, "donor").Single();
+                check.CheckLikelyDonor(id, donorId, report.ShardsByWorker[id]);
+            }
         }
     }
 
@@ -150,6 +164,9 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
 
     [GeneratedRegex("^[Ll]oad a new collection in place of collections? '(?<name>[^']+)'(?:, '(?<name>[^']+)')*")]
     private static partial Regex ReloadStep();
+
+    [GeneratedRegex(@"^Worker (?<donor>\d+) is the likely donor for workers? (?<id>\d+)(?:(?:, | and )(?<id>\d+))*")]
+    private static partial Regex LikelyDonor();
 
     [GeneratedRegex("^[Ff]ind a donor")]
     private static partial Regex WaitStep();

@@ -104,7 +104,8 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         }
 
         var (response, status, detail) = driver.Call(request);
-        if (response is GetCollectionStatusResponse routes && RouteInvariant.Check(driver.Current, routes) is { } breach)
+        if (response is GetCollectionStatusResponse routes
+            && RouteInvariant.Check(driver.Current, routes, Exemptions) is { } breach)
         {
             run.Fail(breach);
         }

@@ -40,7 +40,8 @@ internal static class WrongReadCheck
             return Exemption.ReadWithoutCompleteCopy;
         }
 
-        return run.GetTruth(shardId).Exists(key) ? null : Exemption.ReadOfMissedDelete;
+        var isKnownHolder = shard.Scrub?.Differences?.Any(difference => difference.HolderId == workerId) == true;
+        return isKnownHolder && !run.GetTruth(shardId).Exists(key) ? Exemption.ReadOfMissedDelete : null;
 
         bool IsBetterChoice(ulong id) => state.GetReplica(shard, id) is { IsComplete: true, TakesPart: true }
             && run.Cluster.Groups.ReadVectorExists(shardId, id, key) == true;
