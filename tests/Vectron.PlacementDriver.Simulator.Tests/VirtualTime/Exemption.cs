@@ -18,7 +18,7 @@ internal enum Exemption
     /// <summary>The freeze could end only by force.</summary>
     ForcedFreezeEnd,
 
-    /// <summary>An older state refused a worker that had registered, or got a shard, after that state was saved.</summary>
+    /// <summary>An older state refused a worker that had registered or got a shard later.</summary>
     ForgottenWorker,
 
     /// <summary>A replica answered a search while it installed a snapshot, which no heartbeat had shown yet.</summary>

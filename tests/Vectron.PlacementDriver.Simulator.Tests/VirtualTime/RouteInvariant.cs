@@ -45,7 +45,10 @@ internal static class RouteInvariant
     // Whether a scrub found that every complete replica that can serve lacks something, but the one at the address not.
     private static bool IsBetterHolder(PlacementSnapshot state, Shard shard, string address)
     {
-        var lackingIds = (shard.Scrub?.Differences ?? []).Select(difference => difference.WorkerId).ToArray();
+        // What only a marked copy holds may have been deleted.
+        var lackingIds = (shard.Scrub?.Differences ?? [])
+            .Where(difference => !state.GetReplica(shard, difference.HolderId).IsMarked)
+            .Select(difference => difference.WorkerId);
         var workers = shard.Replicas.Except(lackingIds).Select(id => state.Workers[id]).ToArray();
         return workers.Any(worker => worker.IsServing && worker.GrpcAddress == address)
             && !workers.Any(worker => CanServeRequests(state, shard, worker.Id));
