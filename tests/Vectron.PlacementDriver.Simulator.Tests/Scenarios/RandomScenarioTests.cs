@@ -85,6 +85,11 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_MarkedTargetThatIsBeingRemoved_TakesNoCompleteCopyOutOfTheRoute() =>
+        PlayWithRepairs(RandomDamage.Of(seed: 386)).Failures.Should().BeEmpty();
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_DrainAfterTheVoteHasFailedInAnEmptiedShard_IsNoMistakeOfTheDriver()
     {
         var verdict = PlayWithRepairs(RandomDamage.Of(seed: 1600));

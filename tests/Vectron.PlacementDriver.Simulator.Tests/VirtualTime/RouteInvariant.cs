@@ -47,6 +47,7 @@ internal static class RouteInvariant
     {
         // What only a marked copy holds may have been deleted.
         var lackingIds = (shard.Scrub?.Differences ?? [])
+            .Where(difference => shard.Replicas.Contains(difference.HolderId))
             .Where(difference => !state.GetReplica(shard, difference.HolderId).IsMarked)
             .Select(difference => difference.WorkerId);
         var workers = shard.Replicas.Except(lackingIds).Select(id => state.Workers[id]).ToArray();
