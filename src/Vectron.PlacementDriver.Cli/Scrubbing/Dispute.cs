@@ -32,14 +32,14 @@ internal sealed record Dispute(
     bool MayShardBeEmptied)
 {
     /// <summary>
-    /// The workers with a complete copy, if the vote does not decide and all of them agree; otherwise empty.
+    /// The workers whose copy is not even in doubt, if the vote does not decide and all of them agree; otherwise empty.
     /// </summary>
     public ImmutableArray<ulong> TrustedWorkerIds { get; private init; } = [];
 
     /// <summary>The workers that disagree with the <see cref="TrustedWorkerIds"/>.</summary>
     public ImmutableArray<ulong> DistrustedWorkerIds { get; private init; } = [];
 
-    /// <summary>Whether the vote does not decide, but all copies without evidence against them agree.</summary>
+    /// <summary>Whether the vote does not decide, but all copies that the driver trusts agree.</summary>
     public bool HasTrustedSide => !TrustedWorkerIds.IsEmpty;
 
     /// <summary>Creates the dispute for a vector on which the replicas disagree.</summary>
@@ -71,14 +71,14 @@ internal sealed record Dispute(
 
     private Dispute WithTrustedSide(List<Voter> answering, VectorReading reading)
     {
-        var complete = answering.FindAll(voter => voter.IsComplete);
-        if (complete.DistinctBy(voter => reading[voter]).Count() != 1)
+        var trusted = answering.FindAll(voter => voter.IsTrusted);
+        if (trusted.DistinctBy(voter => reading[voter]).Count() != 1)
         {
             return this;
         }
 
-        var others = answering.Where(voter => reading[voter] != reading[complete[0]]);
-        return this with { TrustedWorkerIds = GetIds(complete), DistrustedWorkerIds = GetIds(others) };
+        var others = answering.Where(voter => reading[voter] != reading[trusted[0]]);
+        return this with { TrustedWorkerIds = GetIds(trusted), DistrustedWorkerIds = GetIds(others) };
     }
 
     private static ImmutableArray<ulong> GetIds(IEnumerable<Voter> group) =>

@@ -9,6 +9,6 @@ internal enum RefillAssumption
     /// <summary>Such a vector was deleted, so its holders have missed the delete.</summary>
     MissedDeletes,
 
-    /// <summary>The copies that the driver has no evidence against are right, about values too.</summary>
+    /// <summary>The copies that the driver trusts are right, about values too.</summary>
     TrustedCopies,
 }

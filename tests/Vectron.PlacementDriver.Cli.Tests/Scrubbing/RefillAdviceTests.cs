@@ -58,10 +58,16 @@ public sealed class RefillAdviceTests
     [Theory]
     [InlineData("oon", "122")]
     [InlineData("een", "1--")]
+    [InlineData("den", "122")]
     [InlineData("ooo", "11-")]
     public void Advice_IfTheCompleteCopiesDisagreeOrDecide_TrustsNone(string voters, string reading) =>
         RefillAdvice.Describe(Scrub(voters, reading))
             .Should().NotContainMatch("*trust*").And.NotContainMatch("*likely*");
+
+    [Fact]
+    public void Advice_TrustsAProvenCopyRatherThanOneInDoubt() =>
+        RefillAdvice.Describe(Scrub("odn", "122"))
+            .Should().Contain("Worker 1 is the likely donor for workers 2 and 3.");
 
     [Fact]
     public void Advice_ForACompleteCopyThatTheVoteBlames_DoesNotTrustIt()

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
 /// <summary>Tests which replicas a scrub blames.</summary>
 /// <remarks>
-/// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>), or
-/// is a newcomer on a changed worker (<c>n</c>) or an unchanged one (<c>u</c>).
+/// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>), is
+/// in doubt (<c>d</c>), or is a newcomer on a changed worker (<c>n</c>) or an unchanged one (<c>u</c>).
 /// In a reading, a digit is a value, <c>-</c> is an absence and <c>?</c> is no answer.
 /// A verdict is <c>L</c>acking, <c>S</c>tale, <c>D</c>iffering or <c>.</c> for none.
 /// </remarks>
@@ -99,7 +99,8 @@ public sealed class ShardVoteTests
     internal static CopyDescription DescribeCopy(int position, char kind) => new()
     {
         WorkerId = (ulong)position + 1,
-        Proven = kind == 'o',
+        Proven = kind is 'o' or 'd',
+        Reason = kind == 'd' ? "doubt" : "",
         Newcomer = kind is 'n' or 'u',
         FullSnapshots = kind == 'n',
     };
