@@ -40,14 +40,24 @@ internal static class CallPath
             return null;
         }
 
-        if (probe.RepeatedIds.Union(probe.SlowIds) is { IsEmpty: false } ids)
+        var errors = probe.Recovered.Concat(probe.Unconfirmed).Where(failure => !failure.MayBePacketLoss);
+        if (errors.Select(failure => failure.Read.Worker.WorkerId).ToHashSet() is { Count: > 0 } failedIds)
+        {
+            return $"Some reads from {WorkerNames.Of(failedIds)} failed, as the table shows. "
+                + "If clients fail, check the workers' logs.";
+        }
+
+        if (probe.FindLossyIds().Union(probe.SlowIds) is { IsEmpty: false } ids)
         {
             return $"Reads from {WorkerNames.Of(ids)} were slow or had to be repeated. "
                 + "If clients fail, check that network for packet loss.";
         }
 
         var areAllOk = path.All(step => step.Result == PathStep.Ok || step == Gateways);
-        return areAllOk ? "Reads work from here. If clients fail, check the gateway and its proxy." : null;
+        return areAllOk
+            ? "Reads work from here. If clients fail, check the gateway and its proxy. "
+                + "If only searches or writes fail, check the workers' logs."
+            : null;
     }
 
     private static PathStep CheckNodes(GetClusterStatusResponse status, AddressSurvey survey, bool hasRoutes)

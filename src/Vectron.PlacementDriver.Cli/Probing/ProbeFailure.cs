@@ -19,6 +19,9 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
     /// <summary>Whether the time ran out, while connecting or afterwards.</summary>
     public bool HasTimedOut => IsUnanswered || Problem == ProbeProblem.ConnectTimeout;
 
+    /// <summary>Whether lost packets could explain the failure, unlike an error that a worker sent.</summary>
+    public bool MayBePacketLoss => HasTimedOut || Problem == ProbeProblem.BrokenConnection;
+
     /// <summary>Whether the shard has no leader or no majority, which the driver reports with the cause.</summary>
     public bool IsKnownOutage { get; init; }
 

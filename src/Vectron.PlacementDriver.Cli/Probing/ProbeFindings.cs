@@ -16,6 +16,7 @@ internal static class ProbeFindings
     {
         var allCauses = result.FindAllCauses();
         var reachedNoWorker = allCauses.Count(failure => failure.IsUnreachable) == result.WorkerCount;
+        var lossyIds = result.FindLossyIds();
         var groups = result.FindCauses()
             .GroupBy(failure => (failure.Problem, failure.Read.IsToSilentWorker))
             .OrderBy(alike => alike.Key);
@@ -36,7 +37,7 @@ internal static class ProbeFindings
             }
 
             var hasUnevenResults = alike.All(
-                failure => failure.HasTimedOut && result.RepeatedIds.Contains(failure.Read.Worker.WorkerId));
+                failure => failure.HasTimedOut && lossyIds.Contains(failure.Read.Worker.WorkerId));
             if (hasUnevenResults)
             {
                 finding.Problem += ". Other reads failed only at first, so the network may be losing packets";

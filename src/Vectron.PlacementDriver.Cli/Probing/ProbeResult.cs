@@ -13,8 +13,14 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>The workers that answered at least one read.</summary>
     public ImmutableHashSet<ulong> AnsweringIds { get; init; } = [];
 
-    /// <summary>The workers with a failed read that no repeat confirmed.</summary>
-    public ImmutableHashSet<ulong> RepeatedIds { get; init; } = [];
+    /// <summary>The failed reads whose repeat was answered.</summary>
+    public ImmutableArray<ProbeFailure> Recovered { get; init; } = [];
+
+    /// <summary>The failed reads that were not repeated, or whose repeat failed for a reason that may pass.</summary>
+    public ImmutableArray<ProbeFailure> Unconfirmed { get; init; } = [];
+
+    /// <summary>The workers that were in a route at the first read, and in none at the last.</summary>
+    public ImmutableHashSet<ulong> DepartedIds { get; init; } = [];
 
     /// <summary>The workers that answered far more slowly than the others.</summary>
     public ImmutableHashSet<ulong> SlowIds { get; init; } = [];
@@ -28,6 +34,9 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>The workers with replicas that neither answered nor failed, such as those in no route.</summary>
     public ImmutableArray<ulong> UncheckedIds { get; init; } = [];
 
+    /// <summary>Those of <see cref="UncheckedIds"/> that have a copy which belongs in a route.</summary>
+    public ImmutableHashSet<ulong> MissingIds { get; init; } = [];
+
     /// <summary>How many shards had reads that failed, and none that a replica answered.</summary>
     public int UnreadShardCount { get; init; }
 
@@ -37,6 +46,10 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>Whether every shard could be asked, and every worker with replicas answered all of its reads.</summary>
     public bool HaveAllAnswered =>
         !AnsweringIds.IsEmpty && Failures.IsEmpty && UncheckedIds.IsEmpty && UnaskedShardCount == 0;
+
+    /// <summary>The workers that answered a repeat after a failure that lost packets could explain.</summary>
+    public ImmutableHashSet<ulong> FindLossyIds() =>
+        [.. Recovered.Where(failure => failure.MayBePacketLoss).Select(failure => failure.Read.Worker.WorkerId)];
 
     /// <summary>For each worker that needs a finding of the probe, the failure that may cause its others.</summary>
     public ProbeFailure[] FindCauses() => PickCauses(Failures.Where(failure => failure.NeedsFinding));

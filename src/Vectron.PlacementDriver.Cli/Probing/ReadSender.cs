@@ -14,14 +14,18 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
 
     private readonly string missingVectorId = $"vectron-pd-probe-{Guid.NewGuid():N}";
     private readonly ConcurrentBag<ProbeRead> answered = [];
-    private readonly ConcurrentBag<ProbeRead> failed = [];
+    private readonly ConcurrentDictionary<(ulong WorkerId, ulong ShardId), ProbeFailure> failed = [];
+    private readonly ConcurrentBag<ProbeFailure> recovered = [];
     private readonly ConcurrentDictionary<ulong, TimeSpan[]> durations = [];
 
     /// <summary>The reads that got the answer of a working worker, in any attempt.</summary>
     public IReadOnlyCollection<ProbeRead> Answered => answered;
 
-    /// <summary>The reads that failed, in any attempt.</summary>
-    public IReadOnlyCollection<ProbeRead> Failed => failed;
+    /// <summary>The reads whose last attempt failed.</summary>
+    public IEnumerable<ProbeFailure> Failed => failed.Values;
+
+    /// <summary>The failures of the reads that were answered in a later attempt.</summary>
+    public IReadOnlyCollection<ProbeFailure> Recovered => recovered;
 
     /// <summary>How long each worker's timed reads took.</summary>
     public IReadOnlyDictionary<ulong, TimeSpan[]> Durations => durations;
@@ -87,9 +91,19 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
     private async Task<ProbeFailure?> SendAsync(
         WorkerChannel channel, ProbeRead read, CancellationToken cancellationToken)
     {
-        var failure = await CallAsync(channel, read, cancellationToken);
-        (failure is null ? answered : failed).Add(read);
-        return failure;
+        if (await CallAsync(channel, read, cancellationToken) is { } failure)
+        {
+            failed[read.Key] = failure;
+            return failure;
+        }
+
+        answered.Add(read);
+        if (failed.TryRemove(read.Key, out var earlier))
+        {
+            recovered.Add(earlier);
+        }
+
+        return null;
     }
 
     private async Task<ProbeFailure?> CallAsync(

@@ -30,10 +30,14 @@ internal sealed class WorkerProbe(
     // A worker's maintenance may begin or end during the probe.
     private readonly HashSet<ulong> maintenanceIds = [];
 
+    // The workers in the routes that were read last.
+    private ImmutableHashSet<ulong> routedIds = [];
+
     /// <summary>Asks the workers. Call it only once.</summary>
     public async Task<ProbeResult> RunAsync(CancellationToken cancellationToken)
     {
         var (allReads, workers, shardCount) = await ListReadsAsync(cancellationToken);
+        var firstRoutedIds = routedIds;
         var reads = ProbeRead.Sample(allReads);
         var workerCount = reads.DistinctBy(read => read.Worker.WorkerId).Count();
         var failures = await sender.SendAllAsync(reads, ProbeRead.CountTimedReads(workerCount), cancellationToken);
@@ -44,19 +48,32 @@ internal sealed class WorkerProbe(
         var checkedIds = answeringIds.Union(failures.Select(failure => failure.Read.Worker.WorkerId));
         var holders = workers.Where(worker => worker.Replicas > worker.RetiringReplicas && worker.State != "retired");
         var readShardIds = GetShardsOfReplicas(sender.Answered);
-        var unconfirmed = sender.Failed.ExceptBy(failures.Select(failure => failure.Read.Key), read => read.Key);
-        return new ProbeResult(workerCount, [.. failures.OrderBy(failure => failure.Read.Key)])
+        WorkerView[] uncheckedWorkers = [.. holders.ExceptBy(checkedIds, worker => worker.WorkerId)];
+        var unconfirmed = sender.Failed.ExceptBy(failures.Select(each => each.Read.Key), each => each.Read.Key);
+        return new ProbeResult(workerCount, Sort(failures))
         {
             AnsweringIds = answeringIds,
-            RepeatedIds = [.. unconfirmed.Select(read => read.Worker.WorkerId)],
+            Recovered = Sort(sender.Recovered),
+            Unconfirmed = Sort(unconfirmed),
+            DepartedIds = firstRoutedIds.Except(routedIds),
             SlowIds = ReadLatency.FindSlowWorkers(sender.Durations),
             MaintenanceIds = [.. maintenanceIds],
             WasLeaseAccepted = readShardIds.Count > 0,
             UnreadShardCount = failures.Select(failure => failure.Read.Route.ShardId).Except(readShardIds).Count(),
             UnaskedShardCount = shardCount - GetShardsOfReplicas(allReads).Count,
-            UncheckedIds = [.. holders.Select(worker => worker.WorkerId).Except(checkedIds)],
+            UncheckedIds = [.. uncheckedWorkers.Select(worker => worker.WorkerId)],
+            MissingIds = await FindMissingIdsAsync(uncheckedWorkers, cancellationToken),
         };
     }
+
+    private static ImmutableArray<ProbeFailure> Sort(IEnumerable<ProbeFailure> failures) =>
+        [.. failures.OrderBy(failure => failure.Read.Key)];
+
+    // Routes rightly leave out marked and unverified copies, and replicas of shards that start, move or retire.
+    private static IEnumerable<ulong> GetIdsThatBelongInRoute(ShardView shard) =>
+        shard is { LeaderId: not 0, Move: null, Retiring: false, Forming: false }
+            ? shard.Replicas.Except(shard.MarkedWorkerIds).Except(shard.Health?.IncompleteWorkerIds ?? [])
+            : [];
 
     private static HashSet<ulong> GetShardsOfReplicas(IEnumerable<ProbeRead> reads) =>
         [.. reads.Where(read => !read.Worker.SearchOnly).Select(read => read.Route.ShardId)];
@@ -75,7 +92,25 @@ internal sealed class WorkerProbe(
         var picture = await readPicture(new WatchRequest { Collection = anyCollection }, cancellationToken);
         WorkerView[] workers = [.. picture.Workers.Values];
         maintenanceIds.UnionWith(workers.Where(ProbeRead.IsInMaintenance).Select(worker => worker.WorkerId));
-        return ([.. ProbeRead.ListAll(routes, picture.Workers)], workers, routes.Shards.Count);
+        ProbeRead[] reads = [.. ProbeRead.ListAll(routes, picture.Workers)];
+        routedIds = [.. reads.Where(read => read.IsRouted).Select(read => read.Worker.WorkerId)];
+        return (reads, workers, routes.Shards.Count);
+    }
+
+    private async Task<ImmutableHashSet<ulong>> FindMissingIdsAsync(
+        WorkerView[] uncheckedWorkers, CancellationToken cancellationToken)
+    {
+        var ids = uncheckedWorkers.Where(worker => !worker.Draining && worker.State != "draining")
+            .Select(worker => worker.WorkerId)
+            .Except(maintenanceIds)
+            .ToImmutableHashSet();
+        if (ids.IsEmpty)
+        {
+            return ids;
+        }
+
+        var picture = await readPicture(new WatchRequest { ShardHealth = true }, cancellationToken);
+        return ids.Intersect(picture.Shards.Values.SelectMany(GetIdsThatBelongInRoute));
     }
 
     private async Task<ProbeFailure[]> ConfirmAsync(ProbeFailure[] failures, CancellationToken cancellationToken)

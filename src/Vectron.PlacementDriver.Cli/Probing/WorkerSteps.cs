@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Probing;
 internal static class WorkerSteps
 {
     private const string InMaintenance = "in maintenance";
+    private const string NetworkHint = "if that recurs, check the network for packet loss";
 
     private static readonly PathStep Heartbeats = new("heartbeats", "the workers reach the driver");
     private static readonly PathStep Shards = new("shards", "the shards have leaders");
@@ -19,7 +20,7 @@ internal static class WorkerSteps
 
     /// <summary>Judges each step.</summary>
     public static PathStep[] Of(GetClusterStatusResponse status, ProbeResult probe) =>
-        [CheckHeartbeats(status, probe), CheckShards(status, probe), CheckReads(probe)];
+        [CheckHeartbeats(status, probe), CheckShards(status, probe), CheckReads(status, probe)];
 
     private static PathStep CheckHeartbeats(GetClusterStatusResponse status, ProbeResult probe)
     {
@@ -52,7 +53,11 @@ internal static class WorkerSteps
         }
 
         return Heartbeats.WithFailures(failures).WithDoubts(
-            [.. Note(probe.MaintenanceIds, InMaintenance), .. Note(runningIds, "suspect, but reads are answered")]);
+        [
+            .. Note(probe.MaintenanceIds, InMaintenance),
+            .. Note(runningIds, "suspect, but reads are answered"),
+            .. Note(FindUnsteadyIds(status, probe), "restarting again and again"),
+        ]);
     }
 
     private static PathStep CheckShards(GetClusterStatusResponse status, ProbeResult probe)
@@ -104,28 +109,25 @@ internal static class WorkerSteps
         return startingCount == 0 ? step : step.Except(Plural.Of(startingCount, "starting shard"));
     }
 
-    private static PathStep CheckReads(ProbeResult probe)
+    private static PathStep CheckReads(GetClusterStatusResponse status, ProbeResult probe)
     {
         var causes = probe.FindAllCauses();
-        var failures = causes.GroupBy(failure => NameProblem(failure.Problem), failure => failure.Read.Worker.WorkerId)
+        var failures = causes.GroupBy(failure => NameProblem(failure.Problem), GetWorkerId)
             .Select(ids => $"{WorkerNames.Of([.. ids])}: {ids.Key}");
         var hasAskedAny = !probe.AnsweringIds.IsEmpty || causes.Length > 0;
         var step = hasAskedAny ? Reads.WithFailures(failures) : Reads;
 
-        const string Hint = "if that recurs, check the network for packet loss";
-        var repeatedIds = probe.RepeatedIds.Except(causes.Select(failure => failure.Read.Worker.WorkerId));
-        List<string> doubts =
-        [
-            .. Note(repeatedIds, $"reads had to be repeated; {Hint}"),
-            .. Note(probe.SlowIds.Except(repeatedIds), $"far slower than the others; {Hint}"),
-        ];
+        // The copies of a worker that keeps restarting are unverified too, but nobody planned that.
+        var unaskedIds = probe.UncheckedIds.Except(probe.Unconfirmed.Select(GetWorkerId)).ToImmutableHashSet();
+        var missingIds = unaskedIds.Intersect(probe.MissingIds.Union(FindUnsteadyIds(status, probe)));
+        List<string> doubts = [.. DescribeUnevenReads(probe), .. Note(missingIds, "in no route")];
         if (probe.UnaskedShardCount > 0)
         {
             doubts.Add($"no replica of {Plural.Of(probe.UnaskedShardCount, "shard")} could be asked");
         }
 
         step = step.WithDoubts(doubts);
-        if (probe.UncheckedIds.Except(probe.MaintenanceIds).ToArray() is [_, ..] unroutedIds)
+        if (unaskedIds.Except(missingIds).Except(probe.MaintenanceIds) is { IsEmpty: false } unroutedIds)
         {
             step = step.Except(WorkerNames.Of(unroutedIds));
         }
@@ -134,6 +136,48 @@ internal static class WorkerSteps
             ? step.Except(note)
             : step;
     }
+
+    private static IEnumerable<string> DescribeUnevenReads(ProbeResult probe)
+    {
+        var failedIds = probe.Failures.Select(GetWorkerId).ToHashSet();
+        foreach (var alike in Group(probe.Recovered))
+        {
+            var hint = alike[0].MayBePacketLoss ? $"; {NetworkHint}" : "";
+            yield return $"{NameWorkers(alike)}: reads had to be repeated ({Quote(alike)}){hint}";
+        }
+
+        foreach (var alike in Group(probe.Unconfirmed))
+        {
+            var sequel = HasDeparted(alike[0]) ? " and then left the routes" : "";
+            yield return $"{NameWorkers(alike)}: failed a read ({Quote(alike)}){sequel}";
+        }
+
+        if (probe.SlowIds.Except(probe.FindLossyIds()) is { IsEmpty: false } slowIds)
+        {
+            yield return $"{WorkerNames.Of(slowIds)}: far slower than the others; {NetworkHint}";
+        }
+
+        IEnumerable<ProbeFailure[]> Group(IEnumerable<ProbeFailure> failures) => failures
+            .Where(failure => !failedIds.Contains(GetWorkerId(failure)))
+            .GroupBy(failure => (failure.Problem, HasDeparted(failure)), (_, alike) => alike.ToArray());
+
+        bool HasDeparted(ProbeFailure failure) => probe.DepartedIds.Contains(GetWorkerId(failure));
+
+        static string NameWorkers(ProbeFailure[] alike) => WorkerNames.Of([.. alike.Select(GetWorkerId).Distinct()]);
+    }
+
+    // Errors often name their shard, so one stands for all.
+    private static string Quote(ProbeFailure[] alike)
+    {
+        var first = alike[0];
+        var text = first.Detail.Length > 0 ? first.Detail : NameProblem(first.Problem);
+        return alike.All(failure => failure.Detail == first.Detail) ? text : $"for example, {text}";
+    }
+
+    private static ulong GetWorkerId(ProbeFailure failure) => failure.Read.Worker.WorkerId;
+
+    private static ImmutableHashSet<ulong> FindUnsteadyIds(GetClusterStatusResponse status, ProbeResult probe) =>
+        [.. FindWorkers(status, Checks.WorkerUnsteady).Except(probe.MaintenanceIds)];
 
     // A line about some workers, or none if there are no such workers.
     private static string[] Note(ImmutableHashSet<ulong> ids, string text) =>

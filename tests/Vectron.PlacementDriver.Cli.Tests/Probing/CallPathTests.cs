@@ -19,6 +19,7 @@ public sealed class CallPathTests
     [InlineData("joining", "heartbeats failed: no heartbeats from 1 of 3 workers")]
     [InlineData("retired", null)]
     [InlineData("suspect", "heartbeats failed: a closed connection or an overdue heartbeat at 2 of 3 workers")]
+    [InlineData("unsteady", "heartbeats not checked: worker 2: restarting again and again")]
     [InlineData("no workers", "heartbeats failed: no worker has registered")]
     [InlineData("leaderless", "shards failed: no serving leader for 1 of 4 shards")]
     [InlineData("no majority", "shards failed: no live majority for 1 of 4 shards")]
@@ -85,6 +86,13 @@ public sealed class CallPathTests
         Describe(CreateStatus(each => Alter(each, fault)), probe: probe).Should()
             .Contain([step, "reads not checked: no replica of 1 shard could be asked"]);
     }
+
+    [Fact]
+    public void UnsteadyWorkerInNoRoute_IsNotExcusedByItsUnverifiedCopies() =>
+        Describe(
+                CreateStatus(each => Alter(each, "unsteady")),
+                probe: ProbeResult.None with { AnsweringIds = [1], UncheckedIds = [2] })
+            .Should().Contain("reads not checked: worker 2: in no route");
 
     [Fact]
     public void WithoutALeader_TheLaterStepsAreNotChecked()
@@ -163,6 +171,9 @@ public sealed class CallPathTests
                 break;
             case "suspect":
                 status.Health.Findings.Add(new HealthFinding { Check = "worker-suspect", WorkerIds = { 2, 3 } });
+                break;
+            case "unsteady":
+                status.Health.Findings.Add(new HealthFinding { Check = "worker-unsteady", WorkerIds = { 2 } });
                 break;
             case "no workers":
                 status.Counts.Workers = 0;

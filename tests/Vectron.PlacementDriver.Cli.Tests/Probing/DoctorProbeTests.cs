@@ -46,7 +46,7 @@ public sealed class DoctorProbeTests
     }
 
     [Fact]
-    public async Task SoundCluster_HasFiveStepsOk_InAtMost60MoreWords()
+    public async Task SoundCluster_HasFiveStepsOk_InAtMost65MoreWords()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
 
@@ -54,7 +54,7 @@ public sealed class DoctorProbeTests
         var probed = await ProbeUntilEvenAsync(fixture);
         var json = await ProbeUntilEvenAsync(fixture, "-o", "json");
 
-        (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 60);
+        (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 65);
         json.Output.Should().NotContain("Reads work");
         json.GetPath().Should().Equal(
             "nodes ok", "leader ok", "heartbeats ok", "shards ok", "reads ok", "gateways not checked");

@@ -64,12 +64,16 @@ public sealed class HangAdviceTests
         finding.NextStep.Should().BeEmpty();
     }
 
-    [Fact]
-    public void WorkerWhoseOtherReadsRecovered_MayLosePackets()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void WorkerWhoseOtherReadsRecovered_MayLosePackets_IfTheyTimedOut(bool haveTimedOut)
     {
-        var result = CreateResult(ProbeProblem.Hang, sendsHeartbeats: true) with { RepeatedIds = [2] };
+        var recovered = PathSamples.CreateFailure(haveTimedOut ? ProbeProblem.NoAnswer : ProbeProblem.FailedRead);
+        var result = CreateResult(ProbeProblem.Hang, sendsHeartbeats: true) with { Recovered = [recovered] };
 
-        ProbeFindings.Of(result).Single().Problem.Should().EndWith("the network may be losing packets");
+        ProbeFindings.Of(result).Single().Problem
+            .EndsWith("the network may be losing packets", StringComparison.Ordinal).Should().Be(haveTimedOut);
     }
 
     private static ProbeResult CreateResult(ProbeProblem problem, bool sendsHeartbeats, params string[] capabilities)

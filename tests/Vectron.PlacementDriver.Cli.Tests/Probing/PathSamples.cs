@@ -33,6 +33,10 @@ internal static class PathSamples
     public static AddressSurvey CreateSurvey(params GetClusterStatusResponse[] views) =>
         new([.. views.Select(view => new StatusSurvey.Answer($"n{view.AnsweringNodeId}:9190", view))], Failures: []);
 
+    /// <summary>A failed read from worker 2.</summary>
+    public static ProbeFailure CreateFailure(ProbeProblem problem, string detail = "") =>
+        new(new ProbeRead(new WorkerView { WorkerId = 2 }, new ShardView { ShardId = 1 }), problem, detail);
+
     public static string[] Describe(
         GetClusterStatusResponse? status = null, AddressSurvey? survey = null, ProbeResult? probe = null)
     {

@@ -26,20 +26,35 @@ public sealed class SuggestionTests
     public void Gateway_IsNotSuggested_BesideAStepThatIsNotOk()
     {
         Suggest(Sound with { UnaskedShardCount = 1 }).Should().BeNull();
+        Suggest(Sound with { UncheckedIds = [4], MissingIds = [4] }).Should().BeNull();
         Suggest(Sound, survey: new AddressSurvey(Answers: [], [new AddressFailure("n1:1", AddressFailure.Refused)]))
             .Should().BeNull();
     }
 
     [Theory]
-    [InlineData(true, "reads had to be repeated")]
+    [InlineData(true, "reads had to be repeated (no answer)")]
     [InlineData(false, "far slower than the others")]
     public void UnevenReads_PointAtTheWorkersNetwork(bool wereRepeated, string reason)
     {
-        var probe = wereRepeated ? Sound with { RepeatedIds = [2] } : Sound with { SlowIds = [2] };
+        var timeout = PathSamples.CreateFailure(ProbeProblem.NoAnswer);
+        var probe = wereRepeated ? Sound with { Recovered = [timeout] } : Sound with { SlowIds = [2] };
 
         Suggest(probe).Should().Match("Reads from worker 2 *network*").And.NotContain("gateway");
         PathSamples.Describe(probe: probe)[4].Should().Match($"reads not checked: worker 2: {reason}; *network*");
     }
+
+    [Fact]
+    public void ErrorThatAWorkerSent_PointsAtItsLog()
+    {
+        var error = PathSamples.CreateFailure(ProbeProblem.FailedRead, "Internal: too many open files");
+
+        Suggest(Sound with { Recovered = [error] }).Should().Match("Some reads from worker 2 failed*logs.")
+            .And.NotContainAny("network", "gateway");
+    }
+
+    [Fact]
+    public void SearchesAndWrites_AreLeftToTheWorkersLogs() =>
+        Suggest(Sound).Should().EndWith("If only searches or writes fail, check the workers' logs.");
 
     private static string? Suggest(ProbeResult probe, string finding = "no-spare?", AddressSurvey? survey = null)
     {

@@ -180,7 +180,50 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var result = await RunProbeAsync(picture => RemoveFromRoutes(picture, 2));
 
         fixture.Workers[1].CallCount.Should().Be(0);
+        DescribeReads(result).Should().Be("reads not checked: worker 2: in no route");
+    }
+
+    [Theory]
+    [InlineData("draining")]
+    [InlineData("marked")]
+    [InlineData("unverified")]
+    [InlineData("moving")]
+    public async Task WorkerThatIsRightlyInNoRoute_LeavesTheReadsOk(string reason)
+    {
+        var result = await RunProbeAsync(picture =>
+        {
+            RemoveFromRoutes(picture, 2);
+            picture.Workers[2].Draining = reason == "draining";
+            foreach (var shard in picture.Shards.Values)
+            {
+                shard.MarkedWorkerIds.AddRange(reason == "marked" ? [2] : []);
+                shard.Health?.IncompleteWorkerIds.AddRange(reason == "unverified" ? [2] : []);
+                shard.Move = reason == "moving" ? new MoveView() : null;
+            }
+        });
+
         DescribeReads(result).Should().Be("reads ok: not checked: worker 2");
+    }
+
+    [Theory]
+    [InlineData(false, "reads had to be repeated (Internal: too many open files)")]
+    [InlineData(true, "failed a read (Internal: too many open files) and then left the routes")]
+    public async Task ErrorThatNoRepeatConfirms_IsQuoted_WithWhatFollowed(bool leavesRoutes, string text)
+    {
+        await using var worker = await FakeWorker.StartAsync(
+            _ => round == 1 ? new Status(StatusCode.Internal, "too many open files") : FakeWorker.NotFound);
+
+        var result = await RunProbeAsync(picture =>
+        {
+            picture.Workers[2].GrpcAddress = worker.Address;
+            if (leavesRoutes && round > 1)
+            {
+                RemoveFromRoutes(picture, 2);
+            }
+        });
+
+        result.Failures.Should().BeEmpty();
+        DescribeReads(result).Should().Be($"reads not checked: worker 2: {text}");
     }
 
     [Theory]
@@ -261,7 +304,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var result = await RunProbeAsync(picture => picture.Workers[2].GrpcAddress = worker.Address);
 
         result.Failures.Should().BeEmpty();
-        result.RepeatedIds.Should().Equal(2UL);
+        result.FindLossyIds().Should().Equal(2UL);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ internal static class DoctorCommand
             throw;
         }
 
-        if (!result.Failures.IsEmpty || !result.RepeatedIds.IsEmpty)
+        if (!result.Failures.IsEmpty || !result.Recovered.IsEmpty || !result.Unconfirmed.IsEmpty)
         {
             // The driver may have noticed the outage only during the probe.
             status = await reader.ReadAsync(cancellationToken);
