@@ -117,6 +117,10 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
         await Task.WhenAll(second.StartAndWaitUntilRespondingAsync(), third.StartAndWaitUntilRespondingAsync());
         await RunUntilSuccessAsync("members", "add", "2", second.Addresses.Raft, "-a", leader.Addresses.Grpc);
         await RunUntilSuccessAsync("members", "add", "3", third.Addresses.Raft, "-a", leader.Addresses.Grpc);
+
+        // Only a node that has recorded its addresses in the state stays there as a former member.
+        await Eventually.ResultAsync(
+            () => ListAsync(), text => text.Contains(third.Addresses.Grpc, StringComparison.Ordinal));
         var before = await GetPeerSeriesAsync();
 
         await RunUntilSuccessAsync("members", "remove", "3", "--yes", "-a", leader.Addresses.Grpc);
