@@ -129,11 +129,12 @@ public sealed class ReleasedStateTests
         }
     }
 
-    // Run the server as a follower, so that the scheduler changes nothing.
+    // Run the server as a follower, so that the scheduler changes nothing. Hold it at the state's level, because a
+    // cluster that is about to leave the first level already lists the settings of later ones.
     private static Task<RunningServer> StartServerAsync(PlacementSnapshot state)
     {
         var time = new FixedTimeProvider(state.ClockUnixMs);
-        var replication = new InMemoryReplicationHost(time);
+        var replication = new InMemoryReplicationHost(time) { MaxFeatureLevel = state.FeatureLevel };
         replication.Restore(state);
         replication.UpdateStatus(status => status with { Role = RaftRole.Follower, LastIndex = state.AppliedIndex });
         return RunningServer.StartAsync(replication, time);
