@@ -245,7 +245,7 @@ internal sealed class SimulatedGateway(
     private RequestOutcome? Read(ShardStatus shard, ulong key)
     {
         var worker = FindRouteLeader(shard);
-        var outcome = worker?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite: false);
+        var outcome = worker?.Read(shard.ShardId, shard.ShardEpoch, key);
         var isExcused = outcome == RequestOutcome.WrongAnswer && ExcusesWrongRead(shard.ShardId, worker!.Id, key);
         return isExcused ? RequestOutcome.Incomplete : outcome;
     }

@@ -24,21 +24,12 @@ internal sealed partial class SimulatedWorker
     /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>
     public Assignment? FindAssignment(ulong shardId) => runningReplicas.GetValueOrDefault(shardId)?.Assignment;
 
-    /// <summary>
-    /// Serves a write or a linearizable read. This works on any member: a follower forwards writes to the leader, and
-    /// gets a read index from the leader before reading.
-    /// </summary>
+    /// <summary>Serves a linearizable read. A follower first gets a read index from the leader.</summary>
     /// <param name="shardId">The shard.</param>
     /// <param name="epoch">The epoch that the gateway knows.</param>
     /// <param name="keyHash">The hash of the vector's id.</param>
-    /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
-    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong keyHash, bool isWrite)
+    public RequestOutcome Read(ulong shardId, ulong epoch, ulong keyHash)
     {
-        if (isWrite)
-        {
-            return Write(shardId, epoch, new VectorWrite(keyHash));
-        }
-
         if (FindRefusal(shardId, epoch) is { } refusal)
         {
             return refusal;
@@ -54,7 +45,7 @@ internal sealed partial class SimulatedWorker
         return exists ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
     }
 
-    /// <summary>Serves a write or a deletion.</summary>
+    /// <summary>Serves a write or a deletion. A follower forwards it to the leader.</summary>
     public RequestOutcome Write(ulong shardId, ulong epoch, VectorWrite write) =>
         FindRefusal(shardId, epoch)
         ?? (groups.TryWriteThrough(shardId, Id, write) ? RequestOutcome.Served : RequestOutcome.NoLeader);
