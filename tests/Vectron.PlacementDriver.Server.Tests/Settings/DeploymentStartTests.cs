@@ -72,8 +72,11 @@ public sealed partial class DeploymentStartTests : IDisposable
     private static void AssertCleanStart(List<string> lines)
     {
         lines.Should().Contain(line => IsolatedNode.IsStartLine(line));
-        lines.Where(IsWarning).Should().BeEmpty();
+        lines.Where(IsWarning).Where(line => !IsWaitForPeers(line)).Should().BeEmpty();
     }
+
+    // Only one node of the cluster runs here, so it rightly warns of the others, before or after its start line.
+    private static bool IsWaitForPeers(string line) => line.Contains("\"FirstStartWaits\"", StringComparison.Ordinal);
 
     // The JSON log gives a level only to lines that are not plain information.
     private static bool IsWarning(string line) => line.Contains("\"@l\":", StringComparison.Ordinal);
