@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Shared;
 
 // Otherwise the collector stops all threads to compact a fragmented heap, which can outlast an election timeout. In
-// this mode it does so only when memory runs low.
+// this mode it does so only when memory runs low. HeapCompactor compacts a heap that is small enough.
 GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
 
 PlainConsole.Initialize();

@@ -191,7 +191,9 @@ internal static partial class EntryPoint
         builder =>
         {
             ReplicationWiring.AddReplicationServices(builder, options);
-            builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
+
+            // These act on the whole process, so a node that runs inside a test has neither.
+            builder.Services.AddSingleton<IHostLifetime, SignalLifetime>().AddHostedService<HeapCompactor>();
         },
         ReplicationWiring.MapPeers);
 

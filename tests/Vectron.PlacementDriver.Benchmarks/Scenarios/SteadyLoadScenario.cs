@@ -68,7 +68,7 @@ internal sealed class SteadyLoadScenario(string name, int loadPercent)
         run.Record(new Figure("collections created", [await turnover]));
         run.Record(new Figure("highest resident memory", [history.PeakResident], "MB")
         {
-            AtMost = loadPercent == 0 ? 130 : null,
+            AtMost = loadPercent == 0 ? 130 : 150,
         });
         run.Record(new Figure("largest growth of memory, excluding mapped files", [history.LargestGrowth], "%")
         {
