@@ -25,7 +25,7 @@ internal sealed class MemoryEstimate
     private const long BytesPerShard = 2_600;
     private const long BytesPerReplica = 250;
 
-    // An event, a change of the settings, an idempotency key or a reranker.
+    // An ordinary event, a change of the settings or an idempotency key.
     private const long BytesPerSmallRecord = 600;
 
     // When all workers ask at once, each assignment list is in a response and in its connection's buffer.
@@ -59,7 +59,7 @@ internal sealed class MemoryEstimate
 
         searchOnlyWorkerCount = state.Workers.Count - storageWorkerCount;
         meanAddressBytes = addressBytes / Math.Max(1, state.Workers.Count);
-        var (wantedCount, entryBytes) = MeasureCollections(state);
+        var (wantedCount, entryBytes, ruleBytes) = MeasureCollections(state);
 
         // A replica counts as soon as a factor asks for it. After a deletion, it counts until its worker releases it.
         var entryCount = Math.Max(wantedCount, heldCount);
@@ -73,7 +73,10 @@ internal sealed class MemoryEstimate
             + (BytesPerCollection * state.Collections.Count)
             + (BytesPerShard * state.Shards.Count)
             + (BytesPerReplica * wantedCount)
-            + (BytesPerSmallRecord * CountSmallRecords(state))
+            + (BytesPerSmallRecord * (state.SettingsHistory.Count + state.Idempotency.ByKey.Count))
+            + state.History.EstimatedBytes
+            + state.Rerankers.Values.Sum(RecordSize.Of)
+            + ruleBytes
             + (state.IncomingBackup?.TotalBytes ?? 0)
             + folderBytes
             + pastBytes
@@ -109,9 +112,6 @@ internal sealed class MemoryEstimate
 
     private static MemoryEstimate For(PlacementSnapshot state) => Estimates.GetValue(state, static key => new(key));
 
-    private static long CountSmallRecords(PlacementSnapshot state) =>
-        state.History.Count + state.SettingsHistory.Count + state.Idempotency.ByKey.Count + state.Rerankers.Count;
-
     // The records that pile up with the years: former hosts, workers and nodes.
     private static long OfPast(PlacementSnapshot state)
     {
@@ -125,22 +125,23 @@ internal sealed class MemoryEstimate
     private static long OfLists(long allBytes, long longestBytes) =>
         (CopiesOfEachList * allBytes) + (CopiesOfLongestList * longestBytes);
 
-    private (long ReplicaCount, long MeanEntryBytes) MeasureCollections(PlacementSnapshot state)
+    private (long ReplicaCount, long MeanEntryBytes, long RuleBytes) MeasureCollections(PlacementSnapshot state)
     {
         if (state.Collections.IsEmpty)
         {
-            return (0, OfEntry(name: "", state.Settings.ReplicationFactor));
+            return (0, OfEntry(name: "", state.Settings.ReplicationFactor), 0);
         }
 
-        var (replicaCount, listBytes) = (0L, 0L);
+        var (replicaCount, listBytes, ruleBytes) = (0L, 0L, 0L);
         foreach (var collection in state.Collections.Values)
         {
             var count = CountReplicas(collection.Routes.ShardIds.Length, collection.ReplicationFactor);
             replicaCount += count;
             listBytes += count * OfEntry(collection.Name, collection.ReplicationFactor);
+            ruleBytes += RecordSize.Of(collection.Placement);
         }
 
-        return (replicaCount, listBytes / Math.Max(1, replicaCount));
+        return (replicaCount, listBytes / Math.Max(1, replicaCount), ruleBytes);
     }
 
     private long OfCollection(string name, long shardCount, int factor)

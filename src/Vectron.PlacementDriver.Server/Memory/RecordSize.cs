@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
+using Vectron.PlacementDriver.Domain.Rerankers;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -64,14 +65,21 @@ internal static class RecordSize
     public static long Of(Collection collection)
     {
         const long BytesPerRoute = 2 * sizeof(ulong);
-        var rules = collection.Placement;
         return BytesPerRecord
             + (BytesPerRoute * collection.Routes.ShardIds.Length)
             + OfTexts(collection.Name)
-            + OfTexts(rules.RequiredCapabilities.AsSpan())
-            + OfTexts(rules.UseZones.AsSpan())
-            + OfTexts(rules.AvoidZones.AsSpan());
+            + Of(collection.Placement);
     }
+
+    /// <summary>The texts of a collection's rules.</summary>
+    public static long Of(CollectionPlacement rules) => OfTexts(rules.RequiredCapabilities.AsSpan())
+        + OfTexts(rules.UseZones.AsSpan())
+        + OfTexts(rules.AvoidZones.AsSpan());
+
+    /// <summary>A reranker.</summary>
+    public static long Of(Reranker reranker) => BytesPerRecord
+        + OfTexts(reranker.GrpcAddress, reranker.Location.Region, reranker.Location.Zone, reranker.Location.Rack)
+        + OfTexts(reranker.Capabilities.AsSpan());
 
     /// <summary>A present or former node of the driver.</summary>
     public static long Of(Peer peer) =>

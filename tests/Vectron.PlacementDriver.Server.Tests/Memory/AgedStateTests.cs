@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
+using Vectron.PlacementDriver.Domain.Rerankers;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Memory;
@@ -55,6 +58,41 @@ public sealed class AgedStateTests
         cluster.Beat(1);
         RepeatedCommands.ByName["MoveByHand"].Play(cluster);
     });
+
+    [Theory]
+    [InlineData("ChangeRules")]
+    [InlineData("Pause")]
+    public void EventsWithLongTexts_AddAtLeastTheirRealSize(string round) => AssertCounted(cluster =>
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000)], "alice@host"));
+        RepeatedCommands.ByName[round].Play(cluster);
+    });
+
+    [Fact]
+    public void RulesAndRerankersWithLongLists_AddAtLeastTheirRealSize() => AssertCounted(cluster =>
+    {
+        ImmutableArray<string> texts = [.. Enumerable.Range(0, 64).Select(cluster.Text)];
+        var options = new CollectionOptions(Shards: 1, ReplicationFactor: 1, new([], [], texts), false, false);
+        cluster.Apply(new CreateCollection($"tenant-{cluster.Round}", 4, Distance.Dot) { Options = options });
+        cluster.Apply(new RegisterReranker($"reranker-{cluster.Round}:1", texts, new(0, 0, 0), new("", "", "")));
+    });
+
+    [Fact]
+    public void AFullHistory_IsCountedAlikeBeforeAndAfterAStart()
+    {
+        var cluster = new RepeatingCluster();
+        cluster.Populate();
+        for (cluster.Round = 1; cluster.Round <= 15; cluster.Round++)
+        {
+            RepeatedCommands.ByName["ChangeRules"].Play(cluster);
+        }
+
+        cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 5)], "alice@host"));
+        RepeatedCommands.ByName["ChangeRules"].Play(cluster);
+
+        cluster.State.History.Count.Should().Be(5);
+        cluster.State.History.EstimatedBytes.Should().Be(Reload(cluster.State).History.EstimatedBytes);
+    }
 
     [Fact]
     public void ABackupThatIsBeingReceived_AddsItsSize()

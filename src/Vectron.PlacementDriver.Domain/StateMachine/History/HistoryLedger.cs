@@ -22,18 +22,27 @@ public sealed record HistoryLedger
     /// <summary>The number of entries.</summary>
     public int Count => Entries.Count;
 
+    /// <summary>The estimated heap of the entries. It follows from them, and is not stored.</summary>
+    public long EstimatedBytes { get; private init; }
+
     /// <summary>Creates a ledger from entries, oldest first.</summary>
-    public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) => new() { Entries = [.. entries] };
+    public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) =>
+        new() { Entries = [.. entries], EstimatedBytes = entries.Sum(HistoryEntrySize.Of) };
 
     /// <summary>Returns the ledger without the entries after a revision.</summary>
-    public HistoryLedger UpTo(long revision) =>
-        new() { Entries = Entries.RemoveAll(entry => entry.Revision > revision) };
+    public HistoryLedger UpTo(long revision) => Of(Entries.RemoveAll(entry => entry.Revision > revision));
 
     /// <summary>Adds an entry, and keeps only the newest <paramref name="maxEntries"/> entries.</summary>
     internal HistoryLedger Add(HistoryEntry entry, int maxEntries)
     {
         var entries = Entries.Add(entry);
         var excessCount = Math.Max(0, entries.Count - maxEntries);
-        return new HistoryLedger { Entries = entries.RemoveRange(0, excessCount) };
+        var bytes = EstimatedBytes + HistoryEntrySize.Of(entry);
+        for (var i = 0; i < excessCount; i++)
+        {
+            bytes -= HistoryEntrySize.Of(entries[i]);
+        }
+
+        return new HistoryLedger { Entries = entries.RemoveRange(0, excessCount), EstimatedBytes = bytes };
     }
 }
