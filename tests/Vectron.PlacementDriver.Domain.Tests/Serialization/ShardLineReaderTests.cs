@@ -32,6 +32,23 @@ public sealed class ShardLineReaderTests
     public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
         new ShardLineReader().TryRead(ToUtf8Line(line)).Should().BeEquivalentTo(Deserialize(ToUtf8Line(line)).Shard);
 
+    [Theory]
+    [InlineData("w2:1", "w2:1", "w2:1")]
+    [InlineData("w2:1", "w2:10", "w2:10")]
+    [InlineData("w2:1", "w3:1", "w3:1")]
+    [InlineData("w\u00F6:1", "w\\u00F6:1", "w\u00F6:1")]
+    [InlineData("w\\n:1", "w\\n:1", "w\n:1")]
+    [InlineData("w\":1", "w\":1", null)]
+    [InlineData("w\t:1", "w\t:1", null)]
+    public void TryRead_WithAKnownAddress_ReturnsWhatTheLineSays(string known, string json, string? expected)
+    {
+        var line = ToUtf8Line(MovedShardLine.Replace("w2:1", json, StringComparison.Ordinal));
+
+        var address = CreateReaderThatKnows(known).TryRead(line)?.FormerHosts[1].RaftAddress;
+
+        address.Should().Be(expected);
+    }
+
     [Fact]
     public void TryRead_ScrubbedShard_NeedsNoSerializer()
     {
@@ -75,7 +92,7 @@ public sealed class ShardLineReaderTests
     [Fact]
     public void TryRead_MutatedLines_NeverDiffersFromTheSerializer()
     {
-        var reader = new ShardLineReader();
+        var reader = CreateReaderThatKnows("w2:1");
         var parsedCount = 0;
 
         byte[][] corpus = [ToUtf8Line(NewShardLine), ToUtf8Line(ShardWithLeaderLine), ToUtf8Line(MovedShardLine)];
@@ -90,6 +107,9 @@ public sealed class ShardLineReaderTests
 
         parsedCount.Should().BePositive();
     }
+
+    private static ShardLineReader CreateReaderThatKnows(string address) =>
+        new() { KnownAddresses = new IdDictionary<string>().SetItem(2, address) };
 
     private static byte[] ToUtf8Line(string line) => Encoding.UTF8.GetBytes(line + "\n");
 

@@ -31,6 +31,15 @@ public sealed class AgedStateTests
             .Should().BeApproximately(realBytes, realBytes * 0.02);
     }
 
+    // A node keeps four chunks for each of its processors, so none may have a table of former workers of its own.
+    [Fact]
+    public void Loading_KeepsLittleInEachChunk()
+    {
+        var (young, aged) = (LoadChunk(shardId => 100), LoadChunk(shardId => 100 + (20 * shardId)));
+
+        HeapWalker.Measure(aged.Chunk, shared: (aged.State, young.Chunk)).Should().BeLessThan(200_000);
+    }
+
     [Fact]
     public void AVeryOldState_HasRoomToInstallASnapshotBesideIt()
     {
@@ -127,18 +136,38 @@ public sealed class AgedStateTests
     private static PlacementSnapshot LoadWithFormerHosts(int count, bool hasRareMembers)
     {
         var state = BusyFleet.Create(workerCount: 3, ShardCount);
-        var hosts = Enumerable.Range(100, count).Select(id => new FormerHost((ulong)id, $"worker-{id}:9191", true, 1));
         var shards = state.Shards.Values.Select(shard =>
-            shard with { FormerHosts = [.. hosts], PreferredLeaderId = hasRareMembers ? 1UL : 0 });
+            shard with { FormerHosts = CreateFormerHosts(100, count), PreferredLeaderId = hasRareMembers ? 1UL : 0 });
         return Reload(state with { Shards = state.Shards.SetItems(shards.ToDictionary(shard => shard.Id)) });
     }
 
+    // Without parallel parsing, one chunk is used for all lines.
+    private static (SnapshotChunk Chunk, PlacementSnapshot State) LoadChunk(Func<int, int> getFirstWorkerId)
+    {
+        var state = BusyFleet.Create(workerCount: 3, ShardCount);
+        var shards = state.Shards.Values.Select(shard =>
+            shard with { FormerHosts = CreateFormerHosts(getFirstWorkerId((int)shard.Id), count: 20) });
+        using var snapshot = Save(state with { Shards = state.Shards.SetItems(shards.ToDictionary(each => each.Id)) });
+        SnapshotChunk? lastChunk = null;
+        var loaded = SnapshotCodec.Read(snapshot, chunks => chunks.Select(chunk => lastChunk = chunk.Parse()));
+        return (lastChunk!, loaded);
+    }
+
+    private static ImmutableArray<FormerHost> CreateFormerHosts(int firstId, int count) =>
+        [.. Enumerable.Range(firstId, count).Select(id => new FormerHost((ulong)id, $"worker-{id}:9191", true, 1))];
+
     private static PlacementSnapshot Reload(PlacementSnapshot state)
     {
-        using var snapshot = new MemoryStream();
+        using var snapshot = Save(state);
+        return SnapshotCodec.Read(snapshot);
+    }
+
+    private static MemoryStream Save(PlacementSnapshot state)
+    {
+        var snapshot = new MemoryStream();
         SnapshotCodec.Write(state, snapshot);
         snapshot.Position = 0;
-        return SnapshotCodec.Read(snapshot);
+        return snapshot;
     }
 
     private static long Measure(PlacementSnapshot state) => HeapWalker.Measure(state, shared: PlacementSnapshot.Empty);

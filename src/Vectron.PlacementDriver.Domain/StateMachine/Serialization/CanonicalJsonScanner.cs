@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -34,6 +35,25 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
         }
 
         remaining = remaining[text.Length..];
+        return true;
+    }
+
+    /// <summary>Skips a string if it comes next, has the given value, and is printable ASCII without escapes.</summary>
+    public bool TrySkipString(string value)
+    {
+        var length = value.Length + 2;
+        if (remaining.Length < length || remaining[..length] is not [(byte)'"', .. var text, (byte)'"'])
+        {
+            return false;
+        }
+
+        var isPlain = !text.ContainsAnyExceptInRange((byte)' ', (byte)'~') && !text.ContainsAny("\"\\"u8);
+        if (!isPlain || !Ascii.Equals(text, value))
+        {
+            return false;
+        }
+
+        remaining = remaining[length..];
         return true;
     }
 

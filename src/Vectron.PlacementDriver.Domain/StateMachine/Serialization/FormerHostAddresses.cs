@@ -11,6 +11,9 @@ internal sealed class FormerHostAddresses
 {
     private readonly IdDictionary<string>.Builder addressesByWorkerId = new IdDictionary<string>().ToBuilder();
 
+    /// <summary>The addresses so far, by worker id.</summary>
+    public IdDictionary<string> ToImmutable() => addressesByWorkerId.ToImmutable();
+
     /// <summary>Replaces the addresses in place, so the shard must just have been read.</summary>
     public void Share(Shard shard)
     {

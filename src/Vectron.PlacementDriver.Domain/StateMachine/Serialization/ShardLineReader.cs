@@ -18,8 +18,9 @@ internal sealed class ShardLineReader
     private readonly LastValueCache<string> collectionNameCache = new(DomainJson.Default.String);
     private readonly LastValueCache<Distance> distanceCache = new(DomainJson.Default.Distance);
     private readonly LastValueCache<CodedMessage> reasonCache = new(DomainJson.Default.CodedMessage);
-    private readonly IdDictionary<LastValueCache<string>>.Builder addressCachesByWorkerId =
-        new IdDictionary<LastValueCache<string>>().ToBuilder();
+
+    /// <summary>Addresses of former hosts that need no parsing, by worker id. Several readers may share them.</summary>
+    public IdDictionary<string> KnownAddresses { get; set; } = new();
 
     /// <summary>
     /// Parses a shard from a line, which must end with a line feed. Returns null if the line is damaged, is not a
@@ -105,14 +106,10 @@ internal sealed class ShardLineReader
     private FormerHost ReadFormerHost(ref CanonicalJsonScanner scanner)
     {
         var workerId = scanner.ReadUInt64("{\"workerId\":"u8);
-        if (addressCachesByWorkerId.GetValueOrDefault(workerId) is not { } addressCache)
-        {
-            addressCache = new LastValueCache<string>(DomainJson.Default.String);
-            addressCachesByWorkerId.Add(workerId, addressCache);
-        }
-
         scanner.Expect(",\"raftAddress\":"u8);
-        var address = addressCache.Read(ref scanner);
+        var address = KnownAddresses.GetValueOrDefault(workerId) is { } known && scanner.TrySkipString(known)
+            ? known
+            : scanner.ReadWithJson(DomainJson.Default.String).Value;
         var wasMember = scanner.ReadBoolean(",\"wasMember\":"u8);
         return new FormerHost(workerId, address!, wasMember, scanner.ReadInt64(",\"unixMs\":"u8));
     }

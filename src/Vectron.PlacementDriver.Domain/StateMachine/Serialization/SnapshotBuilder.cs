@@ -52,6 +52,9 @@ internal sealed class SnapshotBuilder
         reshapes = emptyState.Reshapes.ToBuilder();
     }
 
+    /// <summary>The addresses of the former hosts that were added so far, by worker id.</summary>
+    public IdDictionary<string> KnownAddresses => formerHostAddresses.ToImmutable();
+
     /// <summary>Adds a line.</summary>
     /// <exception cref="ArgumentException">
     /// The line is empty, repeats an id, or refers to something that no earlier line contains.

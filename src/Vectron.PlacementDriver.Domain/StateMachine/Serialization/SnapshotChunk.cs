@@ -86,6 +86,9 @@ public sealed class SnapshotChunk
         parsedLines.Clear();
     }
 
+    /// <inheritdoc cref="ShardLineReader.KnownAddresses"/>
+    internal void UseKnownAddresses(IdDictionary<string> addresses) => shardReader.KnownAddresses = addresses;
+
     internal void AddRawLine(ReadOnlySpan<byte> line)
     {
         bytes.Write(line);

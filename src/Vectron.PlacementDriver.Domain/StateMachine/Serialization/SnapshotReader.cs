@@ -36,6 +36,7 @@ internal sealed class SnapshotReader(
         foreach (var chunk in parseChunks(chunkReader.ReadChunks()))
         {
             ProcessChunk(chunk);
+            chunk.UseKnownAddresses(builder.KnownAddresses);
             chunkReader.Recycle(chunk);
         }
 
