@@ -13,7 +13,7 @@ public static class ReplicationMetrics
 
     // The buckets must cover very short operations (appending an entry in memory) and very long ones (writing a
     // snapshot of the largest state).
-    internal static readonly InstrumentAdvice<double> DurationBuckets = new()
+    private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries =
             [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
@@ -73,6 +73,10 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> SlowWrites = CreateCounter(
         "vectron.pd.wal.flush.slow", "{flush}", "Flushes of the log that took longer than 40% of the shortest election timeout.");
 
+    // OpenTelemetry cannot drop one series of a histogram, so those of a former peer last until the process ends.
+    internal static readonly Histogram<double> PeerAppendTime = CreateDurationHistogram(
+        "vectron.pd.peer.append.duration", "Round-trip time of append requests, including Raft heartbeats, by peer.");
+
     internal static readonly Counter<long> AppendsReceived = CreateCounter(
         "vectron.pd.raft.appends", "{request}", "Append requests accepted from leaders.");
 
@@ -109,8 +113,8 @@ public static class ReplicationMetrics
     internal static readonly Counter<long> Quarantines = CreateCounter(
         "vectron.pd.quarantines", "{quarantine}", "1 if this node has stopped serving because its state or log history differs from the other nodes'.");
 
-    /// <summary>How often an instrument was replaced in order to drop the series of a former peer.</summary>
-    public static int ResetCount => Diagnostics.PeerAppendMetric.ResetCount;
+    /// <summary>Always 0, because no instrument is ever replaced. It remains for programs that read it.</summary>
+    public static int ResetCount => 0;
 
     /// <summary>
     /// Publishes every counter with the value zero, so that rate queries see its first increment. Call this after the

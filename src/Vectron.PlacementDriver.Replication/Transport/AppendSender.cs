@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using DotNext.IO;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Google.Protobuf;
@@ -26,6 +27,9 @@ internal sealed class AppendSender(
 {
     private const int EntryOverheadBytes = 16;
 
+    private readonly KeyValuePair<string, object?> peerTag =
+        ReplicationMetrics.Tag("peer", peer.NodeId.ToString(CultureInfo.InvariantCulture));
+
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress progress = new();
 
@@ -51,9 +55,6 @@ internal sealed class AppendSender(
 
     /// <summary>Whether requests get through to the member, and whether large ones are too slow.</summary>
     public FollowerLink Link { get; } = new();
-
-    /// <summary>The round-trip times of the requests.</summary>
-    public PeerAppendMetric AppendTime { get; } = new(peer.NodeId);
 
     /// <summary>The number of unanswered requests.</summary>
     public int RequestsInFlight => Volatile.Read(ref requestsInFlight);
@@ -236,7 +237,7 @@ internal sealed class AppendSender(
 
             // The code from here on cannot rely on the send lock.
             var response = await responseTask;
-            AppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp));
+            ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, peerTag);
             var hasCaughtUp = response.Outcome is AppendOutcome.ReplicatedWithLeaderTerm
                 && endPosition.Index >= request.CommitIndex;
             Link.RecordAnswer(hasCaughtUp);

@@ -117,11 +117,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     }
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
-    public void MarkAsRemoved()
-    {
-        isRemoved = true;
-        appendSender?.AppendTime.Drop();
-    }
+    public void MarkAsRemoved() => isRemoved = true;
 
     /// <summary>The number of calls to this member that have failed.</summary>
     public long FailedCallCount => Interlocked.Read(ref failedCallCount);

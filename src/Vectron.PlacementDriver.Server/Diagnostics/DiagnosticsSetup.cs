@@ -16,8 +16,7 @@ internal static class DiagnosticsSetup
                 .AddMeter(ServerMetrics.MeterName + "*", "System.Runtime", "Microsoft.AspNetCore.Server.Kestrel")
                 .AddMeter(LibraryMetrics.MeterNames)
                 .AddView(LibraryMetrics.ConfigureView)
-                .AddPrometheusExporter(exporter =>
-                    exporter.ScrapeResponseCacheDurationMilliseconds = FormerSeriesMiddleware.CacheMilliseconds))
+                .AddPrometheusExporter())
             .AddOtlpExport(options);
         return services
             .AddSingleton<SlowCallCounter>()
@@ -37,10 +36,7 @@ internal static class DiagnosticsSetup
         _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
         endpoints.MapPrometheusScrapingEndpoint(
-            "/metrics",
-            meterProvider: null,
-            pipeline => pipeline.Use(CollectInTurnAsync).Use(new FormerSeriesMiddleware().InvokeAsync),
-            optionsName: null);
+            "/metrics", meterProvider: null, pipeline => pipeline.Use(CollectInTurnAsync), optionsName: null);
         return endpoints;
     }
 
