@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Vectron.PlacementDriver.Server.Settings;
 
 /// <summary>
@@ -19,61 +21,75 @@ internal static class StraySettingsFile
     /// <param name="values">The values in use.</param>
     public static string[] Find(string path, string readPath, IConfiguration readFile, SettingValues values)
     {
-        var ignored = $"appsettings.json in the working directory is ignored, because only {readPath} is read";
+        if (ReadSmallFile(path) is not { } text)
+        {
+            return [];
+        }
+
+        var warning = $"appsettings.json in the working directory is ignored, because only {readPath} is read";
         try
         {
-            var section = Read(path).GetSection(NodeSettings.Section);
-            var winners = NodeSettings.All
-                .Where(setting => section[setting.Key] is { } text && IsLost(text, values[setting], readFile))
-                .Select(setting => $"-{setting.Flag} = {OverriddenSettings.Show(values[setting])}")
-                .ToArray();
-            var others = winners.Length > MaxListedSettings ? ", ..." : "";
-            return winners.Length == 0
-                ? []
-                : [$"{ignored}. The node uses {string.Join(", ", winners.Take(MaxListedSettings))}{others}"];
+            var valuesInUse = DescribeValuesThatWin(Parse(text), readFile, values);
+            return valuesInUse.Count == 0 ? [] : [$"{warning}. The node uses {JoinFirstFew(valuesInUse)}"];
         }
-#pragma warning disable CA1031 // The file may be anything, and it must not keep the node from starting.
+#pragma warning disable CA1031 // The file may hold anything, and it must not keep the node from starting.
         catch (Exception)
 #pragma warning restore CA1031
         {
-            return MentionsSection(path) ? [ignored] : [];
+            var isMeantForTheNode = text.Contains($"\"{NodeSettings.Section}\"", StringComparison.OrdinalIgnoreCase);
+            return isMeantForTheNode ? [warning] : [];
         }
     }
 
-    private static bool IsLost(string text, RawSettingValue winner, IConfiguration readFile) =>
-        text != readFile.GetSection(NodeSettings.Section)[winner.Setting.Key]
-        && !OverriddenSettings.MeansTheSame(winner, text);
-
-    private static IConfigurationRoot Read(string path)
-    {
-        if (!IsSmallFile(path))
-        {
-            return new ConfigurationBuilder().Build();
-        }
-
-        using var stream = File.OpenRead(path);
-        return new ConfigurationBuilder().AddJsonStream(stream).Build();
-    }
-
-    private static bool MentionsSection(string path)
+    // Returns null unless the path leads to a small, regular file that this user can read.
+    private static string? ReadSmallFile(string path)
     {
         try
         {
-            return IsSmallFile(path)
-                && File.ReadAllText(path).Contains($"\"{NodeSettings.Section}\"", StringComparison.OrdinalIgnoreCase);
+            var file = new FileInfo(path);
+            var target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
+
+            // A pipe or a device has no length, and reading it might never end.
+            return target is FileInfo { Exists: true, Length: > 0 and <= MaxBytes } ? File.ReadAllText(path) : null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Nothing shows that a file which this user cannot read was meant for the node.
-            return false;
+            return null;
         }
     }
 
-    // A pipe or a device has no length, and reading it might never end.
-    private static bool IsSmallFile(string path)
+    private static IConfigurationRoot Parse(string json)
     {
-        var file = new FileInfo(path);
-        var target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
-        return target is FileInfo { Exists: true, Length: > 0 and <= MaxBytes };
+        using var stream = new MemoryStream(Encoding.UTF8.GetBytes(json));
+        return new ConfigurationBuilder().AddJsonStream(stream).Build();
+    }
+
+    // Lists the value in use for each setting that the stray file would have changed.
+    private static List<string> DescribeValuesThatWin(
+        IConfiguration strayFile, IConfiguration readFile, SettingValues values)
+    {
+        var descriptions = new List<string>();
+        foreach (var setting in NodeSettings.All)
+        {
+            var key = ConfigurationPath.Combine(NodeSettings.Section, setting.Key);
+            var strayValue = strayFile[key];
+            if (strayValue is null || strayValue == readFile[key])
+            {
+                continue;
+            }
+
+            if (!OverriddenSettings.MeansTheSame(values[setting], strayValue))
+            {
+                descriptions.Add($"-{setting.Flag} = {OverriddenSettings.Show(values[setting])}");
+            }
+        }
+
+        return descriptions;
+    }
+
+    private static string JoinFirstFew(List<string> items)
+    {
+        var listed = string.Join(", ", items.Take(MaxListedSettings));
+        return items.Count > MaxListedSettings ? $"{listed}, ..." : listed;
     }
 }
