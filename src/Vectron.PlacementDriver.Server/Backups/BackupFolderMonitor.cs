@@ -27,7 +27,7 @@ internal sealed partial class BackupFolderMonitor(
     private string folder = "";
     private string realFolder = "";
 
-    // The mount and the newest backup from when the folder was last sound. If that backup is seen, it is sound again.
+    // The mount and the newest backup from when the folder was last sound. It is sound again if either returns.
     private Mount? soundMount;
     private string? soundBackup;
 
@@ -188,14 +188,17 @@ internal sealed partial class BackupFolderMonitor(
             return null;
         }
 
-        if (sighting.Mount is { } mount && lastJudgedMount?.ShowsSameFolderAs(mount, realFolder) == false)
+        if (sighting.Mount is { } mount && AreDifferent(soundMount, mount))
         {
             return CreateRisk(
                 $"is now on the mount {Format(mount)}, where its earlier backups are missing",
                 "check that it is the right share. It hides the backups below it, so mount it before the node starts");
         }
 
-        if (sighting.IsFolderMissing && risk is null)
+        // Once the sound mount is back, its absence is no risk any more, even if a job has taken the backups away.
+        var isMountBack = AreDifferent(lastJudgedMount, sighting.Mount);
+        var knownRisk = isMountBack ? null : risk;
+        if (sighting.IsFolderMissing && knownRisk is null)
         {
             return CreateRisk(
                 "had disappeared with its backups, and the node has made it anew",
@@ -203,8 +206,12 @@ internal sealed partial class BackupFolderMonitor(
         }
 
         // Either the risk is known already, or a job has taken the files away.
-        return risk;
+        return knownRisk;
     }
+
+    // A mount that is unknown differs from no other.
+    private bool AreDifferent(Mount? first, Mount? second) =>
+        first is not null && second is not null && !first.ShowsSameFolderAs(second, realFolder);
 
     private NodeRisk CreateRisk(string problem, string advice) => new()
     {

@@ -32,6 +32,46 @@ public sealed partial class BackupScheduleTests
     }
 
     [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenTheSameShareReturnsAfterAJobTookItsFiles_EndsTheRisk()
+    {
+        using var schedule = await LoseTheShareAsync();
+
+        mounts = [RootMount, DescribeShare(id: 41)];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        await WaitForRiskAsync(isExpected: false);
+        await RunAfterAsync(schedule, Hour);
+
+        folderLog.Lines.Select(line => line.Level).Should().Equal(LogLevel.Warning, LogLevel.Information);
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenAnotherShareReplacesTheLostOne_ReportsARiskUntilThatReturns()
+    {
+        using var schedule = await LoseTheShareAsync();
+
+        mounts = [RootMount, DescribeShare(id: 41).Replace("nas:", "nas2:", StringComparison.Ordinal)];
+        await RunAfterAsync(schedule, Hour);
+        await RunAfterAsync(schedule, Hour);
+        folderMonitor!.Risk!.Problem.Should().Contain("its earlier backups are missing");
+
+        mounts = [RootMount, DescribeShare(id: 42)];
+        await RunAfterAsync(schedule, Hour);
+        folderMonitor.Risk.Should().BeNull();
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
+    public async Task Run_WhenTheSameShareReturnsWithoutTheFolder_ReportsThat()
+    {
+        using var schedule = await LoseTheShareAsync();
+
+        mounts = [RootMount, DescribeShare(id: 41)];
+        Directory.Delete(BackupDirectory);
+        await RunAfterAsync(schedule, Hour);
+
+        folderMonitor!.Risk!.Problem.Should().Contain("made it anew");
+    }
+
+    [LinuxFact("uses the format of /proc/self/mountinfo")]
     public async Task Run_WhenALateMountHidesBackupsFromBeforeTheStart_ReportsARiskBeforeTheNextBackup()
     {
         await TakeBackupsAsync(replication, count: 1);
@@ -239,6 +279,20 @@ public sealed partial class BackupScheduleTests
 
         table.Find(Mount.ResolveLinks(Path.Combine(BackupDirectory, "missing")))
             .Should().Be(new Mount(share, "nfs4", "nas:/pd", Root: "/"));
+    }
+
+    // Saves a backup to a share, lets a job take it away, and unmounts the share.
+    private async Task<BackupSchedule> LoseTheShareAsync()
+    {
+        mounts = [RootMount, DescribeShare(id: 40)];
+        var schedule = CreateSchedule(replication);
+        await RunAfterAsync(schedule, TimeSpan.Zero);
+        Array.ForEach(BackupFiles, File.Delete);
+
+        mounts = [RootMount];
+        await RunAfterAsync(schedule, TimeSpan.FromMinutes(1));
+        folderMonitor!.Risk!.Problem.Should().Contain("is no longer mounted");
+        return schedule;
     }
 
     private string DescribeShare(int id, int parentId = 22) =>
