@@ -18,6 +18,9 @@ internal sealed partial class LimitRefusalTracker(TimeProvider time, ILogger<Lim
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinLastingSpan = TimeSpan.FromSeconds(10);
 
+    // A longer pause ends a run of refusals. A worker's heartbeats, which come every five seconds, stay in one run.
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(8);
+
     private readonly Lock sync = new();
 
     private readonly Dictionary<NodeLimit, Dictionary<Caller, Timestamps>> callersByLimit =
@@ -58,7 +61,7 @@ internal sealed partial class LimitRefusalTracker(TimeProvider time, ILogger<Lim
                         Limit = limit,
                         Client = caller.Describe(),
                         WorkerRaftAddress = caller.Identity is { Role: Role.Worker } worker ? worker.Name : "",
-                        IsLasting = time.GetElapsedTime(timestamps.First, timestamps.Last) >= MinLastingSpan,
+                        IsLasting = timestamps.LastOfLongRun is { } timestamp && !IsOld(timestamp),
                     });
                 }
             }
@@ -80,12 +83,18 @@ internal sealed partial class LimitRefusalTracker(TimeProvider time, ILogger<Lim
 
             if (!isKnown || IsOld(earlier.Last))
             {
-                callers[caller] = new Timestamps(First: now, Last: now, Logged: now);
+                callers[caller] = new Timestamps(RunStart: now, Last: now, LastOfLongRun: null, Logged: now);
                 return true;
             }
 
+            var runStart = time.GetElapsedTime(earlier.Last, now) > MaxPause ? now : earlier.RunStart;
+            var isLongRun = time.GetElapsedTime(runStart, now) >= MinLastingSpan;
             var isLineDue = IsOld(earlier.Logged);
-            callers[caller] = earlier with { Last = now, Logged = isLineDue ? now : earlier.Logged };
+            callers[caller] = new Timestamps(
+                runStart,
+                Last: now,
+                LastOfLongRun: isLongRun ? now : earlier.LastOfLongRun,
+                Logged: isLineDue ? now : earlier.Logged);
             return isLineDue;
         }
     }
@@ -95,7 +104,7 @@ internal sealed partial class LimitRefusalTracker(TimeProvider time, ILogger<Lim
     [LoggerMessage(3135, LogLevel.Warning, "This node refuses {Caller} because of {Limit}: {Advice}")]
     private static partial void LogRefused(ILogger logger, string caller, string limit, string advice);
 
-    private readonly record struct Timestamps(long First, long Last, long Logged);
+    private readonly record struct Timestamps(long RunStart, long Last, long? LastOfLongRun, long Logged);
 
     private readonly record struct Caller(Identity? Identity, IPAddress Address)
     {

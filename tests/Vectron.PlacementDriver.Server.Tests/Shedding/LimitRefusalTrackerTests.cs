@@ -31,8 +31,8 @@ public sealed class LimitRefusalTrackerTests
     [Fact]
     public void Refusals_AreLastingAfterTenSeconds_AndForgottenAfterAMinute()
     {
-        RefuseGateway();
-        time.Advance(TimeSpan.FromSeconds(10));
+        RefuseGatewayAfter(0, 5);
+        time.Advance(TimeSpan.FromSeconds(5));
         tracker.Describe().Should().ContainSingle().Which.IsLasting.Should().BeFalse();
 
         RefuseGateway();
@@ -40,6 +40,27 @@ public sealed class LimitRefusalTrackerTests
 
         time.Advance(TimeSpan.FromSeconds(61));
         tracker.Describe().Should().BeEmpty();
+    }
+
+    [Fact]
+    public void TwoShortBursts_AreNotLasting_WhateverThePause()
+    {
+        for (var pause = 0.5; pause < 70; pause += 0.5)
+        {
+            RefuseGatewayAfter(120, 0.5, pause, 0.5);
+
+            tracker.Describe().Should().ContainSingle().Which.IsLasting.Should().BeFalse($"the pause is {pause} s");
+        }
+    }
+
+    [Fact]
+    public void BurstsAfterLastingRefusals_NeitherShortenNorExtendTheirMinute()
+    {
+        RefuseGatewayAfter(0, 5, 5, 40);
+        tracker.Describe().Should().ContainSingle().Which.IsLasting.Should().BeTrue();
+
+        RefuseGatewayAfter(40);
+        tracker.Describe().Should().ContainSingle().Which.IsLasting.Should().BeFalse();
     }
 
     [Fact]
@@ -54,6 +75,15 @@ public sealed class LimitRefusalTrackerTests
 
         tracker.Describe().Should().HaveCount(LimitRefusalTracker.MaxPerLimit + 1);
         log.Lines.Should().HaveCount(LimitRefusalTracker.MaxPerLimit + 1);
+    }
+
+    private void RefuseGatewayAfter(params double[] pausesInSeconds)
+    {
+        foreach (var pause in pausesInSeconds)
+        {
+            time.Advance(TimeSpan.FromSeconds(pause));
+            RefuseGateway();
+        }
     }
 
     private void RefuseGateway() =>
