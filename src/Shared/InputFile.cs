@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Shared;
 
-/// <summary>Reads files that an operator has named, and explains two mistakes that .NET misreports.</summary>
+/// <summary>Reads the files of TLS and tokens, and explains two mistakes that .NET misreports.</summary>
 internal static class InputFile
 {
     /// <summary>What to say after the path of a folder. .NET would report missing permissions.</summary>
@@ -34,7 +34,7 @@ internal static class InputFile
             return null;
         }
 
-        if (SecretText.IsInPlaceOfPath(path))
+        if (SecretText.IsInPlaceOfCredentialFile(path))
         {
             return $"{setting} {SecretText.PathAdvice}";
         }

@@ -23,9 +23,18 @@ internal static class PathArguments
     /// <summary>Adds a command-line error if a file to be read is a folder, or a secret in place of a path.</summary>
     public static void RejectMistakenInput(SymbolResult result)
     {
-        if (result.Tokens is [var token] && InputFile.FindMistake(GetName(result), token.Value) is { } mistake)
+        if (result.Tokens is not [{ Value: var path }])
         {
-            result.AddError(mistake);
+            return;
+        }
+
+        if (SecretText.IsInPlaceOfPath(path))
+        {
+            result.AddError($"{GetName(result)} {SecretText.PathAdvice}");
+        }
+        else if (Directory.Exists(path))
+        {
+            result.AddError($"{path} {InputFile.FolderProblem}");
         }
     }
 

@@ -8,25 +8,15 @@ internal static partial class SecretText
     /// <summary>Stands for a value that is not shown.</summary>
     public const string Placeholder = "(hidden)";
 
-    /// <summary>What to say, after the setting's name, if <see cref="IsInPlaceOfPath"/> is true.</summary>
+    /// <summary>What to say, after the setting's name, if a secret stands in place of its path.</summary>
     public const string PathAdvice = "takes a file's path, but its value names no file and looks like a key or a "
         + "token, so it is not shown. Save the secret in a file, and give that file's path";
 
     private const int MinEncodedLength = 32;
     private const int MinRevealingLength = 8;
 
-    /// <summary>Whether a value is PEM text, or has a long word in base64 as keys and tokens do.</summary>
-    public static bool IsKeyOrToken(string value)
-    {
-        if (value.Contains("-----BEGIN", StringComparison.Ordinal))
-        {
-            return true;
-        }
-
-        // An environment file may leave quotes and a comment, and the base64 tool breaks its lines.
-        return value.ReplaceLineEndings("").Split([' ', '\t', '"', '\''])
-            .Any(word => word.Length >= MinEncodedLength && IsEncoded(word));
-    }
+    /// <summary>Whether a value is PEM text, or has a long word in base64 that is no ordinary name.</summary>
+    public static bool IsKeyOrToken(string value) => IsPem(value) || FindEncodedWords(value).Any(IsRandom);
 
     /// <summary>Whether a value that should be a path names nothing, and looks like a secret.</summary>
     public static bool IsInPlaceOfPath(string value)
@@ -34,6 +24,13 @@ internal static partial class SecretText
         var hasInnerLineBreak = value.AsSpan().Trim().ContainsAny('\n', '\r');
         return (hasInnerLineBreak || IsKeyOrToken(value)) && !Path.Exists(value);
     }
+
+    /// <summary>
+    /// Like <see cref="IsInPlaceOfPath"/>, for the files of TLS and tokens. A secret is likely there, so long ordinary
+    /// names count too: a passphrase looks just like them.
+    /// </summary>
+    public static bool IsInPlaceOfCredentialFile(string value) =>
+        IsInPlaceOfPath(value) || (FindEncodedWords(value).Any() && !Path.Exists(value));
 
     /// <summary>Whether a message repeats any part of a secret that was given as a path.</summary>
     public static bool IsRevealedBy(string message, string path)
@@ -53,9 +50,16 @@ internal static partial class SecretText
         return HidePasswords(Scheme + address)[Scheme.Length..];
     }
 
+    private static bool IsPem(string value) => value.Contains("-----BEGIN", StringComparison.Ordinal);
+
+    // An environment file may leave quotes and a comment, and the base64 tool breaks its lines.
+    private static IEnumerable<string> FindEncodedWords(string value) => value.ReplaceLineEndings("")
+        .Split([' ', '\t', '"', '\''])
+        .Where(word => word.Length >= MinEncodedLength && (IsBase64(word) || IsUrlSafeBase64(word)));
+
     // Some tokens are a prefix and a UUID, whose short groups may all look ordinary.
-    private static bool IsEncoded(string word) => (IsBase64(word) || IsUrlSafeBase64(word))
-        && (UuidRegex().IsMatch(word) || !word.Split('/', '-', '_').All(IsOrdinaryName));
+    private static bool IsRandom(string word) =>
+        UuidRegex().IsMatch(word) || !word.Split('/', '-', '_').All(IsOrdinaryName);
 
     // Random text switches often between the cases, or between letters and digits.
     private static bool IsOrdinaryName(string part) =>

@@ -62,7 +62,7 @@ internal sealed partial class TelemetryVariables(IEnumerable<KeyValuePair<string
             };
         }
 
-        if (HoldsPath(name) && SecretText.IsInPlaceOfPath(value))
+        if (HoldsPath(name) && SecretText.IsInPlaceOfCredentialFile(value))
         {
             return new NodeRisk { Problem = $"{name} is ignored", Advice = $"it {SecretText.PathAdvice}" };
         }

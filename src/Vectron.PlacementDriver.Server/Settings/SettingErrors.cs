@@ -65,7 +65,7 @@ internal sealed class SettingErrors
         return $"\"{escaped}\"";
     }
 
-    /// <summary>Like <see cref="Quote(string)"/>, but also hides a URL's query, and several lines as a path.</summary>
+    /// <summary>Like <see cref="Quote(string)"/>, but also hides a URL's query, and a secret as a path.</summary>
     public static string Quote(RawSettingValue value)
     {
         if (value.Setting == NodeSettings.OtlpEndpoint && value.Text.Split('?', 2) is [var address, var query])
@@ -74,8 +74,12 @@ internal sealed class SettingErrors
             return query.Contains('@', StringComparison.Ordinal) ? SecretText.Placeholder : Quote($"{address}?***");
         }
 
-        var isPath = value.Setting.Kind is SettingKind.File or SettingKind.Folder;
-        return isPath && SecretText.IsInPlaceOfPath(value.Text) ? SecretText.Placeholder : Quote(value.Text);
+        return value.Setting.Kind switch
+        {
+            SettingKind.File when SecretText.IsInPlaceOfCredentialFile(value.Text) => SecretText.Placeholder,
+            SettingKind.Folder when SecretText.IsInPlaceOfPath(value.Text) => SecretText.Placeholder,
+            _ => Quote(value.Text),
+        };
     }
 
     private static string Escape(Rune rune) => rune.Value switch

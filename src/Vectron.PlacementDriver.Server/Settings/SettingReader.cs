@@ -169,7 +169,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             // Control characters are usually a mistake, so they are accepted only in a path that exists.
             const string Rule = "must be a path without control characters; if the value comes from a file, "
                 + "check that file for Windows line endings";
-            var isSecret = setting.Kind == SettingKind.File && SecretText.IsInPlaceOfPath(path);
+            var isSecret = setting.Kind == SettingKind.File && SecretText.IsInPlaceOfCredentialFile(path);
             errors.Add(values[setting], isSecret ? SecretText.PathAdvice : Rule);
         }
 
@@ -184,7 +184,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     {
         foreach (var value in settings.Select(setting => values[setting]).Where(errors.HasAccepted))
         {
-            if (SecretText.IsInPlaceOfPath(value.Text))
+            if (SecretText.IsInPlaceOfCredentialFile(value.Text))
             {
                 errors.Add(value, SecretText.PathAdvice);
             }

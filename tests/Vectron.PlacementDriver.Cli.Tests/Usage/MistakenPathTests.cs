@@ -46,6 +46,26 @@ public sealed class MistakenPathTests
         run.Errors.Should().Contain($"{AppContext.BaseDirectory} is a folder, not a file");
     }
 
+    [Theory]
+    [InlineData("status --ca PATH", true)]
+    [InlineData("status --ca ca.pem --key k.pem --cert PATH", true)]
+    [InlineData("status --ca ca.pem --cert c.pem --key PATH", true)]
+    [InlineData("status --ca ca.pem --token-file PATH", true)]
+    [InlineData("certs create-operator anna --ca-key PATH", true)]
+    [InlineData("certs list --dir PATH", false)]
+    [InlineData("backup check PATH", false)]
+    [InlineData("backup list PATH", false)]
+    [InlineData("restore PATH", false)]
+    public async Task Passphrase_IsHiddenOnlyInPlaceOfAFileOfTlsOrTokens(string command, bool isHidden)
+    {
+        const string Passphrase = "Unmasked-Retail7-Dislodge-Gizmo-Clock";
+
+        var run = await RunAsync(command, Passphrase);
+
+        run.ExitCode.Should().NotBe(0);
+        run.ToString().Contains(Passphrase, StringComparison.Ordinal).Should().Be(!isHidden);
+    }
+
     [Fact]
     public async Task Secret_InAnUnknownOption_IsNotShown() =>
         (await RunAsync($"status --token={Secret}", "")).Errors

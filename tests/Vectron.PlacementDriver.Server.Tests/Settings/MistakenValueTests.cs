@@ -31,7 +31,9 @@ public sealed class MistakenValueTests
 
     public static TheoryData<string, string> EverySettingWithSecrets => Combine(NodeSettings.All, SecretForms);
 
-    public static TheoryData<string, string> FilesWithSecrets => Combine(OfKind(SettingKind.File), SecretForms);
+    public static TheoryData<string, string> FilesWithSecrets => Combine(
+        OfKind(SettingKind.File),
+        [.. SecretForms, "Unmasked-Retail7-Dislodge-Gizmo-Clock", "GravelOrbitMuffinLanternTundra2027"]);
 
     public static TheoryData<string, string> FilesForAShell => Combine(OfKind(SettingKind.File), ShellForms);
 
