@@ -13,12 +13,19 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
     /// <summary>What the new values endanger, or block at once.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    // The command has printed this warning before the change, so only the JSON repeats it.
+    private string? EarlierWarning { get; init; }
+
     /// <summary>Creates the report from a response.</summary>
     public static SettingsChangeReport Of(UpdateSettingsResponse response, bool dryRun) =>
         new(dryRun, response.Revision, [.. response.Changes.Select(ChangedSetting.Of)])
         {
             Warnings = response is { RisksChecked: false, Changes.Count: > 0 } ? [NotChecked] : [.. response.Warnings],
         };
+
+    /// <summary>Adds a warning that the command has printed already.</summary>
+    public SettingsChangeReport WithEarlierWarning(string warning) =>
+        this with { Warnings = [warning, .. Warnings], EarlierWarning = warning };
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -33,7 +40,7 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
             }
         }
 
-        foreach (var warning in Warnings)
+        foreach (var warning in Warnings.Where(warning => warning != EarlierWarning))
         {
             console.WriteLine($"warning: {warning}");
         }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scheduling;
@@ -20,6 +21,20 @@ public sealed class SettingsCommandTests(ClusterFixture cluster)
         GoldenOutput.ShouldEqual(
             "settings-get-one", await cluster.RunAsync("settings", "get", "max_workers", "-o", "json"), cluster);
         GoldenOutput.ShouldEqual("settings-history", await cluster.RunAsync("settings", "history"), cluster, maskNumbers: true);
+    }
+
+    [Fact]
+    public async Task Set_TrustReplicas_WarnsInTheJson_AndOnlyOnceInTheText()
+    {
+        const string Warning = "trust_replicas=1 can lose data";
+
+        var json = await cluster.RunAsync("settings", "set", "trust_replicas=1", "--dry-run", "-o", "json");
+        var text = await cluster.RunAsync("settings", "set", "trust_replicas=1", "--dry-run");
+
+        JsonNode.Parse(json.Output)!["warnings"]!.AsArray().Select(warning => (string?)warning)
+            .Should().ContainSingle().Which.Should().StartWith(Warning);
+        text.Errors.Should().Contain(Warning);
+        text.Output.Should().NotContain(Warning);
     }
 
     [Theory]

@@ -103,13 +103,15 @@ internal static class SettingsCommand
             }
         }
 
-        if (request.Values.GetValueOrDefault("trust_replicas") == 1)
+        var trustsReplicas = request.Values.GetValueOrDefault("trust_replicas") == 1;
+        if (trustsReplicas)
         {
             Confirmation.Warn(session, TrustReplicasWarning, shouldPrompt: !dryRun);
         }
 
         var response = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);
-        return SettingsChangeReport.Of(response.Value, dryRun);
+        var report = SettingsChangeReport.Of(response.Value, dryRun);
+        return trustsReplicas ? report.WithEarlierWarning(TrustReplicasWarning) : report;
     }
 
     private static (string Name, long Value) ParseAssignment(string text)
