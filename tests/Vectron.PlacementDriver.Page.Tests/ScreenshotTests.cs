@@ -3,10 +3,11 @@ using Microsoft.Playwright;
 namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>
-/// Takes the manual's screenshots from a running cluster. Set <c>VECTRON_SCREENSHOTS</c> to the output folder; without
-/// it the test is skipped. <c>VECTRON_PAGE</c> sets the address of a node's page.
+/// Takes the manual's screenshots from a running cluster. It is a tool, so only a filter that names it runs it. Set
+/// <c>VECTRON_SCREENSHOTS</c> to the output folder, and <c>VECTRON_PAGE</c> to the address of a node's page.
 /// </summary>
 [Collection(Browser.CollectionName)]
+[Trait("Category", "Tool")]
 public sealed class ScreenshotTests(Browser browser)
 {
     private static readonly string? OutputFolder = Environment.GetEnvironmentVariable("VECTRON_SCREENSHOTS");
