@@ -19,6 +19,13 @@ internal static class ConnectionErrors
     /// <summary>Whether the server's host name cannot be resolved, so that no connection was even tried.</summary>
     public static bool IsUnknownHost(RpcException failure) => GetCauses(failure).Any(IsFailedNameLookup);
 
+    /// <summary>
+    /// If no name server answered the lookup of the server's name, returns a phrase that says so and names the host.
+    /// Otherwise returns null. <see cref="IsUnknownHost"/> holds for these failures too.
+    /// </summary>
+    public static string? FindUnansweredLookup(RpcException failure) => GetCauses(failure)
+        .FirstOrDefault(cause => cause is SocketException { SocketErrorCode: SocketError.TryAgain })?.Message;
+
     /// <summary>Whether the server refused a connection in plain text, as a node with TLS does.</summary>
     public static bool IsServerTlsOnly(RpcException failure)
     {

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Runs work that scans the whole state. That can take seconds, and the thread pool of a small machine has so few
+/// Runs work that can take seconds, such as a scan of the whole state. The thread pool of a small machine has so few
 /// threads that Raft's heartbeats would wait for it.
 /// </summary>
 internal static class DedicatedThread

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Step = Vectron.PlacementDriver.Shared.ConnectionProgress.Step;
 
 namespace Vectron.PlacementDriver.Shared;
 
@@ -16,20 +17,33 @@ internal static class Dialer
     /// </summary>
     public static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Connects to the server that a handler asks for.</summary>
+    /// <summary>Connects to the server that a handler asks for, at a current address.</summary>
     public static ValueTask<Stream> DialAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken) =>
-        DialAsync(context.DnsEndPoint, cancellationToken);
+        DialAsync(context.DnsEndPoint, NameResolver.WithoutFallback, new ConnectionProgress(), cancellationToken);
 
-    /// <summary>Connects to a server.</summary>
-    public static async ValueTask<Stream> DialAsync(DnsEndPoint server, CancellationToken cancellationToken)
+    /// <summary>Connects to a server, and records each step.</summary>
+    public static async ValueTask<Stream> DialAsync(
+        DnsEndPoint server, NameResolver resolver, ConnectionProgress progress, CancellationToken cancellationToken)
     {
-        var addresses = await Dns.GetHostAddressesAsync(server.Host, cancellationToken).ConfigureAwait(false);
+        // With addresses to fall back on, the lookup cannot use up the time.
+        var host = server.Host;
+        progress.Record(resolver.HasAddresses(host) ? Step.Connection : Step.Lookup, host);
+        var addresses = await resolver.ResolveAsync(host, cancellationToken).ConfigureAwait(false);
+
+        progress.Record(Step.Connection, host);
+        var connection = await DialAsync(addresses, server.Port, cancellationToken).ConfigureAwait(false);
+        progress.Record(Step.Handshake, host);
+        return connection;
+    }
+
+    /// <summary>Connects to a port at any of a server's addresses.</summary>
+    public static ValueTask<Stream> DialAsync(IPAddress[] addresses, int port, CancellationToken cancellationToken)
+    {
         var endpoints = addresses
             .Where(address => Socket.OSSupportsIPv6 || address.AddressFamily == AddressFamily.InterNetwork)
-            .Select(address => new IPEndPoint(address, server.Port));
-        return await ConnectToAnyAsync(endpoints, ConnectAsync, TimeProvider.System, cancellationToken)
-            .ConfigureAwait(false);
+            .Select(address => new IPEndPoint(address, port));
+        return ConnectToAnyAsync(endpoints, ConnectAsync, TimeProvider.System, cancellationToken);
     }
 
     /// <summary>

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client;
 
@@ -104,7 +105,9 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken.ThrowIfCancellationRequested();
             var summary = $"the backup from {node.Address} was interrupted";
             var status = ConnectionFault.GetStatusCode(failure);
-            var detail = ConnectionFault.Describe(failure) ?? failure.Status.Detail;
+            var detail = ConnectionProgress.HasTimedOut(failure)
+                ? node.Progress.DescribeTimeout().Message
+                : ConnectionFault.Describe(failure) ?? failure.Status.Detail;
             var message = PlacementDriverException.FormatMessage(summary, status, detail);
             throw new PlacementDriverException(message, status, detail, failure)
             {

@@ -29,9 +29,7 @@ public sealed class PlacementDriverException : Exception
     /// <summary>How many times the call was sent.</summary>
     public int Attempts { get; internal init; }
 
-    /// <summary>
-    /// Builds the message from a summary, the status and the detail. The detail may be empty, as for a timeout.
-    /// </summary>
+    /// <summary>Builds the message from a summary, the status and the detail. The detail may be empty.</summary>
     internal static string FormatMessage(string summary, StatusCode status, string detail) =>
         detail.Length == 0 ? $"{summary}: {status}" : $"{summary}: {status}: {detail}";
 

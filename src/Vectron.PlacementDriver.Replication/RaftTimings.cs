@@ -67,8 +67,8 @@ public sealed record RaftTimings
     public TimeSpan SnapshotWaitTime => ElectionTimeoutMin * 0.3;
 
     /// <summary>
-    /// The timeout of a connection attempt, including name resolution. If a call times out first, the attempt
-    /// continues, and the next call uses the connection.
+    /// The timeout of a connection attempt. If a call times out first, the attempt continues, and the next call uses
+    /// the connection. In the same way, a lookup of the name outlives the attempt, and serves the next one.
     /// </summary>
     public TimeSpan ConnectTimeout => ElectionTimeoutMax * 2;
 

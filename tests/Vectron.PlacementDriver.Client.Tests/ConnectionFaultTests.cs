@@ -13,11 +13,20 @@ public sealed class ConnectionFaultTests
 {
     [Theory]
     [InlineData(SocketError.HostNotFound, "its host name cannot be resolved")]
-    [InlineData(SocketError.TryAgain, "its host name cannot be resolved")]
+    [InlineData(SocketError.NoData, "its host name cannot be resolved")]
     [InlineData(SocketError.ConnectionRefused, "nothing is listening there: is the node running?")]
     [InlineData(SocketError.TimedOut, null)]
     public void Describe_FailedConnection_NamesTheCause(SocketError error, string? expected) =>
         ConnectionFault.Describe(CreateRpcException(new HttpRequestException("connecting failed", new SocketException((int)error)))).Should().Be(expected);
+
+    [Fact]
+    public void Describe_UnansweredLookup_NamesTheLookup()
+    {
+        var lookup = new SocketException((int)SocketError.TryAgain, "no name server answered the lookup of pd1");
+
+        ConnectionFault.Describe(CreateRpcException(new HttpRequestException("connecting failed", lookup)))
+            .Should().Be(lookup.Message);
+    }
 
     [Fact]
     public void Describe_RejectedCertificate_ReturnsOnlyTheReason() =>

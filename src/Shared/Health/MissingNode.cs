@@ -31,8 +31,8 @@ internal static class MissingNode
     private static string AdviseOnSilence(GetClusterStatusResponse status, NodeStatus node) => node.CallFailure switch
     {
         _ when node.Overload is not null => "relieve its overload, which probably makes it answer too late",
-        NodeCallFailure.UnknownHost => "check its name in DNS, or in the other nodes' hosts files; the node itself "
-            + "may be running. A container's name resolves only while the container runs",
+        NodeCallFailure.UnknownHost => "check the other nodes' name servers, and its name in DNS or their hosts files; "
+            + "the node itself may be running. A container's name resolves only while the container runs",
         NodeCallFailure.ConnectionRefused =>
             $"nothing listens there, so {StartAdvice}. If it runs, check its -raft-addr and the firewall",
         NodeCallFailure.TimedOut or NodeCallFailure.NoRoute =>

@@ -128,7 +128,7 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
 
     private async Task AddMetricsAsync(GetClusterStatusResponse? status, CancellationToken cancellationToken)
     {
-        using var client = new MetricsClient(GlobalOptions.GetSecurity(session.ParseResult), session.Timeout);
+        var client = new MetricsClient(GlobalOptions.GetSecurity(session.ParseResult), session.Timeout);
         try
         {
             await Task.WhenAll(ListNodes(status).Select(node => TryAddNodeAsync(node.Name, node.Address, node.Port)));

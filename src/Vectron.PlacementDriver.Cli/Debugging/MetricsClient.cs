@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Client;
@@ -6,13 +7,15 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Debugging;
 
 /// <summary>Reads the nodes' metrics, with the certificate or token that the calls to the driver use.</summary>
-internal sealed class MetricsClient : IDisposable
+internal sealed class MetricsClient
 {
     // A wrong port may lead to a server whose answer never ends.
     private const int MaxResponseBytes = 64 * 1024 * 1024;
 
-    private readonly HttpClient client;
+    private readonly TimeSpan timeout;
     private readonly string scheme;
+    private readonly SslClientAuthenticationOptions tlsOptions;
+    private readonly AuthenticationHeaderValue? authorization;
 
     /// <summary>Creates the client.</summary>
     /// <param name="security">The files of TLS, which are known to be valid; null for plain text.</param>
@@ -20,14 +23,11 @@ internal sealed class MetricsClient : IDisposable
     public MetricsClient(ClientSecurity? security, TimeSpan timeout)
     {
         scheme = security is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps;
-        client = new HttpClient(CreateHandler(security))
-        {
-            Timeout = timeout,
-            MaxResponseContentBufferSize = MaxResponseBytes,
-        };
+        tlsOptions = security is null ? new() : CreateTlsOptions(security);
+        this.timeout = timeout;
         if (security?.TokenFile is { } tokenFile)
         {
-            client.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(tokenFile).Trim());
+            authorization = new("Bearer", File.ReadAllText(tokenFile).Trim());
         }
     }
 
@@ -36,6 +36,13 @@ internal sealed class MetricsClient : IDisposable
     public async Task<string> ReadAsync(string host, int port, CancellationToken cancellationToken)
     {
         var url = new UriBuilder(scheme, host, port, "metrics").Uri;
+        var progress = new ConnectionProgress();
+        using var client = new HttpClient(CreateHandler(progress))
+        {
+            Timeout = timeout,
+            MaxResponseContentBufferSize = MaxResponseBytes,
+            DefaultRequestHeaders = { Authorization = authorization },
+        };
         try
         {
             var text = await client.GetStringAsync(url, cancellationToken);
@@ -51,19 +58,19 @@ internal sealed class MetricsClient : IDisposable
         }
         catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new HttpRequestException($"{url}: no answer within {client.Timeout.TotalSeconds:0.###} s", failure);
+            var step = progress.DescribeTimeout().Message;
+            throw new HttpRequestException($"{url}: no answer within {timeout.TotalSeconds:0.###} s: {step}", failure);
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => client.Dispose();
-
-    private static SocketsHttpHandler CreateHandler(ClientSecurity? security) => new()
+    private SocketsHttpHandler CreateHandler(ConnectionProgress progress) => new()
     {
-        ConnectCallback = Dialer.DialAsync,
+        ConnectCallback = (context, token) =>
+            Dialer.DialAsync(context.DnsEndPoint, NameResolver.WithoutFallback, progress, token),
+        PlaintextStreamFilter = progress.RecordConnectionAsync,
         UseProxy = false,
         AllowAutoRedirect = false,
-        SslOptions = security is null ? new() : CreateTlsOptions(security),
+        SslOptions = tlsOptions,
     };
 
     private static SslClientAuthenticationOptions CreateTlsOptions(ClientSecurity security)

@@ -26,18 +26,18 @@ internal static class NodeCertificateCheck
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(TimeLimit);
+        var progress = new ConnectionProgress();
         try
         {
-            // The system's resolver cannot always be cancelled.
-            using var certificate = await FetchAsync(target, caFile, timeout.Token).WaitAsync(timeout.Token);
+            using var certificate = await FetchAsync(target, caFile, progress, timeout.Token);
             return ChooseName(target, certificate);
         }
         catch (Exception failure) when (
             failure is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var reason = failure is OperationCanceledException ? "no answer" : failure.Message.TrimEnd('.');
-            return (target, DescribeUnchecked(target, reason));
+            var reason = failure is OperationCanceledException ? progress.DescribeTimeout() : failure;
+            return (target, DescribeUnchecked(target, reason.Message.TrimEnd('.')));
         }
     }
 
@@ -69,12 +69,13 @@ internal static class NodeCertificateCheck
     }
 
     private static async Task<X509Certificate2> FetchAsync(
-        ProxyTarget target, string caFile, CancellationToken cancellationToken)
+        ProxyTarget target, string caFile, ConnectionProgress progress, CancellationToken cancellationToken)
     {
         var trust = TlsConnector.CreateOfflinePolicy();
         trust.CustomTrustStore.ImportFromPem(PemFile.Read(caFile));
         var address = new DnsEndPoint(target.Host, target.GrpcPort);
-        await using var stream = new SslStream(await Dialer.DialAsync(address, cancellationToken));
+        var connection = await Dialer.DialAsync(address, NameResolver.WithoutFallback, progress, cancellationToken);
+        await using var stream = new SslStream(connection);
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = target.CertificateName,

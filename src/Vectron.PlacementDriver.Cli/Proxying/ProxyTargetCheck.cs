@@ -15,8 +15,16 @@ internal static class ProxyTargetCheck
     public static async Task<(ProxyTarget Target, List<string> Warnings)> RunAsync(ProxyTarget target, CancellationToken cancellationToken)
     {
         var warnings = new List<string>();
-        var isReachable = await SucceedsAsync(token => ConnectAsync(target, token), cancellationToken);
-        if (!isReachable)
+        var address = new DnsEndPoint(target.Host, target.HttpPort);
+        var progress = new ConnectionProgress();
+        var failure = await TryAsync(token => ConnectAsync(address, progress, token), cancellationToken);
+        var cause = failure is OperationCanceledException ? progress.DescribeTimeout() : failure;
+        if (cause is SocketException { SocketErrorCode: SocketError.TryAgain })
+        {
+            return (target, [$"node {target.NodeId} was not checked: {cause.Message}"]);
+        }
+
+        if (failure is not null)
         {
             warnings.Add(
                 $"node {target.NodeId} cannot be reached at {target.Host}, port {target.HttpPort}, from this machine. HAProxy uses a node only while "
@@ -41,10 +49,11 @@ internal static class ProxyTargetCheck
         return (target, warnings);
     }
 
-    private static async Task ConnectAsync(ProxyTarget target, CancellationToken cancellationToken)
+    private static async Task ConnectAsync(
+        DnsEndPoint address, ConnectionProgress progress, CancellationToken cancellationToken)
     {
-        var address = new DnsEndPoint(target.Host, target.HttpPort);
-        await using var connection = await Dialer.DialAsync(address, cancellationToken);
+        await using var connection =
+            await Dialer.DialAsync(address, NameResolver.WithoutFallback, progress, cancellationToken);
     }
 
     private static async Task<bool> IsUnknownToDnsAsync(string host, CancellationToken cancellationToken)
@@ -58,25 +67,26 @@ internal static class ProxyTargetCheck
     private static async Task<IPAddress[]> ResolveAsync(string name, CancellationToken cancellationToken)
     {
         IPAddress[] addresses = [];
-        var isResolved = await SucceedsAsync(
-            async token => addresses = await Dns.GetHostAddressesAsync(name, token), cancellationToken);
-        return isResolved ? addresses : [];
+        _ = await TryAsync(
+            async token => addresses = await NameResolver.WithoutFallback.ResolveAsync(name, token), cancellationToken);
+        return addresses;
     }
 
-    private static async Task<bool> SucceedsAsync(Func<CancellationToken, Task> attempt, CancellationToken cancellationToken)
+    // Returns the attempt's failure, or null if it succeeds in time.
+    private static async Task<Exception?> TryAsync(
+        Func<CancellationToken, Task> attempt, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(TimeLimit);
         try
         {
-            // The system's resolver cannot always be cancelled.
-            await attempt(timeout.Token).WaitAsync(timeout.Token);
-            return true;
+            await attempt(timeout.Token);
+            return null;
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return false;
+            return failure;
         }
     }
 }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
 using Vectron.PlacementDriver.Shared;
@@ -26,16 +27,20 @@ internal sealed class WorkerChannel : IDisposable
             return;
         }
 
+        var progress = new ConnectionProgress();
         channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
         {
             HttpHandler = new SocketsHttpHandler
             {
                 ConnectCallback = async (context, cancellationToken) =>
                 {
-                    var connection = await Dialer.DialAsync(context, cancellationToken);
+                    // A worker proves no identity, so an address that it had earlier may lead to another worker.
+                    var connection = await Dialer.DialAsync(
+                        context.DnsEndPoint, NameResolver.WithoutFallback, progress, cancellationToken);
                     hasConnected = true;
                     return connection;
                 },
+                PlaintextStreamFilter = progress.RecordConnectionAsync,
                 ConnectTimeout = connectTimeout,
                 UseProxy = false,
             },
@@ -44,7 +49,7 @@ internal sealed class WorkerChannel : IDisposable
             // Responses can contain vector metadata of any size.
             MaxReceiveMessageSize = null,
         });
-        client = new WorkerService.WorkerServiceClient(channel);
+        client = new WorkerService.WorkerServiceClient(channel.Intercept(progress));
     }
 
     /// <summary>Whether a TCP connection to the worker's address has ever been opened.</summary>

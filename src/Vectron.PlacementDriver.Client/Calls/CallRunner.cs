@@ -141,7 +141,9 @@ internal sealed class CallRunner : IDisposable
         }
         catch (RpcException failure)
         {
-            pending.RecordFailure(failure, out var isNodeFailure);
+            var isOutOfTime =
+                context.CancellationToken.IsCancellationRequested || time.GetUtcNow() >= input.CallDeadline;
+            pending.RecordFailure(failure, isOutOfTime, out var isNodeFailure);
             if (isNodeFailure)
             {
                 nodes.AdvancePast(node);

@@ -17,9 +17,19 @@ internal static class ConnectionFault
     /// </summary>
     public static string? Describe(RpcException failure)
     {
+        if (ConnectionErrors.FindUnansweredLookup(failure) is { } lookup)
+        {
+            return lookup;
+        }
+
         if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved";
+        }
+
+        if (ConnectionProgress.WasConnectCancelled(failure))
+        {
+            return ConnectionProgress.ConnectionTimeout;
         }
 
         if (IsConnectionRefused(failure))

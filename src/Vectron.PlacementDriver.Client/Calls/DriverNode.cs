@@ -19,6 +19,9 @@ internal sealed class DriverNode : IDisposable
     // During an outage every call is refused. Reconnecting after each one would flood the nodes with TLS handshakes.
     private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(5);
 
+    // All clients of a process share their lookups. A node without TLS proves no identity, so addresses age quickly.
+    private static readonly NameResolver Resolver = new(maxAge: TimeSpan.FromMinutes(1));
+
     private readonly GrpcChannel channel;
 
     public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security, TimeProvider time)
@@ -54,6 +57,8 @@ internal sealed class DriverNode : IDisposable
     public string Address { get; }
 
     public ReconnectingHandler Handler { get; }
+
+    public ConnectionProgress Progress { get; } = new();
 
     public PlacementService.PlacementServiceClient Placement { get; }
 
@@ -104,11 +109,12 @@ internal sealed class DriverNode : IDisposable
         return true;
     }
 
-    private static SocketsHttpHandler CreateHandler(PlacementDriverClientOptions options, ConnectionSecurity? security)
+    private SocketsHttpHandler CreateHandler(PlacementDriverClientOptions options, ConnectionSecurity? security)
     {
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = Dialer.DialAsync,
+            ConnectCallback = (context, token) => Dialer.DialAsync(context.DnsEndPoint, Resolver, Progress, token),
+            PlaintextStreamFilter = Progress.RecordConnectionAsync,
             ConnectTimeout = options.ConnectTimeout,
             EnableMultipleHttp2Connections = true,
             KeepAlivePingDelay = options.KeepAlivePingDelay,

@@ -33,13 +33,22 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     /// <summary>Records a failed attempt.</summary>
     /// <param name="failure">Why the attempt failed.</param>
+    /// <param name="isOutOfTime">Whether the whole call has used up its time.</param>
     /// <param name="isNodeFailure">
     /// Whether the failure is specific to the node that was called, so that the call might succeed on another node.
     /// </param>
-    public void RecordFailure(RpcException failure, out bool isNodeFailure)
+    public void RecordFailure(RpcException failure, bool isOutOfTime, out bool isNodeFailure)
     {
         RedirectAddress = CallMetadata.GetLeaderAddress(failure.Trailers);
-        Reported.KeepIfInformative(failure, lastNode?.Address);
+        var wasCancelledByTimeout = isOutOfTime && failure.StatusCode == StatusCode.Cancelled;
+        if (ConnectionProgress.HasTimedOut(failure) || wasCancelledByTimeout)
+        {
+            Reported.KeepTimeout(lastNode!, wasCutShort: isOutOfTime);
+        }
+        else
+        {
+            Reported.KeepIfInformative(failure, lastNode?.Address);
+        }
 
         isNodeFailure = IsNodeFailure(failure);
         if (!isNodeFailure)

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 
@@ -7,6 +8,9 @@ internal sealed class ReportedFailure
 {
     // The node at which the chosen attempt failed.
     private string? nodeAddress;
+
+    // Whether the chosen failure only says which step ran out of time.
+    private bool isTimeout;
 
     /// <summary>The chosen failure; null while none was worth reporting.</summary>
     public RpcException? Exception { get; private set; }
@@ -17,6 +21,20 @@ internal sealed class ReportedFailure
         {
             Exception = failure;
             nodeAddress = address;
+            isTimeout = false;
+        }
+    }
+
+    /// <summary>Keeps the step that ran out of time, unless an earlier failure says more.</summary>
+    /// <param name="node">The node of the attempt.</param>
+    /// <param name="wasCutShort">Whether the call's timeout ended the attempt, which may only just have begun.</param>
+    public void KeepTimeout(DriverNode node, bool wasCutShort)
+    {
+        if (Exception is null || (isTimeout && !wasCutShort))
+        {
+            Exception = node.Progress.ExplainTimeout(StatusCode.DeadlineExceeded);
+            nodeAddress = node.Address;
+            isTimeout = true;
         }
     }
 
@@ -24,8 +42,13 @@ internal sealed class ReportedFailure
     {
         if (Exception is null)
         {
-            // The call timed out before any failure was worth reporting.
-            return (StatusCode.DeadlineExceeded, "");
+            // The call timed out between two attempts, such as after a redirect.
+            return (StatusCode.DeadlineExceeded, "no node gave a final answer in time");
+        }
+
+        if (isTimeout)
+        {
+            return (StatusCode.DeadlineExceeded, $"{nodeAddress}: {Exception.Status.Detail}");
         }
 
         // A permanent fault is a TLS mismatch or a rejected certificate. It is reported as an unreachable node.
@@ -46,6 +69,14 @@ internal sealed class ReportedFailure
         if (failure.StatusCode == StatusCode.Cancelled)
         {
             return false;
+        }
+
+        // A lookup that the system gives up at last is the same timeout again.
+        if (isTimeout)
+        {
+            var isSameLookup = ConnectionErrors.FindUnansweredLookup(failure) is not null
+                && ConnectionErrors.FindUnansweredLookup(Exception!) is not null;
+            return !isSameLookup && !AttemptFailure.IsRedirect(failure);
         }
 
         // A missed deadline says less than any earlier failure.

@@ -18,7 +18,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private string lastFailureDetail = "";
 
     // The node of the latest attempt.
-    private string lastNodeAddress = "";
+    private DriverNode? lastNode;
     private int attempts;
 
     // A node must report progress regularly, so it counts as failed if it sends nothing for this long.
@@ -52,7 +52,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         while (true)
         {
             var node = nodes.Current;
-            lastNodeAddress = node.Address;
+            lastNode = node;
             attempts++;
             using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             using var call = node.Watch.Watch(position.Request, Headers, cancellationToken: silenceTimeout.Token);
@@ -140,14 +140,14 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
 
         lastFailure = failure;
         var connectionFault = ConnectionFault.Describe(failure);
-        lastFailureDetail = connectionFault is null ? failure.Status.Detail : $"{lastNodeAddress}: {connectionFault}";
+        lastFailureDetail = connectionFault is null ? failure.Status.Detail : $"{lastNode?.Address}: {connectionFault}";
     }
 
     private void ReportOrThrowRefusal(RpcException refusal)
     {
         lastFailure = refusal;
         lastFailureDetail = refusal.Status.Detail;
-        var exception = CreateException($"Watch was refused by {lastNodeAddress}");
+        var exception = CreateException($"Watch was refused by {lastNode?.Address}");
         if (OnRefusedAndRetrying is null || !hasDeliveredUpdate)
         {
             throw exception;
@@ -172,15 +172,18 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         return doubled < options.MaxBackoff ? doubled : options.MaxBackoff;
     }
 
+    private string DescribeTimeout() =>
+        lastNode is null ? "" : $"{lastNode.Address}: {lastNode.Progress.DescribeTimeout().Message}";
+
     private PlacementDriverException CreateException(string summary)
     {
         // Without a recorded failure, such as after silence, the exception reports a timeout.
         var status = lastFailure is null ? StatusCode.DeadlineExceeded : ConnectionFault.GetStatusCode(lastFailure);
-        var detail = lastFailure is null ? "" : lastFailureDetail;
+        var detail = lastFailure is null ? DescribeTimeout() : lastFailureDetail;
         var message = PlacementDriverException.FormatMessage(summary, status, detail);
         return new PlacementDriverException(message, status, detail, lastFailure)
         {
-            Node = lastNodeAddress,
+            Node = lastNode?.Address ?? "",
             Attempts = attempts,
         };
     }

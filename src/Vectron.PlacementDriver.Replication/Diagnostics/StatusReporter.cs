@@ -80,7 +80,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
             if (node.Leader is null)
             {
                 return "no leader is known: an election is in progress, or a majority of the nodes cannot be reached"
-                    + GetAddressMismatchHint() + node.Local.ListenerHint;
+                    + GetLookupHint() + GetAddressMismatchHint() + node.Local.ListenerHint;
             }
 
             if (unreachableLeader.Problem is { Length: > 0 } leaderProblem)
@@ -138,6 +138,9 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     {
         IsSecondCluster = node.SecondCluster.IsDetected,
     };
+
+    private string GetLookupHint() => string.Concat(
+        node.Engine.Members.Select(member => member.UnansweredLookup).OfType<string>().Select(text => $"; {text}"));
 
     private string GetAddressMismatchHint()
     {

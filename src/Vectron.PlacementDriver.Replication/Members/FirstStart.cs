@@ -179,7 +179,8 @@ internal sealed class FirstStart(
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var cause = PeerCallFailure.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})";
+            var cause = PeerCallFailure.FindMisconfiguration(e)
+                ?? $"which does not answer ({PeerCallFailure.Summarize(e)})";
             return new InitialMemberResult(Identity: null, $"node {member.NodeId} at {member.Address}, {cause}");
         }
     }

@@ -318,7 +318,8 @@ public sealed class MemberAdministration
             cancellationToken.ThrowIfCancellationRequested();
             var message = PeerCallFailure.FindMisconfiguration(failure) is { } misconfiguration
                 ? $"node {nodeId} at {address} cannot be reached: {misconfiguration}"
-                : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry";
+                : $"nothing answers at {address} ({PeerCallFailure.Summarize(failure)}): "
+                    + $"start node {nodeId} there, then retry";
             return (Identity: null, Unreachable: new MemberChangeResult(MemberChangeOutcome.Unreachable, message));
         }
     }

@@ -106,10 +106,12 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
 
         return PeerCallFailure.Classify(failure) switch
         {
-            NodeCallFailure.UnknownHost => "its host name cannot be resolved",
+            NodeCallFailure.UnknownHost =>
+                ConnectionErrors.FindUnansweredLookup(failure) ?? "its host name cannot be resolved",
             NodeCallFailure.ConnectionRefused => "does not answer: the connection was refused",
             NodeCallFailure.NoRoute => "does not answer: there is no route to its host",
-            NodeCallFailure.TimedOut => "does not answer: the call timed out",
+            NodeCallFailure.TimedOut =>
+                $"does not answer: {PeerCallFailure.FindTimeout(failure) ?? "the call timed out"}",
             NodeCallFailure.Closed => "does not answer: it closed the connection",
             NodeCallFailure.CallerCertificate => $"it refuses the node that answered: {failure.Status.Detail}",
             NodeCallFailure.Unspecified when failure.StatusCode == StatusCode.Unavailable => "does not answer",

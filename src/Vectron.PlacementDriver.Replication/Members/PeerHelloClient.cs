@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
@@ -39,8 +41,9 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public async Task<HelloResponse> SendHelloAsync(ulong nodeId, PeerAddress address, bool isEmpty, CancellationToken cancellationToken)
     {
-        using var channel = local.Connect(nodeId, address);
-        var client = new PeerService.PeerServiceClient(channel);
+        var progress = new ConnectionProgress();
+        using var channel = local.Connect(nodeId, address, progress);
+        var client = new PeerService.PeerServiceClient(channel.Intercept(progress));
         var deadline = (time.GetUtcNow() + timings.ConnectTimeout + timings.ControlCallTimeout).UtcDateTime;
         var request = new HelloRequest { Sender = local.CreateNodeIdentity(isEmpty) };
         try

@@ -3,6 +3,7 @@ using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
@@ -80,8 +81,8 @@ internal sealed partial class LocalPeer(
     public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
 
     /// <summary>Opens a connection to a node.</summary>
-    public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
-        PeerConnection.Open(nodeId, address, options.Timings, options.ConfigureTls, options.ConnectCallback);
+    public GrpcChannel Connect(ulong nodeId, PeerAddress address, ConnectionProgress progress) =>
+        PeerConnection.Open(nodeId, address, options.Timings, options.ConfigureTls, options.ConnectCallback, progress);
 
     /// <summary>Identifies the caller (this node) and the recipient of a call to a peer.</summary>
     public PeerCaller CreateCallerFor(PeerIdentity peer) => new(

@@ -51,6 +51,11 @@ internal static class PeerCallFailure
     /// </summary>
     public static string? FindMisconfiguration(RpcException failure)
     {
+        if (ConnectionErrors.FindUnansweredLookup(failure) is { } lookup)
+        {
+            return $"{lookup}: check the name servers in /etc/resolv.conf";
+        }
+
         if (ConnectionErrors.IsUnknownHost(failure))
         {
             return "its host name cannot be resolved: correct the name or check DNS";
@@ -76,6 +81,13 @@ internal static class PeerCallFailure
 
         return FindCertificateRejection(failure);
     }
+
+    /// <summary>Names the step that ran out of time; null if the call did not time out in a known step.</summary>
+    public static string? FindTimeout(RpcException failure) => ConnectionErrors.GetCauses(failure)
+        .FirstOrDefault(cause => cause is SocketException { SocketErrorCode: SocketError.TimedOut })?.Message;
+
+    /// <summary>Says in a few words how a call failed: the step that timed out, or else the status code.</summary>
+    public static string Summarize(RpcException failure) => FindTimeout(failure) ?? failure.StatusCode.ToString();
 
     /// <summary>
     /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the

@@ -1,8 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
+using Vectron.PlacementDriver.Shared;
 using Client = Vectron.PlacementDriver.Protocol.Peer.V1.PeerService.PeerServiceClient;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
@@ -24,6 +26,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly LocalPeer local;
     private readonly RaftTimings timings;
     private readonly TimeProvider time;
+    private readonly ConnectionProgress progress = new();
     private readonly GrpcChannel controlChannel;
     private readonly GrpcChannel bulkChannel;
     private readonly Client controlClient;
@@ -44,10 +47,10 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         this.local = local;
         this.timings = timings;
         this.time = time;
-        controlChannel = local.Connect(peer.NodeId, peer.Address);
-        bulkChannel = local.Connect(peer.NodeId, peer.Address);
-        controlClient = new Client(controlChannel);
-        bulkClient = new Client(bulkChannel);
+        controlChannel = local.Connect(peer.NodeId, peer.Address, progress);
+        bulkChannel = local.Connect(peer.NodeId, peer.Address, progress);
+        controlClient = new Client(controlChannel.Intercept(progress));
+        bulkClient = new Client(bulkChannel.Intercept(progress));
     }
 
     /// <summary>Asks whether the peer would vote for this node.</summary>
@@ -62,8 +65,19 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// Sends entries or a heartbeat. The caller need not wait for the response before calling again. Requests reach the
     /// peer in the order of the calls.
     /// </summary>
-    public async Task<AppendEntriesResponse> AppendEntriesAsync(AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        RequireIntact(await GetOrOpenStream().SendAsync(PeerChecksum.Add(request)).WaitAsync(cancellationToken));
+    public async Task<AppendEntriesResponse> AppendEntriesAsync(
+        AppendEntriesRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var response = GetOrOpenStream().SendAsync(PeerChecksum.Add(request));
+            return RequireIntact(await response.WaitAsync(cancellationToken));
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.DeadlineExceeded && !progress.IsConnected)
+        {
+            throw progress.ExplainTimeout(failure.StatusCode);
+        }
+    }
 
     /// <summary>Asks the peer to give up its leadership.</summary>
     public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>

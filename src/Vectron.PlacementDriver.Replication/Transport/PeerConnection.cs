@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -12,18 +11,22 @@ internal static class PeerConnection
 {
     private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(1);
 
+    // A peer proves its identity in every call, so its last known addresses never become too old to try.
+    private static readonly NameResolver Resolver = new(maxAge: TimeSpan.MaxValue);
+
     /// <summary>Creates a gRPC channel with the settings for peers.</summary>
     /// <remarks>Without <paramref name="configureTls"/>, the channel uses plain text.</remarks>
     public static GrpcChannel Open(
         ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
-        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null, ConnectionProgress? progress = null)
     {
+        progress ??= new ConnectionProgress();
         var url = configureTls is null ? $"http://{address}" : $"https://{address}";
 
         // Stale DNS may lead to an unrelated server, which can answer with any error status. So after every error, the
         // handler opens a new connection, and switches to it if the probe finds the expected node there.
         var handler = new ReconnectingHandler(
-            createHandler: () => CreateHandler(nodeId, timings, configureTls, dial),
+            createHandler: () => CreateHandler(nodeId, timings, configureTls, dial, progress),
             isSuspicious: status => status != StatusCode.OK,
             probe: (client, cancellationToken) => ReachesNodeAsync(client, url, nodeId, cancellationToken),
             MinReconnectInterval,
@@ -49,7 +52,8 @@ internal static class PeerConnection
     }
 
     private static SocketsHttpHandler CreateHandler(
-        ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
+        ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial, ConnectionProgress progress)
     {
         // DialWithTimeoutAsync limits the dial. The handler's timeout covers both the dial and a TLS handshake.
         var dialTimeout = timings.ConnectTimeout;
@@ -59,7 +63,9 @@ internal static class PeerConnection
         var handler = new SocketsHttpHandler
         {
             ConnectCallback = (context, cancellationToken) => DialWithTimeoutAsync(
-                dial ?? Dialer.DialAsync, context.DnsEndPoint, dialTimeout, cancellationToken),
+                dial ?? ((peer, token) => Dialer.DialAsync(peer, Resolver, progress, token)),
+                context.DnsEndPoint, dialTimeout, progress, cancellationToken),
+            PlaintextStreamFilter = progress.RecordConnectionAsync,
             ConnectTimeout = handlerTimeout,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
@@ -73,7 +79,8 @@ internal static class PeerConnection
     }
 
     private static async ValueTask<Stream> DialWithTimeoutAsync(
-        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout, CancellationToken cancellationToken)
+        Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout,
+        ConnectionProgress progress, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(connectTimeout);
@@ -83,9 +90,9 @@ internal static class PeerConnection
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // Report a socket timeout. HttpClient's own timeout would report a cancelled call, and the caller could not
+            // Report a socket error. HttpClient's own timeout would report a cancelled call, and the caller could not
             // tell that the call never reached the peer.
-            throw new SocketException((int)SocketError.TimedOut);
+            throw progress.DescribeTimeout();
         }
     }
 }

@@ -11,6 +11,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </remarks>
 internal sealed partial class PeerMember
 {
+    /// <summary>The lookup that kept the last request from this member, if no name server answered it.</summary>
+    public string? UnansweredLookup => status.UnansweredLookup;
+
     [MemberNotNullWhen(false, nameof(Channel))]
     private bool IsCandidateItself => Channel is null;
 

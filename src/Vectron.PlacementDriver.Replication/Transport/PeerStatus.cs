@@ -2,6 +2,7 @@ using DotNext.Net.Cluster;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Members;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
@@ -12,14 +13,21 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     private string lastRefusal = string.Empty;
     private string? lastLocalFailure;
     private bool hasLoggedSilence;
+    private bool hasLoggedLookup;
+    private volatile string? unansweredLookup;
 
     /// <summary>The status after the last call.</summary>
     public ClusterMemberStatus Current => (ClusterMemberStatus)Volatile.Read(ref current);
+
+    /// <summary>Names the lookup if the last call failed because no name server answered; otherwise null.</summary>
+    public string? UnansweredLookup => unansweredLookup;
 
     /// <summary>Records that the peer answered a call.</summary>
     public void RecordSuccess()
     {
         Volatile.Write(ref hasLoggedSilence, false);
+        Volatile.Write(ref hasLoggedLookup, false);
+        unansweredLookup = null;
         var previousStatus = ExchangeStatus(ClusterMemberStatus.Available);
         if (previousStatus != ClusterMemberStatus.Available)
         {
@@ -37,6 +45,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
                 // This node has given up the call, or has closed the channel of a removed member.
                 break;
             case RpcException { StatusCode: StatusCode.FailedPrecondition } refusal:
+                unansweredLookup = null;
                 LogRefusalIfNew(refusal.Status.Detail);
                 break;
             case RpcException silence:
@@ -60,11 +69,16 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         }
     }
 
+    // The name servers and the peer fail independently, so the silence of one must not hide that of the other.
     private void LogSilenceOnce(RpcException failure)
     {
-        if (!Interlocked.Exchange(ref hasLoggedSilence, true))
+        var lookup = ConnectionErrors.FindUnansweredLookup(failure);
+        unansweredLookup = lookup;
+        ref var hasLogged = ref lookup is null ? ref hasLoggedSilence : ref hasLoggedLookup;
+        if (!Interlocked.Exchange(ref hasLogged, true))
         {
             var reason = PeerCallFailure.FindMisconfiguration(failure)
+                ?? PeerCallFailure.FindTimeout(failure)
                 ?? $"{failure.StatusCode}: {failure.Status.Detail}";
             TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
         }

@@ -55,9 +55,16 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
         }
     }
 
+    // The lookup is a fresh one, because a refusal at an outdated address says nothing about the peer.
+    private static async ValueTask<Stream> LookUpAndDialAsync(DnsEndPoint peer, CancellationToken cancellationToken)
+    {
+        var addresses = await NameResolver.LookUpAsync(peer.Host).WaitAsync(cancellationToken);
+        return await Dialer.DialAsync(addresses, peer.Port, cancellationToken);
+    }
+
     private async Task<ConnectionOutcome> ConnectOnceAsync(PeerAddress address, CancellationToken cancellationToken)
     {
-        var dial = options.ConnectCallback ?? Dialer.DialAsync;
+        var dial = options.ConnectCallback ?? LookUpAndDialAsync;
         try
         {
             await using var connection = await dial(new DnsEndPoint(address.Host, address.Port), cancellationToken);

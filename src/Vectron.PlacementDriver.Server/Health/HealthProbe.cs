@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
@@ -39,17 +40,19 @@ internal static class HealthProbe
         }
 
         var host = httpAddress.IsWildcard ? httpAddress with { Host = "localhost" } : httpAddress;
+        var progress = new ConnectionProgress();
         try
         {
             var usesTls = caFile is not null;
             var certificate = usesTls ? TryLoadCertificate(reader) : null;
-            using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate);
+            using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate, progress);
             var url = new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz"));
             return await CallReadyzAsync(url, handler, output, error);
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
-            await error.WriteLineAsync($"no answer from {host}: {GetFailureReason(exception)}");
+            var cause = exception is TaskCanceledException ? progress.DescribeTimeout() : exception;
+            await error.WriteLineAsync($"no answer from {host}: {GetFailureReason(cause)}");
             return ServerExitCode.Unexpected;
         }
         catch (CredentialException exception)

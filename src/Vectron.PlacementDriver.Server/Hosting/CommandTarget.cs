@@ -45,14 +45,14 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
 
     /// <summary>Opens a channel to a node: either <see cref="Address"/>, or the leader that it redirects to.</summary>
     /// <exception cref="CredentialException">The certificates cannot be used.</exception>
-    public GrpcChannel Connect(string address)
+    public GrpcChannel Connect(string address, ConnectionProgress progress)
     {
         var certificate = ReadCertificate();
         return GrpcChannel.ForAddress(
             ClientTls.BuildUrl(CaFile, address),
             new GrpcChannelOptions
             {
-                HttpHandler = ClientTls.CreateHandler(CaFile, ClusterId, certificate),
+                HttpHandler = ClientTls.CreateHandler(CaFile, ClusterId, certificate, progress),
                 DisposeHttpClient = true,
             });
     }

@@ -1,9 +1,11 @@
 using System.Globalization;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -89,11 +91,12 @@ internal static class ReadmitCommand
     private static async Task<RpcException?> SendRequestAsync(
         CommandTarget target, string address, ReadmitMemberRequest request, TimeProvider time)
     {
-        using var channel = target.Connect(address);
+        var progress = new ConnectionProgress();
+        using var channel = target.Connect(address, progress);
         try
         {
             var deadline = (time.GetUtcNow() + Timeout).UtcDateTime;
-            var client = new Protocol.Admin.V1.MemberService.MemberServiceClient(channel);
+            var client = new Protocol.Admin.V1.MemberService.MemberServiceClient(channel.Intercept(progress));
             await client.ReadmitMemberAsync(request, target.CreateHeaders(), deadline);
             return null;
         }

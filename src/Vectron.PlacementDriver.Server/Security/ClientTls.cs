@@ -17,10 +17,18 @@ internal static class ClientTls
     /// <param name="authoritiesFile">The file of trusted certificate authorities; null to connect without TLS.</param>
     /// <param name="clusterId">The cluster that the node must belong to.</param>
     /// <param name="certificate">The client certificate to present, with its chain; null for none.</param>
+    /// <param name="progress">Learns how far the connection gets.</param>
     /// <exception cref="CredentialException">The authorities file is unreadable or invalid.</exception>
-    public static SocketsHttpHandler CreateHandler(string? authoritiesFile, ulong clusterId, SslStreamCertificateContext? certificate)
+    public static SocketsHttpHandler CreateHandler(
+        string? authoritiesFile, ulong clusterId, SslStreamCertificateContext? certificate, ConnectionProgress progress)
     {
-        var handler = new SocketsHttpHandler { ConnectCallback = Dialer.DialAsync, UseProxy = false };
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = (context, token) =>
+                Dialer.DialAsync(context.DnsEndPoint, NameResolver.WithoutFallback, progress, token),
+            PlaintextStreamFilter = progress.RecordConnectionAsync,
+            UseProxy = false,
+        };
         if (authoritiesFile is not null)
         {
             var trustedAuthorities = TrustedAuthorities.Load(authoritiesFile);

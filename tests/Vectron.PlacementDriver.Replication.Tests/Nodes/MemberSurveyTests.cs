@@ -4,6 +4,8 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Shared;
+using Step = Vectron.PlacementDriver.Shared.ConnectionProgress.Step;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 
@@ -21,7 +23,6 @@ public sealed class MemberSurveyTests
 
     [Theory]
     [InlineData(SocketError.HostNotFound)]
-    [InlineData(SocketError.TryAgain)]
     [InlineData(SocketError.NoData)]
     public void ExplainFailure_UnknownHostName_ReportsThatTheNameCannotBeResolved(SocketError error)
     {
@@ -29,6 +30,22 @@ public sealed class MemberSurveyTests
 
         MemberSurvey.ExplainFailure(failure).Should().Be("its host name cannot be resolved");
         PeerCallFailure.FindMisconfiguration(failure).Should().StartWith("its host name cannot be resolved: correct the name");
+    }
+
+    [Theory]
+    [InlineData(Step.Lookup, NodeCallFailure.UnknownHost, "no name server answered the lookup of pd2 in time")]
+    [InlineData(Step.Connection, NodeCallFailure.TimedOut, "does not answer: the attempt to connect timed out")]
+    [InlineData(Step.Handshake, NodeCallFailure.TimedOut, "does not answer: the TLS handshake timed out")]
+    internal void ExplainFailure_Timeout_NamesTheStep(Step step, NodeCallFailure kind, string expected)
+    {
+        var progress = new ConnectionProgress();
+        progress.Record(step, "pd2");
+
+        var failure = progress.ExplainTimeout(StatusCode.DeadlineExceeded);
+
+        MemberSurvey.ExplainFailure(failure).Should().Be(expected);
+        PeerCallFailure.Classify(failure).Should().Be(kind);
+        PeerCallFailure.IsUnsent(failure).Should().BeFalse("the step is that of the channel, not of this call");
     }
 
     [Fact]

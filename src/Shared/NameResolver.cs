@@ -1,0 +1,167 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Vectron.PlacementDriver.Shared;
+
+/// <summary>
+/// Resolves host names, also if the name server is slow, silent or limits its rate. This class is thread-safe.
+/// </summary>
+/// <remarks>
+/// All callers share one lookup for each name. It outlives a caller that gives up, so a late answer serves the next
+/// attempt. Its outcome is reused for <see cref="MinInterval"/>.
+/// </remarks>
+/// <param name="maxAge">
+/// How long a name's last known addresses may stand in for a lookup that is slow or gets no answer. Containers reuse
+/// addresses, so pass zero unless the server proves its identity, or soon shows that it is the wrong one.
+/// </param>
+/// <param name="lookUp">Asks the system.</param>
+/// <param name="time">The clock.</param>
+internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[]>> lookUp, TimeProvider time)
+{
+    /// <summary>The shortest time from the end of a name's lookup to the start of its next one.</summary>
+    public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a lookup may take before the last known addresses are used.</summary>
+    public static readonly TimeSpan SlowLookup = TimeSpan.FromMilliseconds(250);
+
+    // Guards the dictionary and its entries. It has one small entry for each name that was ever dialled.
+    private readonly Lock sync = new();
+    private readonly Dictionary<string, Entry> entries = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Creates a resolver that asks the system.</summary>
+    public NameResolver(TimeSpan maxAge)
+        : this(maxAge, LookUpAsync, TimeProvider.System)
+    {
+    }
+
+    /// <summary>The resolver that never falls back on last known addresses.</summary>
+    public static NameResolver WithoutFallback { get; } = new(maxAge: TimeSpan.Zero);
+
+    /// <summary>Asks the system now, and shares the lookup with no other caller.</summary>
+    /// <exception cref="SocketException">The name does not exist, or no name server answered.</exception>
+    public static async Task<IPAddress[]> LookUpAsync(string host)
+    {
+        if (IPAddress.TryParse(host, out _))
+        {
+            return await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+        }
+
+        try
+        {
+            // On Linux, .NET's asynchronous lookup blocks a thread of the pool, which a small machine needs for Raft.
+            IPAddress[] addresses = [];
+            await DedicatedThread.Run(() => addresses = Dns.GetHostAddresses(host)).ConfigureAwait(false);
+            return addresses;
+        }
+        catch (SocketException failure) when (IsUnanswered(failure))
+        {
+            throw new SocketException((int)SocketError.TryAgain, $"no name server answered the lookup of {host}");
+        }
+    }
+
+    /// <summary>Whether a host has addresses to dial even if no name server answers.</summary>
+    public bool HasAddresses(string host)
+    {
+        lock (sync)
+        {
+            return IPAddress.TryParse(host, out _)
+                || (entries.TryGetValue(host, out var entry) && GetLastKnown(entry) is not null);
+        }
+    }
+
+    /// <summary>Returns a host's addresses. Cancellation ends the wait, but not the lookup.</summary>
+    /// <exception cref="SocketException">The name does not exist, or no name server answered.</exception>
+    public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
+    {
+        if (IPAddress.TryParse(host, out _))
+        {
+            return await lookUp(host).ConfigureAwait(false);
+        }
+
+        var (entry, lookup, timeUntilSlow) = JoinOrStartLookup(host);
+        await ((Task)lookup.WaitAsync(timeUntilSlow, time, cancellationToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+
+        // A lookup that has ended has already replaced, erased or kept the last known addresses.
+        return GetLastKnown(entry) ?? await lookup.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private static bool IsUnanswered(Exception failure) =>
+        failure is SocketException { SocketErrorCode: SocketError.TryAgain };
+
+    private (Entry Entry, Task<IPAddress[]> Lookup, TimeSpan TimeUntilSlow) JoinOrStartLookup(string host)
+    {
+        lock (sync)
+        {
+            if (!entries.TryGetValue(host, out var entry))
+            {
+                entries[host] = entry = new Entry();
+            }
+
+            var isOutdated = entry.Lookup is { IsCompleted: true } && time.GetElapsedTime(entry.EndedAt) >= MinInterval;
+            if (entry.Lookup is null || isOutdated)
+            {
+                entry.StartedAt = time.GetTimestamp();
+                entry.Lookup = LookUpAndRecordAsync(host, entry);
+            }
+
+            var timeUntilSlow = SlowLookup - time.GetElapsedTime(entry.StartedAt);
+            return (entry, entry.Lookup, timeUntilSlow > TimeSpan.Zero ? timeUntilSlow : TimeSpan.Zero);
+        }
+    }
+
+    private async Task<IPAddress[]> LookUpAndRecordAsync(string host, Entry entry)
+    {
+        try
+        {
+            var addresses = await lookUp(host).ConfigureAwait(false);
+            RecordAnswer(entry, addresses);
+            return addresses;
+        }
+        catch (Exception failure) when (!IsUnanswered(failure))
+        {
+            // The name no longer exists, so another machine may have its addresses now.
+            RecordAnswer(entry, addresses: null);
+            throw;
+        }
+        finally
+        {
+            lock (sync)
+            {
+                entry.EndedAt = time.GetTimestamp();
+            }
+        }
+    }
+
+    private void RecordAnswer(Entry entry, IPAddress[]? addresses)
+    {
+        lock (sync)
+        {
+            entry.Addresses = addresses;
+            entry.AnsweredAt = time.GetTimestamp();
+        }
+    }
+
+    private IPAddress[]? GetLastKnown(Entry entry)
+    {
+        lock (sync)
+        {
+            return time.GetElapsedTime(entry.AnsweredAt) < maxAge ? entry.Addresses : null;
+        }
+    }
+
+    // The latest lookup of one name, and the latest answer. All times are timestamps of the clock.
+    private sealed class Entry
+    {
+        public Task<IPAddress[]>? Lookup { get; set; }
+
+        public long StartedAt { get; set; }
+
+        public long EndedAt { get; set; }
+
+        public IPAddress[]? Addresses { get; set; }
+
+        public long AnsweredAt { get; set; }
+    }
+}
