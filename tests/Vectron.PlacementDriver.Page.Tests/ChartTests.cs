@@ -52,6 +52,23 @@ public sealed class ChartTests(Browser browser)
 
     [SkippableFact]
     [Trait("Category", "Long")]
+    public async Task Chart_AfterARestore_ShowsNoSpike()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        AdvanceRevision(fixture, changeCount: 1, seconds: 1);
+        AdvanceRevision(fixture, changeCount: 1 << 20, seconds: 1);
+        AdvanceRevision(fixture, changeCount: 100, seconds: 1);
+
+        await fixture.NavigateAsync("overview");
+
+        var rates = await GetChartRatesAsync(fixture);
+        rates[1].Should().Be(0, "a restore raises the revision by that much");
+        rates[2].Should().BeApproximately(100, 5);
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Overview_NavigatingAway_CausesNoScriptError()
     {
         Browser.SkipIfNotInstalled();

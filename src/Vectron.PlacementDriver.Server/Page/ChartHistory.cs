@@ -11,6 +11,9 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     private const int MaxSamples = 180;
     private const double MilliQueriesPerQuery = 1000;
 
+    // A restore raises the revision by at least this much. No cluster makes as many changes between two samples.
+    private const long MinRestoreJump = 1 << 20;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly Lock sync = new();
@@ -89,6 +92,7 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
             return 0;
         }
 
-        return Math.Max(0, state.Revision - lastSampledState.Revision);
+        var increase = state.Revision - lastSampledState.Revision;
+        return increase is > 0 and < MinRestoreJump ? increase : 0;
     }
 }

@@ -54,15 +54,14 @@ internal sealed class Journal
     /// <summary>Records a change of this node's role, leader or term.</summary>
     public void RecordRoleChange(RaftNodeStatus before, RaftNodeStatus after, long nowUnixMs)
     {
-        if ((before.Role, before.LeaderNodeId, before.Term) == (after.Role, after.LeaderNodeId, after.Term))
+        if ((before.Role, DescribeLeader(before), before.Term) == (after.Role, DescribeLeader(after), after.Term))
         {
             return;
         }
 
         lock (sync)
         {
-            var leader = after.LeaderNodeId == 0 ? "no leader is known" : $"node {after.LeaderNodeId} leads";
-            var text = $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}";
+            var text = $"{DescribeLeader(after)} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}";
             Add(nowUnixMs, "node", FormatId(after.NodeId), text, reason: after.WaitingFor);
         }
     }
@@ -100,6 +99,13 @@ internal sealed class Journal
 
             return [.. entries.Where(entry => entry.Sequence > lastSeenSequence)];
         }
+    }
+
+    private static string DescribeLeader(RaftNodeStatus status)
+    {
+        // A leader that has lost its majority stops leading a moment before it forgets that it led.
+        var hasSteppedDown = status.LeaderNodeId == status.NodeId && status.Role != RaftRole.Leader;
+        return status.LeaderNodeId == 0 || hasSteppedDown ? "no leader is known" : $"node {status.LeaderNodeId} leads";
     }
 
     private static bool HasReachabilityChanged(MemberReport member, IReadOnlyList<MemberReport> before) => before

@@ -99,6 +99,17 @@ public sealed class JournalTests : ServiceFixture
     }
 
     [Fact]
+    public void RecordRoleChange_LeaderThatLostItsMajority_IsNotSaidToLead()
+    {
+        var leading = new RaftNodeStatus(1, RaftRole.Leader, 1, 1, 0, 0, 0, "");
+
+        journal.RecordRoleChange(leading, leading with { Role = RaftRole.Follower }, 0);
+
+        journal.GetEntriesAfter(0).Should().ContainSingle()
+            .Which.Text.Should().Be("no leader is known in term 1; node 1 is follower");
+    }
+
+    [Fact]
     public async Task JournalUpdater_BeforeTheClusterClockIsSet_UsesTheLocalTime()
     {
         var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero));

@@ -1,7 +1,14 @@
 import { html, useLayoutEffect, useRef, uPlot } from "./vendor.js";
+import { formatCompact } from "./model.js";
 
 const HEIGHT_PX = 150;
 const SECONDS_SHOWN = 180;
+// The distances between two labels of a value axis: 0.1, 0.2, 0.5, 1, 2, 5 and so on. One decimal can show them all.
+const VALUE_STEPS = Array.from({ length: 14 }, (_, power) => [1, 2, 5].map(digit => (digit * 10 ** power) / 10)).flat();
+
+function formatTimeOfDay(unixSeconds) {
+  return new Date(unixSeconds * 1000).toLocaleTimeString("en-GB");
+}
 
 // A canvas cannot use CSS variables, so resolve them through a temporary element.
 function resolveColor(variableName) {
@@ -27,7 +34,10 @@ export function LiveChart({ title, unit, samples, getValue }) {
       width: container.current.clientWidth || 300, height: HEIGHT_PX,
       legend: { show: false }, cursor: { show: false },
       scales: { x: { range: (_, __, latestTime) => [latestTime - SECONDS_SHOWN, latestTime] }, y: { range: (_, __, maxValue) => [0, Math.max(1, maxValue * 1.15)] } },
-      axes: [{ ...axis, space: 90, values: (_, ticks) => ticks.map(unixSeconds => new Date(unixSeconds * 1000).toLocaleTimeString("en-GB")) }, { ...axis, size: 44 }],
+      axes: [
+        { ...axis, space: 90, values: (_, ticks) => ticks.map(formatTimeOfDay) },
+        { ...axis, size: 54, incrs: VALUE_STEPS, values: (_, ticks) => ticks.map(tick => formatCompact(tick)) },
+      ],
       series: [{}, { stroke: () => resolveColor("--accent"), fill: () => resolveColor("--accent-soft"), width: 1.5, points: { show: false } }],
     }, [[], []], container.current);
     const resizeObserver = new ResizeObserver(() => chart.current.setSize({ width: container.current.clientWidth, height: HEIGHT_PX }));
