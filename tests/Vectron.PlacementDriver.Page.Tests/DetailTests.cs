@@ -31,24 +31,18 @@ public sealed class DetailTests(Browser browser)
 
     [SkippableFact]
     [Trait("Category", "Long")]
-    public async Task Load_ThatIsOnlyAPlaceholder_IsShownAsNotReported()
+    public async Task WorkerDetails_ShowTheCapabilities()
     {
         Browser.SkipIfNotInstalled();
         await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 1, collectionCount: 0);
-        await fixture.NavigateAsync("workers");
-        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(3);
+        await fixture.Server.Placement.RegisterWorkerAsync(
+            new() { GrpcAddress = "b:1", RaftAddress = "b:2", Capabilities = { "split", "full_snapshots" } });
+        var panel = fixture.Page.GetByRole(AriaRole.Dialog);
 
-        await fixture.Server.Placement.HeartbeatAsync(
-            new() { WorkerId = "1", CpuUsagePercent = 50, MemoryUsagePercent = 2, DiskUsagePercent = 50 });
-
-        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(0);
-        await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("watch those disks yourself");
         await fixture.NavigateAsync("workers/1");
-        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog))
-            .ToContainTextAsync("CPUnot reportedMemorynot reportedDisknot reportedVectorsnot reported");
-        await fixture.NavigateAsync("overview");
-        await Assertions.Expect(fixture.Page.Locator(".tiles")).ToContainTextAsync("Vectorsnot reported");
-        fixture.BrowserErrors.Should().BeEmpty();
+        await Assertions.Expect(panel).ToContainTextAsync("Capabilitiesnone announced");
+        await fixture.NavigateAsync("workers/2");
+        await Assertions.Expect(panel).ToContainTextAsync("Capabilitiesfull_snapshots, split");
     }
 
     [SkippableFact]

@@ -167,6 +167,26 @@ public sealed class LayoutTests(Browser browser)
         (await IsCutOffAsync(fixture.Page.Locator("#shard-16"))).Should().BeFalse();
     }
 
+    [SkippableTheory]
+    [InlineData(360)]
+    [InlineData(390)]
+    [Trait("Category", "Long")]
+    public async Task Workers_OnAPhone_ShowTheAddress(int width)
+    {
+        const string Address = "worker-12.eu.internal:9090";
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: width, height: 844);
+        await fixture.Server.Placement.RegisterWorkerAsync(new() { GrpcAddress = Address, RaftAddress = "long:9191" });
+
+        await fixture.NavigateAsync("workers");
+
+        var cell = fixture.Page.GetByRole(AriaRole.Gridcell, new() { Name = Address });
+        await Assertions.Expect(cell).ToContainTextAsync("0 replicas, leads 0");
+        (await IsCutOffAsync(cell)).Should().BeFalse();
+        (await IsCutOffAsync(cell.GetByText(Address))).Should().BeFalse();
+        (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
+    }
+
     // Whether the text overflows its element.
     private static Task<bool> IsCutOffAsync(ILocator element) => element.EvaluateAsync<bool>(
         "element => { const box = element.getBoundingClientRect(); const parts = [...element.querySelectorAll('b, small')];" +

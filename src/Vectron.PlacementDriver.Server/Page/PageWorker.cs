@@ -15,6 +15,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Drained">Whether the worker is draining and has no replica left.</param>
 /// <param name="Maintenance">Whether the worker is in maintenance.</param>
 /// <param name="SearchOnly">Whether the worker only serves searches.</param>
+/// <param name="Capabilities">The capabilities that the worker announced, joined with commas.</param>
 /// <param name="Region">The worker's region.</param>
 /// <param name="Zone">The worker's zone.</param>
 /// <param name="Rack">The worker's rack.</param>
@@ -41,6 +42,7 @@ internal sealed record PageWorker(
     bool Drained,
     bool Maintenance,
     bool SearchOnly,
+    string Capabilities,
     string Region,
     string Zone,
     string Rack,
@@ -76,6 +78,7 @@ internal sealed record PageWorker(
             Drained: worker.IsDraining && worker.Shards.IsEmpty,
             Maintenance: worker.IsInMaintenance,
             SearchOnly: worker.IsSearchOnly,
+            Capabilities: string.Join(", ", worker.Capabilities),
             Region: worker.Location.Region,
             Zone: worker.Location.Zone,
             Rack: worker.Location.Rack,

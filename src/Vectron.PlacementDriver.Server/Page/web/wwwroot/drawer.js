@@ -1,6 +1,7 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { formatElapsed, model, formatLocation, formatCompact } from "./model.js";
+import { capitalize, formatElapsed, model, formatLocation, formatCompact } from "./model.js";
+import { Advice } from "./advice.js";
 import { ShardStatusBadge, Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
@@ -59,9 +60,10 @@ function ShardDetails({ id }) {
     </dl>
     ${shard.m && html`<${MoveDetails} move=${shard.m} />`}
     ${!details ? html`<p class="muted">Loading…</p>` : details.error ? html`<p class="bad">${details.error}</p>` : html`
-      <h3>Health</h3><p>${details.summary}</p>
+      <h3>Health</h3><p><${Advice} text=${details.summary} /></p>
       <h3>Placement</h3>
-      <ul class="findings">${details.sentences.map(message => html`<li key=${message}>${message}</li>`)}</ul>
+      <ul class="findings">${details.sentences.map(message => html`
+        <li key=${message}><${Advice} text=${message} /></li>`)}</ul>
       <h3>Replicas</h3>
       <table><thead><tr><th>Worker</th><th>Place</th><th>Replica</th><th>Copy</th><th>Sees as leader</th></tr></thead><tbody>
         ${details.replicas.map(replica => html`<tr key=${replica.worker}>
@@ -93,7 +95,7 @@ function MoveDetails({ move }) {
       ${move.from && html`<dt>From</dt><dd><a href=${`#/workers/${move.from}`}>worker ${move.from}</a></dd>`}
       ${move.to && html`<dt>To</dt><dd><a href=${`#/workers/${move.to}`}>worker ${move.to}</a></dd>`}
       <dt>Phase</dt><dd>${move.phase} for ${formatElapsed(move.since)}${move.behind ? `, ${formatCompact(move.behind)} entries behind` : ""}${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
-      <dt>Waits for</dt><dd>${move.waits}</dd>
+      <dt>Waits for</dt><dd><${Advice} text=${move.waits} /></dd>
       <dt>Reason</dt><dd>${move.reason}</dd>
     </dl>`;
 }
@@ -104,12 +106,14 @@ function WorkerDetails({ id }) {
   const { levels } = model();
   const shards = [...store.shards.values()].filter(shard => shard.r.includes(worker.id));
   const leaderCount = shards.filter(shard => shard.led && shard.l === worker.id).length;
+  const findings = store.health.findings.filter(finding => finding.workers?.includes(worker.id));
   return html`
     <h2 id="drawer-title">Worker ${id} <${WorkerStatusBadge} worker=${worker} /></h2>
     <dl class="facts">
       <dt>gRPC</dt><dd>${worker.grpc}</dd><dt>Raft</dt><dd>${worker.raft}</dd>
       <dt>Place</dt><dd>${formatLocation(worker) || html`<span class="muted">unknown</span>`}</dd>
       <dt>Last heartbeat</dt><dd>${formatElapsed(worker.beat)} ago</dd>
+      <dt>Capabilities</dt><dd>${worker.capabilities || html`<span class="muted">none announced</span>`}</dd>
       ${worker.searchOnly && html`<dt>Role</dt><dd>only serves searches</dd>`}
       ${worker.strange && html`<dt>Runs</dt><dd class="bad">shard ${worker.strange}, which was never assigned to it</dd>`}
       ${worker.later && html`<dt>Assignments</dt><dd class="bad">withheld: it reports a newer state than the driver has</dd>`}
@@ -120,8 +124,13 @@ function WorkerDetails({ id }) {
       <dt>Vectors</dt><dd><${Figure} value=${worker.vectors} /></dd>
       <dt>Queries/s</dt><dd><${Figure} value=${worker.qps} /></dd>
     </dl>
-    <ul class="findings">${store.health.findings.filter(finding => finding.workers?.includes(worker.id)).map(finding => html`
-      <li key=${finding.problem}>${finding.problem}</li>`)}</ul>
+    ${findings.length > 0 && html`
+      <h3>Findings</h3>
+      <ul class="findings">${findings.map(({ problem, outlook, advice }, index) => html`
+        <li key=${index}>
+          ${capitalize(problem)}
+          ${[outlook, advice].filter(Boolean).map(text => html`<small><${Advice} text=${capitalize(text)} /></small>`)}
+        </li>`)}</ul>`}
     <h3>${shards.length} replicas, leads ${leaderCount}</h3>
     <${ShardLinks} shards=${shards} levels=${levels} workerId=${worker.id} />`;
 }

@@ -56,14 +56,17 @@ function getProblems() {
     effects: effects.map(capitalize),
     link: getFindingLink(finding),
   }));
-  return omitted ? [...problems, { severity: "warning", text: `${formatCount(omitted, "more finding")}: run vectron-pd doctor`, link: "#/overview" }] : problems;
+  if (!omitted) return problems;
+  const text = formatCount(omitted, "more finding");
+  return [...problems, { severity: "warning", text, notes: ["Run 'vectron-pd doctor'."], link: "#/overview" }];
 }
 
 function getFindingLink({ shards = [], workers = [], nodes = [] }) {
   return shards.length ? `#/shards/${shards[0]}` : workers.length ? `#/workers/${workers[0]}` : nodes.length ? "#/nodes" : "#/activity";
 }
 
-function capitalize(text) {
+/** Makes a clause begin like a sentence. */
+export function capitalize(text) {
   // Names of settings and commands keep their case.
   return /^[a-z]+\b(?![-_])/.test(text) ? `${text[0].toUpperCase()}${text.slice(1)}` : text;
 }

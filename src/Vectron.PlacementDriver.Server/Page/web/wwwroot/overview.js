@@ -2,6 +2,7 @@ import { html } from "./vendor.js";
 import { store } from "./store.js";
 import { model, formatCompact } from "./model.js";
 import { LevelBar } from "./parts.js";
+import { Advice } from "./advice.js";
 import { LiveChart } from "./charts.js";
 import { NodeCards } from "./nodes.js";
 import { ActivityList } from "./activity.js";
@@ -16,11 +17,12 @@ export function Overview() {
   const otherStatusCounts = Object.entries(workerCountByStatus).filter(([status, n]) => n && status !== "up").map(([status, n]) => `${n} ${status}`);
   return html`
     ${problems.length
-      ? html`<ul class="problems card" aria-label="Problems">${problems.map(problem => html`
-          <li key=${problem.text} data-severity=${problem.severity}>
+      ? html`<ul class="problems card" aria-label="Problems">${problems.map((problem, position) => html`
+          <li key=${position} data-severity=${problem.severity}>
             <span>${problem.isRisk && html`<span class="badge">risk</span> `}<a href=${problem.link}>${problem.text}</a>
-              ${problem.notes?.map(note => html`<small key=${note}>${note}</small>`)}
-              ${problem.effects?.map(effect => html`<small key=${effect} class="effect muted">${effect}</small>`)}
+              ${problem.notes?.map((note, index) => html`<small key=${index}><${Advice} text=${note} /></small>`)}
+              ${problem.effects?.map((effect, index) => html`
+                <small key=${index} class="effect muted"><${Advice} text=${effect} /></small>`)}
             </span>
           </li>`)}</ul>`
       : html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
@@ -36,7 +38,9 @@ export function Overview() {
     <section aria-labelledby="nodes"><h2 id="nodes">Nodes of the placement driver</h2><${NodeCards} /></section>
     <section class="charts" aria-label="Live">
       <${LiveChart} title="State changes" unit="per second" samples=${store.samples} getValue=${sample => sample.rate} />
-      <${LiveChart} title="Queries on all workers" unit="per second" samples=${store.samples} getValue=${sample => sample.queries} />
+      ${store.hasSeenQueries && html`
+        <${LiveChart} title="Queries on all workers" unit="per second" samples=${store.samples}
+          getValue=${sample => sample.queries} />`}
     </section>
     <section class="card" aria-labelledby="recent"><h2 id="recent">Recent</h2>
       ${store.journal.length ? html`<${ActivityList} entries=${store.journal.slice(0, RECENT_ENTRY_COUNT)} />
@@ -50,8 +54,7 @@ function Tile({ title, value, total, note, link }) {
 
 function VectorTile() {
   const counts = [...store.workers.values()].map(worker => worker.vectors).filter(Boolean);
-  if (!counts.length)
-    return html`<${Tile} title="Vectors" value=${html`<small>not reported</small>`} link="#/workers" />`;
+  if (!counts.length) return null;
   const total = formatCompact(counts.reduce((sum, count) => sum + count));
   const note = counts.length < store.workers.size
     ? `${counts.length} of ${store.workers.size} workers report`

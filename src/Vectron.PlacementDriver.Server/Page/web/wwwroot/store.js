@@ -2,7 +2,7 @@
 export const store = {
   connected: false, loaded: false, updatedAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), journal: [],
-  samples: [], version: 0,
+  samples: [], hasSeenQueries: false, version: 0,
 };
 
 const MAX_JOURNAL_ENTRIES = 500;
@@ -80,6 +80,8 @@ function applyChange(change) {
   });
   const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));
   store.samples = [...store.samples, ...samples].slice(-MAX_SAMPLES);
+  // A worker that does not count queries sends 0. Once any has counted some, 0 is a measurement, and must stay visible.
+  store.hasSeenQueries ||= samples.some(sample => sample.queries) || (change.workers ?? []).some(worker => worker.qps);
 }
 
 function upsertAll(map, values, getKey) {

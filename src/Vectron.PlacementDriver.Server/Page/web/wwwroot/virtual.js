@@ -50,7 +50,8 @@ export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, emptyT
   const visibleColumns = isNarrowScreen ? columns.filter(column => column.showOnNarrowScreen) : columns;
   const [sort, setSort] = useState(initialSort ?? { key: columns[0].key, isDescending: false });
   const [activeKey, setActiveKey] = useState(null);
-  const sorted = sortRows(rows, columns.find(column => column.key === sort.key), sort.isDescending);
+  // The column that the rows were sorted by may have gone.
+  const sorted = sortRows(rows, columns.find(column => column.key === sort.key) ?? columns[0], sort.isDescending);
   const { scroller, virtualizer } = useVirtualRows(sorted.length, isNarrowScreen ? 52 : 40, HEADER_HEIGHT_PX);
   const columnStyle = { gridTemplateColumns: visibleColumns.map(column => column.width).join(" ") };
   const activeIndex = sorted.findIndex(row => rowKey(row) === activeKey);

@@ -1,7 +1,7 @@
 import { html, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
-import { Grid } from "./virtual.js";
+import { formatCount, formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
+import { Grid, useIsNarrowScreen } from "./virtual.js";
 import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
@@ -12,36 +12,66 @@ function LongText({ text }) {
   return html`<span class="twice anywhere" title=${text}>${text}</span>`;
 }
 
-/** The Workers view: a searchable table of all workers. */
-export function Workers() {
-  const [search, setSearch] = useState("");
+function meterColumn(key, title) {
+  return {
+    key, title, width: "minmax(5.25rem, .8fr)",
+    sortValue: worker => worker[key] ?? 0, cell: worker => html`<${Meter} label=${title} value=${worker[key]} />`,
+  };
+}
+
+function figureColumn(key, title, width) {
+  return {
+    key, title, width, alignRight: true,
+    sortValue: worker => worker[key] ?? 0, cell: worker => html`<${Figure} value=${worker[key]} />`,
+  };
+}
+
+/** Returns the table's columns, without those that no worker reports. */
+function getColumns(rows, isNarrowScreen) {
   const { leaderCountByWorker } = model();
-  const searchText = search.trim().toLowerCase();
-  const rows = [...store.workers.values()].filter(worker => !searchText
-    || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
+  const countLeads = worker => leaderCountByWorker.get(worker.id) ?? 0;
+  // All workers count, so that a search does not change the columns.
+  const workers = [...store.workers.values()];
+  const isReported = key => workers.some(worker => worker[key] !== undefined);
+  // A narrow screen has no room for the columns of replicas and leads, so they stand below the address.
+  const renderAddress = worker => html`
+    <span class="pair"><${LongText} text=${worker.grpc} />${isNarrowScreen && html`
+      <small class="muted">${formatCount(worker.replicas ?? 0, "replica")}, leads ${countLeads(worker)}</small>`}
+    </span>`;
   // The addresses get the room that they need before the other columns share the rest.
   const addressLength = rows.reduce((longest, worker) => Math.max(longest, worker.grpc.length), 0);
-  const columns = [
-    { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true, sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
-    { key: "state", title: "Health", width: "minmax(8.5rem, 2fr)", showOnNarrowScreen: true, sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
-    { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, sortValue: worker => worker.grpc,
-      cell: worker => html`<${LongText} text=${worker.grpc} />` },
-    { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation,
+  return [
+    { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true,
+      sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
+    { key: "state", title: "Health", width: `minmax(${isNarrowScreen ? 6.5 : 8.5}rem, 2fr)`, showOnNarrowScreen: true,
+      sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
+    { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, showOnNarrowScreen: true,
+      sortValue: worker => worker.grpc, cell: renderAddress },
+    workers.some(formatLocation) && { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation,
       cell: worker => formatLocation(worker)
         ? html`<${LongText} text=${formatLocation(worker)} />`
         : html`<span class="muted">unknown</span>` },
-    { key: "cpu", title: "CPU", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
-    { key: "memory", title: "Memory", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
-    { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)",
-      sortValue: worker => worker.disk ?? 0, cell: worker => html`<${Meter} label="Disk" value=${worker.disk} />` },
-    { key: "qps", title: "Queries/s", width: "minmax(5.75rem, .6fr)", alignRight: true,
-      sortValue: worker => worker.qps ?? 0, cell: worker => html`<${Figure} value=${worker.qps} />` },
-    { key: "vectors", title: "Vectors", width: "minmax(5.25rem, .7fr)", alignRight: true,
-      sortValue: worker => worker.vectors ?? 0, cell: worker => html`<${Figure} value=${worker.vectors} />` },
-    { key: "replicas", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
-    { key: "leads", title: "Leads", width: "minmax(4rem, .5fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => leaderCountByWorker.get(worker.id) ?? 0, cell: worker => leaderCountByWorker.get(worker.id) ?? 0 },
-    { key: "beat", title: "Heard", width: "minmax(4.5rem, .6fr)", alignRight: true, sortValue: worker => -(worker.beat ?? 0), cell: worker => formatElapsed(worker.beat) },
-  ];
+    isReported("cpu") && meterColumn("cpu", "CPU"),
+    isReported("memory") && meterColumn("memory", "Memory"),
+    isReported("disk") && meterColumn("disk", "Disk"),
+    store.hasSeenQueries && figureColumn("qps", "Queries/s", "minmax(5.75rem, .6fr)"),
+    isReported("vectors") && figureColumn("vectors", "Vectors", "minmax(5.25rem, .7fr)"),
+    { key: "replicas", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true,
+      sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
+    { key: "leads", title: "Leads", width: "minmax(4rem, .5fr)", alignRight: true,
+      sortValue: countLeads, cell: countLeads },
+    { key: "beat", title: "Heard", width: "minmax(4.5rem, .6fr)", alignRight: true,
+      sortValue: worker => -(worker.beat ?? 0), cell: worker => formatElapsed(worker.beat) },
+  ].filter(Boolean);
+}
+
+/** The Workers view: a searchable table of all workers. */
+export function Workers() {
+  const [search, setSearch] = useState("");
+  const searchText = search.trim().toLowerCase();
+  const rows = [...store.workers.values()].filter(worker => !searchText
+    || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
+  const columns = getColumns(rows, useIsNarrowScreen());
   return html`
     <div class="bar-top">
       <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="id, address, zone, silent…" /></label>
