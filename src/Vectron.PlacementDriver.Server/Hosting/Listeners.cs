@@ -122,6 +122,20 @@ internal static class Listeners
         return next(context);
     }
 
+    /// <summary>Whether a failure to listen must end the start, and not be left to Kestrel's fallback.</summary>
+    internal static bool IsFatalBindError(EndPoint endpoint, SocketError error)
+    {
+        if (error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        {
+            return true;
+        }
+
+        // For localhost and for wildcards, Kestrel tries IPv6 too. If the machine lacks it, Kestrel uses IPv4 alone.
+        var hasFallback = endpoint is IPEndPoint { Address: var ip }
+            && (IPAddress.IsLoopback(ip) || ip.Equals(IPAddress.IPv6Any));
+        return !hasFallback;
+    }
+
     private static void SetLimits(KestrelServerLimits limits, PlacementDriverOptions options)
     {
         limits.MaxRequestBufferSize = MaxUnreadBytes;
@@ -164,7 +178,10 @@ internal static class Listeners
 
         try
         {
-            return Dns.GetHostAddresses(address.Host);
+            // A kernel without IPv6 cannot listen on a name's IPv6 addresses. If it has no others, binding says so.
+            var all = Dns.GetHostAddresses(address.Host);
+            var ipv4 = Array.FindAll(all, each => each.AddressFamily == AddressFamily.InterNetwork);
+            return Socket.OSSupportsIPv6 || ipv4.Length == 0 ? all : ipv4;
         }
         catch (SocketException exception)
         {
@@ -192,18 +209,6 @@ internal static class Listeners
                 connection.Transport, onTlsHandshake: () => refusalLog.Handshake(connection.RemoteEndPoint, kind));
             return next(connection);
         });
-
-    private static bool IsFatalBindError(EndPoint endpoint, SocketError error)
-    {
-        if (error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
-        {
-            return true;
-        }
-
-        // A loopback address may be missing. A machine without IPv6 has no ::1, and Kestrel then uses IPv4 alone.
-        var isLoopback = endpoint is IPEndPoint ip && IPAddress.IsLoopback(ip.Address);
-        return !isLoopback;
-    }
 
     private static string GetAddressFlag(EndPoint endpoint, PlacementDriverOptions options)
     {
