@@ -33,6 +33,23 @@ public sealed partial class SurroundingsTests
         (await node.WaitForExitAsync()).Should().Be(0);
     }
 
+    [LinuxFact("makes .NET skip its file locks")]
+    public async Task DataDirectory_WithoutWorkingLocks_GetsAWarning_AndOnlyThen()
+    {
+        const string Warning = "refuses or ignores file locks";
+        await using var cluster = await ProcessCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        node.SendSignal(Signals.Terminate);
+        await node.WaitForExitAsync();
+        node.Output.Should().NotContain(Warning);
+
+        node.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+        node.Start();
+
+        await node.WaitForOutputAsync(Warning);
+        await node.WaitUntilReadyAsync();
+    }
+
     [LinuxFact("sends signals")]
     public async Task StopSignal_AsSoonAsAPortIsOpen_EndsTheNodeCleanly()
     {
