@@ -33,14 +33,12 @@ internal sealed partial class ReplicationHostedService(
         var failure = await replication.Failure;
 
         // This line stays if there is no memory to build another.
-        var lastLine = LackOfMemory.LastLine;
+        var lastLine = LackOfMemory.FullHeapLine;
         try
         {
-            if (!LackOfMemory.IsCauseOf(failure))
-            {
-                lastLine = FatalExit.CreateLine($"the node has failed: {failure.Message}");
-            }
-
+            lastLine = LackOfMemory.IsCauseOf(failure)
+                ? LackOfMemory.LastLine
+                : FatalExit.CreateLine($"the node has failed: {failure.Message}");
             Log.Broken(logger, failure);
 
             // Disposing of the queue writes the waiting log lines.

@@ -18,13 +18,10 @@ internal static class MemoryWatchdog
 
     private static readonly ManualResetEvent Exhausted = new(initialState: false);
 
-    [ThreadStatic]
-    private static bool isExaminingHeap;
-
     /// <summary>Starts to watch this process.</summary>
     public static void Start(TimeSpan gracePeriod)
     {
-        var lastLine = LackOfMemory.LastLine;
+        var lastLine = LackOfMemory.FullHeapLine;
         var exhausted = Exhausted;
         var detector = new ThrashingDetector();
         AppDomain.CurrentDomain.FirstChanceException += OnException;
@@ -77,25 +74,10 @@ internal static class MemoryWatchdog
 
     private static void OnException(object? sender, FirstChanceExceptionEventArgs thrown)
     {
-        if (thrown.Exception is not OutOfMemoryException)
-        {
-            return;
-        }
-
-        // Examining the heap allocates a small object. If even that fails, this handler is called again.
-        if (isExaminingHeap || WasHeapFull())
+        // The same exception reports a limit on threads, or an absurd length in damaged input. The node survives those.
+        if (thrown.Exception is OutOfMemoryException && LackOfMemory.WasHeapFull())
         {
             _ = Exhausted.Set();
         }
-    }
-
-    // The same exception reports a limit on threads, or an absurd length in damaged input. The node survives those.
-    // Before the collector gives up, it always runs a full, blocking collection.
-    private static bool WasHeapFull()
-    {
-        isExaminingHeap = true;
-        var committedBytes = GC.GetGCMemoryInfo(GCKind.FullBlocking).TotalCommittedBytes;
-        isExaminingHeap = false;
-        return committedBytes >= LackOfMemory.HeapLimitBytes / 2;
     }
 }

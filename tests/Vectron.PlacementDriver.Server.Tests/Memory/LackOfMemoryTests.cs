@@ -14,4 +14,8 @@ public sealed class LackOfMemoryTests
         LackOfMemory.IsCauseOf(new AggregateException(new TimeoutException(), wrapped)).Should().BeTrue();
         LackOfMemory.IsCauseOf(new AggregateException(new IOException("", new FormatException()))).Should().BeFalse();
     }
+
+    [Fact]
+    public void Message_WhileTheHeapIsNotFull_NamesThreadsAndTheirLimits() =>
+        LackOfMemory.Message.Should().ContainAll("out of threads", "pids_limit", "TasksMax", "ulimit -u");
 }
