@@ -14,20 +14,6 @@ namespace Vectron.PlacementDriver.Cli.Proxying;
 /// </remarks>
 internal sealed class HaproxyConfig
 {
-    private const string Resolvers = """
-
-        # Follows changed IP addresses. While DNS fails, the last address stays in use; 24 days is the longest time allowed.
-        resolvers dns
-            parse-resolv-conf
-            timeout resolve 1s
-            hold valid 1s
-            hold nx 24d
-            hold refused 24d
-            hold timeout 24d
-            hold other 24d
-
-        """;
-
     private const string BothAddressFamilies = """
 
             # Otherwise HAProxy looks up IPv6 addresses only if this machine has a default route for them.
@@ -204,7 +190,29 @@ internal sealed class HaproxyConfig
             """;
     }
 
-    private string WriteResolvers() => targets.Any(target => target.HasDnsName) ? Resolvers : "";
+    private string WriteResolvers()
+    {
+        if (!targets.Any(target => target.HasDnsName))
+        {
+            return "";
+        }
+
+        // Workers are many, and their queries add up at the name server.
+        var interval = options.Client == ProxyClient.Worker ? "5s" : "1s";
+        return $"""
+
+            # Follows changed IP addresses. While DNS fails, the last address stays in use; 24 days is the longest time allowed.
+            resolvers dns
+                parse-resolv-conf
+                timeout resolve {interval}
+                hold valid {interval}
+                hold nx 24d
+                hold refused 24d
+                hold timeout 24d
+                hold other 24d
+
+            """;
+    }
 
     private string WriteTlsSettings()
     {

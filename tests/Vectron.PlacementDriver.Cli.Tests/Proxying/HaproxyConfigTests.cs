@@ -66,6 +66,14 @@ public sealed class HaproxyConfigTests
         (await ProxyTargetCheck.RunAsync(new ProxyTarget(2, "127.0.0.1", 1, FreePorts.Take()), CancellationToken.None))
             .Warnings.Should().ContainSingle().Which.Should().ContainAll("node 2", "--http-port", "-http-addr");
 
+    [Theory]
+    [InlineData(ProxyClient.Worker, "5s")]
+    [InlineData(ProxyClient.Gateway, "1s")]
+    [InlineData(ProxyClient.Any, "1s")]
+    internal void Names_AreResolvedLessOften_ByTheProxiesOfWorkers(ProxyClient client, string interval) =>
+        HaproxyConfig.Write([new ProxyTarget(1, "pd1", 6001, 8001)], new("127.0.0.1:6000") { Client = client })
+            .Should().Contain($"timeout resolve {interval}");
+
     [Fact]
     public void NameThatDnsLacks_IsAlsoListedWithoutTheResolver()
     {
