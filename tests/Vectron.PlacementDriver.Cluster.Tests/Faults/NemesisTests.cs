@@ -31,6 +31,17 @@ public sealed class NemesisTests(ITestOutputHelper output)
 
     [SkippableFact]
     [Trait("Category", "Long")]
+    public async Task Faults_OfTheNameServer_StopNoNodeAndLeaveEveryHistoryLinearizable()
+    {
+        var skipReason = Shell.GetSkipReason("unshare", "ss") ?? await TestNetwork.GetSkipReasonAsync();
+        Skip.If(skipReason is not null, skipReason);
+        await using var cluster = await FaultTestCluster.CreateWithNameServerAsync();
+
+        await InjectAndCheckAsync(cluster, [.. FaultCatalog.All.OfType<NameServerFault>()]);
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task StalledThreads_WithShortDeadlines_LeaveEveryHistoryLinearizableAndLogNoError()
     {
         await using var cluster = await FaultTestCluster.CreateAsync(asRoot: false);

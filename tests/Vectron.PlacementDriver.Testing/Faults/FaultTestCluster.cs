@@ -7,10 +7,11 @@ using Vectron.PlacementDriver.Testing.Processes;
 namespace Vectron.PlacementDriver.Testing.Faults;
 
 /// <summary>
-/// A cluster for fault injection. It can be set up in three ways:
+/// A cluster for fault injection. It can be set up in four ways:
 /// (1) Each node has its own network namespace and file system. This needs root and the namespace tools.
 /// (2) Proxies sit in front of the Raft ports, and each node has its own file system. This needs root.
 /// (3) Proxies sit in front of the Raft ports, and the nodes share the machine's disk. This works without root.
+/// (4) Each node has its own network namespace, and finds the others through a name server. This needs root.
 /// </summary>
 public sealed class FaultTestCluster : IAsyncDisposable
 {
@@ -37,6 +38,9 @@ public sealed class FaultTestCluster : IAsyncDisposable
     /// <summary>The network namespaces; null if the cluster uses proxies.</summary>
     public TestNetwork? Network { get; }
 
+    /// <summary>The name server; null if the nodes know each other by number.</summary>
+    public NameServer? NameServer { get; private set; }
+
     public ImmutableArray<FaultTestNode> Nodes { get; private set; } = [];
 
     /// <summary>The number of nodes that form a majority.</summary>
@@ -62,8 +66,16 @@ public sealed class FaultTestCluster : IAsyncDisposable
     /// </summary>
     public static Task<FaultTestCluster> CreateWithDisksAsync() => CreateAsync(withNamespaces: false, withDisks: true, extraArguments: []);
 
+    /// <summary>
+    /// Starts the nodes in network namespaces, with a name server. They share the machine's disk, because their mount
+    /// namespaces would keep separate file systems in use.
+    /// </summary>
+    public static Task<FaultTestCluster> CreateWithNameServerAsync() =>
+        CreateAsync(withNamespaces: true, withDisks: false, extraArguments: [], withNameServer: true);
+
     private static async Task<FaultTestCluster> CreateAsync(
-        bool withNamespaces, bool withDisks, string[] extraArguments, ClusterTls? tls = null)
+        bool withNamespaces, bool withDisks, string[] extraArguments, ClusterTls? tls = null,
+        bool withNameServer = false)
     {
         var folder = Directory.CreateTempSubdirectory("vectron-faults-").FullName;
         var cluster = new FaultTestCluster(folder, withNamespaces ? await TestNetwork.CreateAsync() : null, extraArguments);
@@ -74,6 +86,7 @@ public sealed class FaultTestCluster : IAsyncDisposable
                 cluster.disks.Add(await LoopDisk.MountAsync(Path.Combine(folder, $"{node}")));
             }
 
+            cluster.NameServer = withNameServer ? new NameServer() : null;
             cluster.Nodes = withNamespaces ? cluster.CreateNamespaceNodes(tls) : cluster.CreateProxyNodes();
             foreach (var node in cluster.Nodes)
             {
@@ -189,6 +202,11 @@ public sealed class FaultTestCluster : IAsyncDisposable
             await disk.DisposeAsync();
         }
 
+        if (NameServer is not null)
+        {
+            await NameServer.DisposeAsync();
+        }
+
         if (Network is not null)
         {
             await Network.DisposeAsync();
@@ -215,15 +233,21 @@ public sealed class FaultTestCluster : IAsyncDisposable
 
     private ImmutableArray<FaultTestNode> CreateNamespaceNodes(ClusterTls? tls)
     {
-        var members = string.Join(
-            ',', Enumerable.Range(1, NodeCount).Select(nodeId => $"{nodeId}:{TestNetwork.GetPeerAddress(nodeId)}:7001"));
+        Func<int, string> getHost = NameServer is null ? TestNetwork.GetPeerAddress : NameServer.GetHostName;
+        var members = string.Join(',', Enumerable.Range(1, NodeCount).Select(id => $"{id}:{getHost(id)}:7001"));
         var nodes = ImmutableArray.CreateBuilder<FaultTestNode>();
         for (var nodeId = 1; nodeId <= NodeCount; nodeId++)
         {
-            var disk = disks[nodeId - 1];
+            var disk = disks.ElementAtOrDefault(nodeId - 1);
+            var dataDirectory = disk?.Folder ?? folder;
             var clientAddress = TestNetwork.GetClientAddress(nodeId);
             var addresses = new NodeAddresses($"{clientAddress}:6001", $"{TestNetwork.GetPeerAddress(nodeId)}:7001", $"{clientAddress}:8001");
-            var arguments = BuildArguments(nodeId, members, addresses, disk.Folder);
+            var arguments = BuildArguments(nodeId, members, addresses, dataDirectory);
+            if (NameServer is not null)
+            {
+                arguments = [.. arguments, "-advertise-raft-addr", $"{getHost(nodeId)}:7001"];
+            }
+
             if (tls is not null)
             {
                 arguments = [.. arguments.Where(flag => flag != "-insecure")];
@@ -234,8 +258,11 @@ public sealed class FaultTestCluster : IAsyncDisposable
                 addresses,
                 [.. arguments, .. tls?.CreateNodeArguments((ulong)nodeId, addresses) ?? []],
                 Network!.GetNamespace(nodeId),
-                tls is null ? null : tls.CreateOperatorHandler);
-            nodes.Add(new FaultTestNode(process, Path.Combine(disk.Folder, $"node-{nodeId}"), Proxy: null, disk));
+                tls is null ? null : tls.CreateOperatorHandler)
+            {
+                ReplacedFiles = NameServer is null ? [] : NameServer.WriteSystemFiles(nodeId, folder),
+            };
+            nodes.Add(new FaultTestNode(process, Path.Combine(dataDirectory, $"node-{nodeId}"), Proxy: null, disk));
         }
 
         return nodes.ToImmutable();

@@ -40,6 +40,9 @@ public sealed class TestNetwork : IAsyncDisposable
     /// <summary>The address at which the test reaches a node.</summary>
     public static string GetClientAddress(int node) => $"10.213.{node}.2";
 
+    /// <summary>The address at which a node reaches the test.</summary>
+    public static string GetTestAddress(int node) => $"10.213.{node}.1";
+
     /// <summary>The namespace of a node.</summary>
     public string GetNamespace(int node) => $"{processPrefix}-{node}";
 
@@ -91,6 +94,22 @@ public sealed class TestNetwork : IAsyncDisposable
         await DropPacketsAsync(otherGroup, group);
     }
 
+    /// <summary>Cuts all nodes off until they have given up their connections to each other, and then heals.</summary>
+    public async Task BreakPeerConnectionsAsync()
+    {
+        int[] nodes = [.. Enumerable.Range(1, FaultTestCluster.NodeCount)];
+        await DropPacketsAsync(nodes, from: nodes);
+        foreach (var node in nodes)
+        {
+            var list = $"ip netns exec {GetNamespace(node)} ss -Htn state established dport = :7001";
+            await Eventually.TrueAsync(
+                async () => await Shell.TryRunAsync(list) is (0, ""),
+                () => $"node {node} should close its connections");
+        }
+
+        await HealAsync();
+    }
+
     /// <summary>Limits the bandwidth from a node to its peers.</summary>
     public Task LimitBandwidthAsync(int node, string rate) => Shell.RunAsync(
         $"ip netns exec {GetNamespace(node)} tc qdisc replace dev peer root tbf rate {rate} burst 16kbit latency 300ms");
@@ -134,7 +153,7 @@ public sealed class TestNetwork : IAsyncDisposable
             await Shell.RunAsync($"ip link add client netns {nodeNamespace} type veth peer name {processPrefix}c{node}");
             await Shell.RunAsync($"ip -n {nodeNamespace} addr add {GetClientAddress(node)}/30 dev client");
             await Shell.RunAsync($"ip -n {nodeNamespace} link set client up");
-            await Shell.RunAsync($"ip addr add 10.213.{node}.1/30 dev {processPrefix}c{node}");
+            await Shell.RunAsync($"ip addr add {GetTestAddress(node)}/30 dev {processPrefix}c{node}");
             await Shell.RunAsync($"ip link set {processPrefix}c{node} up");
             await Shell.RunAsync($"ip netns exec {nodeNamespace} nft add table inet vectron");
             await Shell.RunAsync($"ip netns exec {nodeNamespace} nft add chain inet vectron input {{ type filter hook input priority 0 ; }}");

@@ -75,6 +75,9 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
+    /// <summary>Files that the node sees in place of the machine's, by the path that each replaces. Needs root.</summary>
+    public IReadOnlyDictionary<string, string> ReplacedFiles { get; init; } = new Dictionary<string, string>();
+
     public bool IsRunning => inProcessNode is not null || process is { HasExited: false };
 
     public int ProcessId => process!.Id;
@@ -103,6 +106,11 @@ public sealed class DriverProcess : IAsyncDisposable
     public void Start()
     {
         string[] command = [TestedPrograms.GetLauncher(Program), Program, .. arguments];
+        if (ReplacedFiles.Count > 0)
+        {
+            var mounts = string.Concat(ReplacedFiles.Select(file => $"mount --bind '{file.Value}' '{file.Key}' && "));
+            command = ["unshare", "--mount", "sh", "-c", $"{mounts}exec \"$@\"", "sh", .. command];
+        }
 
         // Avoid "ip netns exec": it gives the process its own mount namespace, which keeps the test's file systems in
         // use after the test unmounts them.
