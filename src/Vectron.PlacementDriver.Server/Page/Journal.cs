@@ -61,7 +61,8 @@ internal sealed class Journal
 
         lock (sync)
         {
-            var text = $"{DescribeLeader(after)} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}";
+            var leader = DescribeLeader(after);
+            var text = $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}";
             Add(nowUnixMs, "node", FormatId(after.NodeId), text, reason: after.WaitingFor);
         }
     }

@@ -59,7 +59,9 @@ export function ShardMap({ selectedId }) {
         </div>
       </div>
     </div>`}
-    <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left. It shows the shard's id above the workers that hold its replicas. The leader is underlined, and a replica that is not live is in a white box.</p>`;
+    <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left.
+      It shows the shard's id above the workers that hold its replicas. The leader is underlined, and a replica that is
+      not live is in a white box.</p>`;
 }
 
 function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {

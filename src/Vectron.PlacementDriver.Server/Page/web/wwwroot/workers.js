@@ -47,7 +47,8 @@ function getColumns(rows, isNarrowScreen) {
       sortValue: formatWorkerStatus, cell: worker => html`<${WorkerStatusBadge} worker=${worker} />` },
     { key: "grpc", title: "Address", width: `minmax(7rem, ${addressLength}ch)`, showOnNarrowScreen: true,
       sortValue: worker => worker.grpc, cell: renderAddress },
-    workers.some(formatLocation) && { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation,
+    workers.some(formatLocation) && { key: "place", title: "Location", width: "minmax(7rem, 1fr)",
+      sortValue: formatLocation,
       cell: worker => formatLocation(worker)
         ? html`<${LongText} text=${formatLocation(worker)} />`
         : html`<span class="muted">unknown</span>` },
