@@ -32,12 +32,16 @@ internal sealed record Dispute(
     bool MayShardBeEmptied)
 {
     /// <summary>
-    /// The workers whose copy is not even in doubt, if the vote does not decide and all of them agree; otherwise empty.
+    /// The workers whose copy is not even in doubt, if the dispute is undecided, and all of them give an answer that is
+    /// not outvoted; otherwise empty.
     /// </summary>
     public ImmutableArray<ulong> TrustedWorkerIds { get; private init; } = [];
 
     /// <summary>The workers that disagree with the <see cref="TrustedWorkerIds"/>.</summary>
     public ImmutableArray<ulong> DistrustedWorkerIds { get; private init; } = [];
+
+    /// <summary>Whether the vote leaves open if the vector should exist, or which value it has.</summary>
+    public bool IsUndecided => IsExistenceUndecided || !TiedWorkerIds.IsEmpty;
 
     /// <summary>Whether the vote does not decide, but all copies that the driver trusts agree.</summary>
     public bool HasTrustedSide => !TrustedWorkerIds.IsEmpty;
@@ -66,13 +70,13 @@ internal sealed record Dispute(
             TiedWorkerIds: isTied ? GetIds(notOutvoted) : [],
             IsExistenceUndecided: !isJudgedToExist,
             MayShardBeEmptied: isJudgedToExist && areHoldersTooFewToOutvote);
-        return isTied || !isJudgedToExist ? dispute.WithTrustedSide([.. holders, .. lacking], reading) : dispute;
+        return dispute.IsUndecided ? dispute.WithTrustedSide([.. holders, .. lacking], reading, vote) : dispute;
     }
 
-    private Dispute WithTrustedSide(List<Voter> answering, VectorReading reading)
+    private Dispute WithTrustedSide(List<Voter> answering, VectorReading reading, ShardVote vote)
     {
         var trusted = answering.FindAll(voter => voter.IsTrusted);
-        if (trusted.DistinctBy(voter => reading[voter]).Count() != 1)
+        if (trusted.DistinctBy(voter => reading[voter]).Count() != 1 || vote.IsOutvoted(trusted[0]))
         {
             return this;
         }

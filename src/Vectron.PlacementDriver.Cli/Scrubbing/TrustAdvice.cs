@@ -18,8 +18,14 @@ internal static class TrustAdvice
         var blamedCopies = report.Copies.Where(copy => copy.Missing + copy.Stale > 0)
             .Select(copy => (copy.ShardId, copy.WorkerId))
             .ToHashSet();
+
+        // Nor do the trusted copies of a shard, if another vector shows that one of them must be wrong.
+        var distrustedShardIds = report.Disputes
+            .Where(dispute => dispute.IsUndecided && !dispute.HasTrustedSide)
+            .Select(dispute => dispute.ShardId)
+            .ToHashSet();
         var disputes = report.Disputes
-            .Where(dispute => dispute.HasTrustedSide)
+            .Where(dispute => dispute.HasTrustedSide && !distrustedShardIds.Contains(dispute.ShardId))
             .Where(dispute => !dispute.TrustedWorkerIds.Any(id => blamedCopies.Contains((dispute.ShardId, id))))
             .OrderBy(dispute => dispute.ShardId)
             .ToList();

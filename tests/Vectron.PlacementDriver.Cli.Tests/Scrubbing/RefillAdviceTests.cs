@@ -48,7 +48,7 @@ public sealed class RefillAdviceTests
     [InlineData("-11", IfDeleted + "refill workers 2 and 3 from worker 1.")]
     [InlineData("1--", IfExisting + "refill workers 2 and 3 from worker 1.")]
     public void Advice_IfOnlyOneCopyIsComplete_TrustsItAndStillAsksForTheSource(string reading, string undecided) =>
-        RefillAdvice.Describe(Scrub("oen", reading)).Should().ContainMatch(undecided).And.ContainInConsecutiveOrder(
+        RefillAdvice.Describe(Scrub("OEN", reading)).Should().ContainMatch(undecided).And.ContainInConsecutiveOrder(
             "In shard 1, the driver has reason to trust worker 1, because it knows of no missed writes there. "
                 + "Worker 2 may have missed writes. "
                 + "Worker 3 joined later, and may only repeat the copy that filled it.",
@@ -56,9 +56,9 @@ public sealed class RefillAdviceTests
             "A copy can miss writes unnoticed, so check the ids against your source before a refill.");
 
     [Theory]
-    [InlineData("oon", "122")]
-    [InlineData("een", "1--")]
-    [InlineData("den", "122")]
+    [InlineData("OON", "122")]
+    [InlineData("EEN", "1--")]
+    [InlineData("DEN", "122")]
     [InlineData("ooo", "11-")]
     public void Advice_IfTheCompleteCopiesDisagreeOrDecide_TrustsNone(string voters, string reading) =>
         RefillAdvice.Describe(Scrub(voters, reading))
@@ -66,7 +66,7 @@ public sealed class RefillAdviceTests
 
     [Fact]
     public void Advice_TrustsAProvenCopyRatherThanOneInDoubt() =>
-        RefillAdvice.Describe(Scrub("odn", "122"))
+        RefillAdvice.Describe(Scrub("ODN", "122"))
             .Should().Contain("Worker 1 is the likely donor for workers 2 and 3.");
 
     [Fact]
@@ -78,6 +78,17 @@ public sealed class RefillAdviceTests
         RefillAdvice.Describe(report).Should().NotContainMatch("*trust*");
     }
 
+    [Fact]
+    public void Advice_TrustsNoCopyThatIsOutvotedButSparedForItsOldVectors()
+    {
+        var report = Scrub("onn", "1--");
+        var tally = ShardVoteTests.Vote("onn", ["122", "1--", "1--", "1--"]);
+
+        RefillAdvice.Describe(report).Should().ContainMatch("*trust worker 1*");
+        RefillAdvice.Describe(report with { Disputes = tally.GetDisputes(shardId: 1) })
+            .Should().NotContainMatch("*trust*").And.NotContainMatch("*likely donor*");
+    }
+
     [Theory]
     [InlineData("is unread in another shard")]
     [InlineData("lacks another shard")]
@@ -85,7 +96,7 @@ public sealed class RefillAdviceTests
     [InlineData("has a poor index")]
     public void TrustedCopy_ThatFailsACheckOfThePlan_IsNoLikelyDonor(string flaw)
     {
-        var report = Scrub("oen", "122", flaw switch
+        var report = Scrub("OEN", "122", flaw switch
         {
             "is unread in another shard" => "?11",
             "is wrong in another shard" => "-11",
@@ -125,7 +136,7 @@ public sealed class RefillAdviceTests
     [InlineData("122", "change")]
     public void Advice_SaysWhatARefillDoesToTheVectorsOfItsTarget(string reading, string effect)
     {
-        var report = Scrub("oen", reading);
+        var report = Scrub("OEN", reading);
         report = report with
         {
             Copies = report.Copies.SetItem(0, report.Copies[0] with { DifferingIds = ["0"] }),
@@ -213,7 +224,7 @@ public sealed class RefillAdviceTests
         foreach (var reading in readings)
         {
             var shard = new ShardCopies { ShardId = (ulong)shards.Count + 1, Collection = "docs" };
-            shard.Copies.AddRange(voters.Select((kind, i) => ShardVoteTests.DescribeCopy(i, kind)));
+            shard.Copies.AddRange(voters.Select(CopyKind.Describe));
             foreach (var (copy, answer) in shard.Copies.Zip(reading))
             {
                 copy.Obstacle = answer == '?' ? "it sends no heartbeats" : "";

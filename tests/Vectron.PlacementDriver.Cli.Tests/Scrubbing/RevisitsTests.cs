@@ -60,7 +60,7 @@ public sealed class RevisitsTests
     private void Visit(ulong shardId, Action<CopyCheck> checkFirstCopy)
     {
         var shard = new ShardCopies { ShardId = shardId, Collection = "docs" };
-        shard.Copies.AddRange([ShardVoteTests.DescribeCopy(0, 'o'), ShardVoteTests.DescribeCopy(1, 'o')]);
+        shard.Copies.AddRange("oo".Select(CopyKind.Describe));
         CopyCheck[] checks = [.. shard.Copies.Select(copy => new CopyCheck(shardId, copy))];
         checkFirstCopy(checks[0]);
         var outcome = new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], Differences: []);

@@ -1,123 +1,111 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
 /// <summary>Tests the vote against every history of a vector, beside other vectors that no fault has touched.</summary>
 /// <remarks>
-/// A reading has a character for each replica: a digit for a value, <c>-</c> for an absence, <c>n</c> for a newcomer's
-/// absence, <c>e</c> for an empty copy, which may have lost its store, and <c>?</c> for a lost or silent one.
-/// In this file, a newcomer starts empty. It stands for any copy with evidence, so the vote is not told that it is new.
+/// A copy is <i>provably wrong</i> if it is wrong in every history with the same <see cref="VoteView"/>. The vote must
+/// blame exactly those copies, apart from the two exceptions that are listed here.
 /// </remarks>
 public sealed partial class ShardVoteModelTests
 {
-    // Vectors from before the first replacement, which newcomers lack, and from after the last, which all hold.
-    private static readonly (int Old, int New)[] Backgrounds = [(0, 0), (0, 2), (5, 2)];
+    private const string ThreeCopies = "three copies";
+    private const string DuringMoves = "three copies of every kind, and a move's fourth";
+    private const string FiveCopies = "five copies";
 
-    private static readonly ConcurrentDictionary<(int Replicas, bool Fills), VectorHistory[]> Histories = [];
+    private static readonly ConcurrentDictionary<string, VoteModel.Verdict[]> Verdicts = [];
+
+    [Fact]
+    public void Vote_OfThreeCopies_BlamesExactlyTheProvablyWrongOnes() => FindMistakes(ThreeCopies).Should().BeEmpty();
 
     [Theory]
-    [InlineData(3)]
-    [InlineData(5)]
+    [InlineData(DuringMoves)]
+    [InlineData(FiveCopies)]
     [Trait("Category", "Long")]
-    public void Vote_BlamesTheCopiesThatAreWrongInEveryHistoryWithTheSameReadings(int replicas)
-    {
-        var mistakes =
-            from background in Backgrounds
-            from silent in Enumerable.Range(0, (replicas / 2) + 1)
-            from alike in GroupByReading(replicas, silent, hasOtherVectors: background.New > 0)
-            let blamed = Vote(alike.Key, background)
-            from i in Enumerable.Range(0, replicas - silent)
-            where !IsEmptyAndMayBeRight(alike, i)
-            where blamed[i] != ShouldBlame(alike, i, background.Old > 0)
-            select $"{alike.Key} beside {background}: replica {i} is {(blamed[i] ? "blamed" : "spared")}";
+    public void Vote_BlamesExactlyTheProvablyWrongCopies(string model) => FindMistakes(model).Should().BeEmpty();
 
-        mistakes.Should().BeEmpty();
+    // An empty copy is right if the holders missed the delete of every vector. But a lost store looks the same.
+    [Theory]
+    [InlineData(DuringMoves, 36_373, "1--_ 1-_ 1-__ 11-_ 111_ 11_ 11__ 1__ 1___")]
+    [InlineData(FiveCopies, 61_077, "1---_ 1--__ 1-___ 11--_ 11-__ 111-_ 1111_ 1112_ 111__ 112-_ 1122_ 112__ 11___ "
+        + "12--_ 12-__ 12___ 1____")]
+    [Trait("Category", "Long")]
+    public void Vote_AsAnException_BlamesEmptyCopiesThatMayBeRight(string model, int viewCount, string answers) =>
+        ShouldBeListed(Judge(model).Where(IsEmptyAndBlamedInDoubt), viewCount, answers);
+
+    // To mark a copy that holds far more than its opponents would send all searches to those.
+    [Theory]
+    [InlineData(DuringMoves, 624, "1112 112 112- 1122 112_")]
+    [InlineData(FiveCopies, 472, "11112 1112- 11122 11123 1112_ 11223 1123- 1123_")]
+    [Trait("Category", "Long")]
+    public void Vote_AsAnException_SparesAnOldValueThatOnlyNewcomersOppose(string model, int viewCount, string answers) =>
+        ShouldBeListed(Judge(model).Where(IsSparedForItsOldVectors), viewCount, answers);
+
+    [Fact]
+    public void Hint_ForThreeCopies_NamesNoProvablyWrongOne() => ShouldNameOnlyCopiesThatMayBeRight(ThreeCopies);
+
+    [Theory]
+    [InlineData(DuringMoves)]
+    [InlineData(FiveCopies)]
+    [Trait("Category", "Long")]
+    public void Hint_NamesNoProvablyWrongCopy(string model) => ShouldNameOnlyCopiesThatMayBeRight(model);
+
+    // The model must keep these histories, which are written as kinds, answers, and the copy that may be right.
+    [Theory]
+    [InlineData("oeo", "1--", 0)] // A copy with evidence repeats another's absence after a refill.
+    [InlineData("ENO", "112", 2)] // A newcomer repeats its sender.
+    [InlineData("ONO", "1--", 0)]
+    public void Model_KnowsTheClonesThatTheDriverCanRecognize(string kinds, string answers, int copy) =>
+        Judge(ThreeCopies).Where(verdict => verdict.View == new VoteView(kinds, answers) && verdict.Copy == copy)
+            .Should().NotBeEmpty().And.OnlyContain(verdict => verdict.MayBeRight);
+
+    // The vote treats a doubt like a proof, and a mark like other evidence. So two models can do without them.
+    private static VoteModel.Verdict[] Judge(string model) => Verdicts.GetOrAdd(model, _ =>
+    [
+        .. VoteModel.Judge(model switch
+        {
+            ThreeCopies => VectorHistory.Explore(replicas: 3, maxMembers: 3, reasons: "e"),
+            DuringMoves => VectorHistory.Explore(replicas: 3, maxMembers: 4, reasons: "dem"),
+            _ => VectorHistory.Explore(replicas: 5, maxMembers: 5, reasons: "e"),
+        }),
+    ]);
+
+    private static IEnumerable<VoteModel.Verdict> FindMistakes(string model) => Judge(model)
+        .Where(verdict => verdict.IsBlamed == verdict.MayBeRight)
+        .Where(verdict => !IsEmptyAndBlamedInDoubt(verdict) && !IsSparedForItsOldVectors(verdict));
+
+    private static bool IsEmptyAndBlamedInDoubt(VoteModel.Verdict verdict) =>
+        verdict is { IsBlamed: true, MayBeRight: true } && verdict.View.Answers[verdict.Copy] == VoteView.Empty;
+
+    private static bool IsSparedForItsOldVectors(VoteModel.Verdict verdict)
+    {
+        var (kinds, answers) = verdict.View;
+        var answer = answers[verdict.Copy];
+        var otherHolders = kinds.Where((_, copy) => char.IsDigit(answers[copy]) && answers[copy] != answer);
+        return verdict is { IsBlamed: false, MayBeRight: false, HasOldVectors: true }
+            && char.IsDigit(answer)
+            && !CopyKind.Is(kinds[verdict.Copy], CopyKind.Newcomer)
+            && otherHolders.All(kind => CopyKind.Is(kind, CopyKind.Newcomer));
     }
 
-    // An empty copy is right if the holders missed the delete of every vector. But a lost store reads the same.
-    [Theory]
-    [InlineData(3, "1ee")]
-    [InlineData(5, "11eee 12eee 1eeee")]
-    public void Vote_AsAnException_BlamesEmptyCopiesThatMayBeRight(int replicas, string expected)
+    // The list has the answers of the views without a silent copy. The count covers all views.
+    private static void ShouldBeListed(IEnumerable<VoteModel.Verdict> exceptions, int viewCount, string answers)
     {
-        var exceptions =
-            from alike in GroupByReading(replicas, silent: 0, hasOtherVectors: false)
-            let blamed = Vote(alike.Key, background: (0, 0))
-            where Enumerable.Range(0, replicas).Any(i => blamed[i] && IsEmptyAndMayBeRight(alike, i))
-            select Sort(alike.Key.Reading);
+        var views = exceptions.Select(verdict => verdict.View).ToHashSet();
 
-        exceptions.Distinct().Should().BeEquivalentTo(expected.Split(' '));
-    }
-
-    // An 'e' or a '?' leaves the same questions open as an 'n'.
-    [Theory]
-    [InlineData(3, "1-n 12n 1nn")]
-    [InlineData(5, "1--nn 1-nnn 11--n 11-nn 1122n 112nn 11nnn 12-nn 123nn 12nnn 1nnnn")]
-    public void Readings_InWhichACopyMayBeRightOrWrong_AreThese(int replicas, string expected) =>
-        GroupByReading(replicas, silent: 0, hasOtherVectors: true)
-            .Where(alike => alike.DistinctBy(history => history.Truth).Count() > 1)
-            .Select(alike => Sort(alike.Key.Reading))
+        views.Where(view => view.AnsweringCopies.Count() == view.Answers.Length)
+            .Select(view => view.Answers)
             .Distinct()
             .Order(StringComparer.Ordinal)
-            .Should().Equal(expected.Split(' '));
-
-    private static bool IsEmptyAndMayBeRight(IGrouping<View, VectorHistory> alike, int copy) =>
-        alike.Key.Reading[copy] == 'e' && alike.Any(history => history.Truth == '-');
-
-    private static bool ShouldBlame(IGrouping<View, VectorHistory> alike, int copy, bool hasOldVectors)
-    {
-        var (view, reading) = (alike.Key, alike.Key.Reading);
-
-        // Newcomers alone do not condemn a copy that holds far more than they do, even for an old value.
-        var isSpared = hasOldVectors && char.IsDigit(reading[copy]) && !view.IsNewcomer(copy)
-            && !reading.Where((answer, i) => answer != reading[copy] && answer != '?' && !view.IsNewcomer(i)).Any();
-        return !isSpared && alike.All(history => history.Values[copy] != history.Truth);
+            .Should().Equal(answers.Split(' '));
+        views.Count.Should().Be(viewCount);
     }
 
-    // The order of replicas does not matter, so it is enough to test the views that begin with the newcomers.
-    private static IEnumerable<IGrouping<View, VectorHistory>> GroupByReading(
-        int replicas, int silent, bool hasOtherVectors, bool fillsNewcomers = false) => Histories
-        .GetOrAdd((replicas, fillsNewcomers), key => [.. VectorHistory.Explore(key.Replicas, key.Fills)])
-        .GroupBy(history => View.Of(history, replicas - silent, hasOtherVectors))
-        .Where(alike => int.IsPow2(alike.Key.Newcomers + 1) && alike.Key.Reading.Any(char.IsDigit));
-
-    private static bool[] Vote(View view, (int Old, int New) background, char newcomerKind = 'e')
+    private static void ShouldNameOnlyCopiesThatMayBeRight(string model)
     {
-        string Fill(bool isOld) => string.Concat(
-            view.Reading.Select((answer, i) => answer == '?' ? '?' : isOld && view.IsNewcomer(i) ? '-' : '1'));
-        var tally = ShardVoteTests.Vote(
-            string.Concat(view.Reading.Select((_, i) => view.IsNewcomer(i) ? newcomerKind : 'o')),
-            [
-                view.Reading.Replace('n', '-').Replace('e', '-'),
-                .. Enumerable.Repeat(Fill(isOld: true), background.Old),
-                .. Enumerable.Repeat(Fill(isOld: false), background.New),
-            ]);
-        return [.. tally.Findings.Select(IsBlamed)];
-    }
+        var named = Array.FindAll(Judge(model), verdict => verdict.IsNamedByHint);
 
-    private static bool IsBlamed(CopyFindings findings) => findings.Missing.Concat(findings.Stale).Contains("0");
-
-    private static string Sort(string reading) => string.Concat(reading.Where(char.IsDigit)
-        .CountBy(value => value)
-        .OrderByDescending(value => value.Value)
-        .SelectMany((value, i) => new string((char)('1' + i), value.Value))
-        .Concat(reading.Where(answer => !char.IsDigit(answer)).Order()));
-
-    /// <summary>What a scrub can see of a history.</summary>
-    private sealed record View(string Reading, int Newcomers)
-    {
-        public static View Of(VectorHistory history, int answering, bool hasOtherVectors)
-        {
-            var reading = history.Values.Select((value, i) => i >= answering ? '?'
-                : value != '-' ? value
-                : !hasOtherVectors ? 'e'
-                : history.IsNewcomer(i) ? 'n'
-                : '-').ToArray();
-            var visible = reading.Select((answer, i) => answer is '?' or 'e' ? 0 : 1 << i).Sum();
-            return new(new string(reading), history.Newcomers & visible);
-        }
-
-        public bool IsNewcomer(int replica) => (Newcomers & (1 << replica)) != 0;
+        named.Should().NotBeEmpty();
+        named.Where(verdict => !verdict.MayBeRight).Should().BeEmpty();
     }
 }

@@ -1,12 +1,10 @@
 using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
 /// <summary>Tests which replicas a scrub blames.</summary>
 /// <remarks>
-/// Each string has one character for each replica. A voter has evidence against it (<c>e</c>) or none (<c>o</c>), is
-/// in doubt (<c>d</c>), or is a newcomer on a changed worker (<c>n</c>) or an unchanged one (<c>u</c>).
+/// Each string has one character for each replica. A voter is written as its <see cref="CopyKind"/>.
 /// In a reading, a digit is a value, <c>-</c> is an absence and <c>?</c> is no answer.
 /// A verdict is <c>L</c>acking, <c>S</c>tale, <c>D</c>iffering or <c>.</c> for none.
 /// </remarks>
@@ -29,15 +27,25 @@ public sealed class ShardVoteTests
     [InlineData("oee", "--1", "DDD")]
     [InlineData("oee", "-11", "L..")]
     [InlineData("oee", "122", "S..")]
-    [InlineData("oen", "122", "DDD")]
-    [InlineData("oen", "-11", "DDD")]
-    [InlineData("oon", "122", "DDD")]
-    [InlineData("oen", "121", ".S.")]
-    [InlineData("oen", "123", "DDD")]
-    [InlineData("een", "122", "DDD")]
-    [InlineData("eeu", "122", "S..")]
-    [InlineData("een", "-11", "L..")]
+    [InlineData("OEN", "122", "DDD")]
+    [InlineData("OEN", "-11", "DDD")]
+    [InlineData("OON", "122", "DDD")]
+    [InlineData("OEN", "121", "DDD")]
+    [InlineData("OEN", "123", "DDD")]
+    [InlineData("EEN", "122", "DDD")]
+    [InlineData("EEN", "-11", "DDD")]
+    [InlineData("NNN", "11-", "DDD")]
+    [InlineData("oon", "122", "S..")]
+    [InlineData("oon", "-11", "L..")]
+    [InlineData("oen", "122", "S..")]
+    [InlineData("een", "122", "S..")]
+    [InlineData("ooN", "122", "S..")]
     [InlineData("nnn", "11-", "..L")]
+    [InlineData("OOON", "1211", ".S..")]
+    [InlineData("OOON", "1212", ".S.S")]
+    [InlineData("OOON", "121?", ".S..")]
+    [InlineData("OOEN", "1122", "..SS")]
+    [InlineData("on", "1-", "DD")]
     [InlineData("eee", "11-", "..L")]
     [InlineData("eee", "1--", "DDD")]
     [InlineData("oo", "1-", "DD")]
@@ -71,7 +79,7 @@ public sealed class ShardVoteTests
         HashSet<string>[] found = [[.. readings[..3].Select(reading => reading.Id)], foundByOthers, foundByOthers];
 
         var vote = new SampleTally(
-            [.. found.Select((ids, i) => new Voter(i, DescribeCopy(i, 'o'), readings, ids))], readings);
+            [.. found.Select((ids, i) => new Voter(i, CopyKind.Describe('o', i), readings, ids))], readings);
 
         Describe(vote).Should().Be("DDD");
         vote.ExampleIdByPair.Keys.Should().BeEquivalentTo([(1, 0), (2, 0)]);
@@ -91,19 +99,9 @@ public sealed class ShardVoteTests
     {
         var parsed = Parse(readings).ToArray();
         var allIds = parsed.Select(reading => reading.Id).ToHashSet();
-        var replicas = voters.Select((kind, i) => new Voter(i, DescribeCopy(i, kind), parsed, allIds));
+        var replicas = voters.Select((kind, i) => new Voter(i, CopyKind.Describe(kind, i), parsed, allIds));
         return new SampleTally([.. replicas], parsed);
     }
-
-    /// <summary>Describes the copy of the voter at a position. Worker ids begin at 1.</summary>
-    internal static CopyDescription DescribeCopy(int position, char kind) => new()
-    {
-        WorkerId = (ulong)position + 1,
-        Proven = kind is 'o' or 'd',
-        Reason = kind == 'd' ? "doubt" : "",
-        Newcomer = kind is 'n' or 'u',
-        FullSnapshots = kind == 'n',
-    };
 
     private static IEnumerable<VectorReading> Parse(string[] readings) => readings.Select((reading, id) => new VectorReading(
         $"{id}", [.. reading.Select(version => version switch { '-' => VectorReading.Absent, '?' => VectorReading.Unknown, _ => version - '0' })]));
