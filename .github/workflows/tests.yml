@@ -37,6 +37,27 @@ jobs:
           name: results-of-short-tests
           path: artifacts/test-results
 
+  # Many of these tests are long, but an update of DotNext must not be merged without them.
+  consensus:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5.0.0
+        with:
+          global-json-file: global.json
+      - name: Complete Dependabot's update
+        if: github.event.pull_request.user.login == 'dependabot[bot]'
+        run: .ci/regenerate
+      - run: .ci/consensus
+      - if: failure()
+        uses: actions/upload-artifact@v6.0.0
+        with:
+          name: results-of-consensus-tests
+          path: artifacts/test-results
+
   # This job fails until the files are committed, because a merge without them would break the main branch.
   generated-files:
     runs-on: ubuntu-24.04

@@ -9,8 +9,8 @@ public sealed class FailoverTests(ITestOutputHelper output)
 {
     private const int WritesBetweenFaults = 30;
 
+    // This one is short although it takes seconds, so that tests/run kills a real leader once.
     [Fact]
-    [Trait("Category", "Long")]
     public Task Writes_LeaderKilled_NothingIsLostOrStale() =>
         KillLeaderAsync(clientPause: TimeSpan.FromMilliseconds(250));
 
