@@ -69,3 +69,17 @@ jobs:
           docker build --build-arg SourceRevisionId="$GITHUB_SHA" --build-arg TreatWarningsAsErrors=true \
             --tag vectron-placementdriver:now .
           .ci/check-image vectron-placementdriver:now
+
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5.0.0
+        with:
+          persist-credentials: false
+      - name: Start the compose file with the real base images, stop the leader, and verify the cluster
+        run: .ci/compose-demo --build
+      - if: failure()
+        run: docker compose --profile demo logs --no-color --tail 200
+      - if: always()
+        run: docker compose --profile demo down --volumes
