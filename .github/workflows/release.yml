@@ -62,7 +62,7 @@ jobs:
       - name: Install git, a linker, and what the SDK needs
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates curl git gcc libc6-dev libicu72
+          apt-get install --yes --no-install-recommends binutils ca-certificates curl git gcc libc6-dev libicu72
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5.0.0
         with:
@@ -71,13 +71,14 @@ jobs:
         with:
           global-json-file: global.json
       - run: .ci/native
-      - name: Write the archive, and start its programs
+      - name: Write the archive, and check its programs
         run: |
           archive=$(VECTRON_BIN=$PWD/artifacts/native .ci/archive "$RUNTIME" artifacts/release)
           tar -xzf "$archive" -C artifacts
           artifacts/vectron-placementdriver/vectron-placementdriver -version
           artifacts/vectron-placementdriver/vectron-pd --version
           artifacts/vectron-placementdriver/vectron-worker-check --version
+          .ci/check-glibc artifacts/vectron-placementdriver/vectron-{placementdriver,pd,worker-check}
           tar -czf "${archive%.tar.gz}-symbols.tar.gz" -C artifacts/native/server vectron-placementdriver.dbg \
             -C ../cli vectron-pd.dbg -C ../workercheck vectron-worker-check.dbg
       - uses: actions/upload-artifact@v6.0.0
