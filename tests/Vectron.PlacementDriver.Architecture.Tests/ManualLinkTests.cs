@@ -32,19 +32,15 @@ public sealed partial class ManualLinkTests
             .Should().BeEmpty();
 
     [Fact]
-    public void Readme_LinksToEveryPageOfTheManual() =>
-        Repository.GetFiles("docs", "*.md").Select(Repository.GetRelativePath)
-            .Except(ManualPage.All[0].RelativeLinks)
-            .Except(PointerPages)
-            .Should().BeEmpty();
+    public void Readme_LinksToTheIndex() => ManualPage.All[0].RelativeLinks.Should().Contain(IndexPage);
 
     [Fact]
-    public void Index_LinksToEveryPageBesideIt()
+    public void Index_LinksToEveryPageOfTheManual()
     {
         var index = ManualPage.All.Single(page => Repository.GetRelativePath(page.FullPath) == IndexPage);
         var linkedPages = index.RelativeLinks.Select(link => $"docs/{link.Split('#')[0]}");
 
-        Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "*.md").Select(Repository.GetRelativePath)
+        Repository.GetFiles("docs", "*.md").Select(Repository.GetRelativePath)
             .Except([IndexPage, .. linkedPages, .. PointerPages])
             .Should().BeEmpty();
     }
