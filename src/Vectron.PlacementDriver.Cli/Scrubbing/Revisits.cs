@@ -8,11 +8,11 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>
 /// Schedules extra visits to the shards in which a copy has failed the <see cref="OldVectorCheck"/>. A scrub by hand
 /// lacks that check, so it erases the finding, and the driver cannot tell that from a repair. The next visit
-/// restores it.
+/// restores it. While the driver still has the finding, no worker is called.
 /// </summary>
 internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
 {
-    /// <summary>The time from a visit of such a shard to the next.</summary>
+    /// <summary>How often the driver is asked whether it still has a shard's finding.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<ulong, Finding> findingsByShardId = [];
@@ -23,11 +23,14 @@ internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
         var shards = report.ShardsWithFindings.ToDictionary(shard => shard.ShardId);
         foreach (var copies in report.Copies.GroupBy(copy => copy.ShardId))
         {
+            // If every sample is empty, the driver takes no finding, so another visit could not restore one.
+            var hasSample = copies.Any(copy => copy.Sampled > 0);
+
             // A copy that could not be read keeps its finding.
             var earlier = findingsByShardId.GetValueOrDefault(copies.Key);
             ImmutableArray<ulong> workerIds =
             [
-                .. copies.Where(copy => copy.MissesOldVectors || IsUnreadWithFinding(copy, earlier))
+                .. copies.Where(copy => (copy.MissesOldVectors && hasSample) || IsUnreadWithFinding(copy, earlier))
                     .Select(copy => copy.WorkerId),
             ];
             if (workerIds.IsEmpty)
@@ -41,39 +44,61 @@ internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the due shards as they were at their last visit, longest wait first.</summary>
+    /// <summary>Returns the due shards as they were last listed, longest wait first.</summary>
     public IEnumerable<ShardCopies> FindDue(ShardFilter filter) => findingsByShardId.Values
-        .Where(finding => time.GetElapsedTime(finding.VisitTimestamp) >= Interval && filter.Allows(finding.Shard))
-        .OrderBy(finding => finding.VisitTimestamp)
+        .Where(finding => time.GetElapsedTime(finding.Timestamp) >= Interval && filter.Allows(finding.Shard))
+        .OrderBy(finding => finding.Timestamp)
         .Select(finding => finding.Shard);
 
-    /// <summary>Reads the present copies of some due shards, and forgets the shards that no longer exist.</summary>
-    public async Task<List<ShardCopies>> RefreshAsync(
+    /// <summary>Asks the driver about some due shards, and returns those whose finding it no longer has.</summary>
+    public async Task<List<ShardCopies>> FindErasedAsync(
         IReadOnlyList<ShardCopies> due, CancellationToken cancellationToken)
     {
-        var refreshed = new List<ShardCopies>();
+        var erased = new List<ShardCopies>();
         foreach (var shardIds in due.GroupBy(shard => shard.Collection, shard => shard.ShardId))
         {
-            var request = new DescribeCopiesRequest { Collection = shardIds.Key, AfterShardId = shardIds.Min() - 1 };
-            var present = await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
-            foreach (var id in shardIds)
-            {
-                if (present.FirstOrDefault(shard => shard.ShardId == id) is not { } shard)
-                {
-                    findingsByShardId.Remove(id);
-                    continue;
-                }
+            var request = new DescribeCopiesRequest { Collection = shardIds.Key };
+            var listed = await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
+            erased.AddRange(FindErased([.. shardIds], listed));
+        }
 
-                findingsByShardId[id] = findingsByShardId[id] with { Shard = shard };
-                refreshed.Add(shard);
+        return erased;
+    }
+
+    /// <summary>
+    /// Returns the due shards whose finding is missing from the driver's list of their collection. Forgets those that
+    /// no longer exist. Every listed shard that still has its finding waits for another <see cref="Interval"/>.
+    /// </summary>
+    public List<ShardCopies> FindErased(HashSet<ulong> dueIds, IReadOnlyList<ShardCopies> listed)
+    {
+        foreach (var id in dueIds.Except(listed.Select(shard => shard.ShardId)))
+        {
+            findingsByShardId.Remove(id);
+        }
+
+        var erased = new List<ShardCopies>();
+        foreach (var shard in listed)
+        {
+            if (!findingsByShardId.TryGetValue(shard.ShardId, out var finding))
+            {
+                continue;
+            }
+
+            var isErased = shard.Copies.Any(copy => finding.WorkerIds.Contains(copy.WorkerId) && !copy.PoorIndex);
+            var timestamp = isErased ? finding.Timestamp : time.GetTimestamp();
+            findingsByShardId[shard.ShardId] = finding with { Shard = shard, Timestamp = timestamp };
+            if (isErased && dueIds.Contains(shard.ShardId))
+            {
+                erased.Add(shard);
             }
         }
 
-        return refreshed;
+        return erased;
     }
 
     private static bool IsUnreadWithFinding(CopyResult copy, Finding? earlier) =>
         copy.Failure is not null && earlier is not null && earlier.WorkerIds.Contains(copy.WorkerId);
 
-    private sealed record Finding(ShardCopies Shard, ImmutableArray<ulong> WorkerIds, long VisitTimestamp);
+    // The timestamp says when the shard was last visited, or the driver was last seen to have the finding.
+    private sealed record Finding(ShardCopies Shard, ImmutableArray<ulong> WorkerIds, long Timestamp);
 }

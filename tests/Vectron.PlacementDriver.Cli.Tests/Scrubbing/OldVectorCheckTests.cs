@@ -1,7 +1,9 @@
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
@@ -145,7 +147,12 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         await FollowScheduleAsync(after: Revisits.Interval);
         PoorIndex.Should().NotBeNull();
 
+        var callCount = fixture.Workers.All.Sum(worker => worker.CallCount);
+        await FollowScheduleAsync(after: Revisits.Interval);
+        fixture.Workers.All.Sum(worker => worker.CallCount).Should().Be(callCount, "the driver has the finding");
+
         Skip([]);
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         await FollowScheduleAsync(after: Revisits.Interval);
         PoorIndex.Should().BeNull();
 
@@ -162,6 +169,29 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         (await fixture.RunAsync("collections", "delete", "docs", "--yes")).ExitCode.Should().Be(0);
 
         (await FollowScheduleAsync(after: Revisits.Interval)).Should().NotContain("shard 1");
+    }
+
+    [Theory]
+    [InlineData(true, "*it changed during the scrub*")]
+    [InlineData(false, "*the last scrub found a poor index*")]
+    [Trait("Category", "Long")]
+    public async Task Confirmation_ThatARestoredFindingStops_NamesTheSetting(bool beginsEarlier, string reason)
+    {
+        await EraseFindingAsync();
+        var earlierRequest = await CreateConfirmationAsync();
+        await FollowScheduleAsync(after: Revisits.Interval);
+        var request = beginsEarlier ? earlierRequest : await CreateConfirmationAsync();
+
+        var confirm = () => fixture.Client.Admin.ConfirmCopiesAsync(request, call: null, CancellationToken.None);
+
+        await confirm.Should().ThrowAsync<PlacementDriverException>()
+            .WithMessage($"{reason}VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0*");
+
+        async Task<ConfirmCopiesRequest> CreateConfirmationAsync()
+        {
+            var listing = await CopyListing.ReadAsync(fixture.Client.Admin, new() { WorkerId = "3" }, default);
+            return new CopyConfirmation(workerId: 3, listing).CreateRequest();
+        }
     }
 
     private async Task EraseFindingAsync()

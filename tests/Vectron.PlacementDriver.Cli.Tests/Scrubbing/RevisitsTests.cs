@@ -54,14 +54,49 @@ public sealed class RevisitsTests
         FindDueIds(NoPause).Should().BeEmpty();
     }
 
+    [Fact]
+    public void Finding_ThatTheDriverCannotTake_CausesNoRevisit()
+    {
+        Visit(shardId: 1, first => first.MissesOldVectors = true, sampled: 0);
+        time.Skip(Revisits.Interval);
+
+        FindDueIds(NoPause).Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Shard_IsVisitedOnlyIfItIsDue_AndTheDriverHasLostItsFinding()
+    {
+        for (ulong id = 1; id <= 5; id++)
+        {
+            Visit(id, first => first.MissesOldVectors = true);
+        }
+
+        time.Skip(Revisits.Interval);
+        ShardCopies[] listed = [Describe(1, isPoor: true), Describe(2), Describe(4, isPoor: true), Describe(5)];
+
+        var erased = revisits.FindErased(dueIds: [1, 2, 3], listed);
+
+        erased.Select(shard => shard.ShardId).Should().Equal(2);
+        FindDueIds(NoPause).Should().Equal([2, 5], "shard 3 is gone, and the driver still has the other findings");
+        time.Skip(Revisits.Interval);
+        FindDueIds(NoPause).Should().Equal(2, 5, 1, 4);
+    }
+
+    private static ShardCopies Describe(ulong shardId, bool isPoor = false) => new()
+    {
+        ShardId = shardId,
+        Collection = "docs",
+        Copies = { new CopyDescription { WorkerId = 1, PoorIndex = isPoor }, new CopyDescription { WorkerId = 2 } },
+    };
+
     private IEnumerable<ulong> FindDueIds(ShardFilter filter) =>
         revisits.FindDue(filter).Select(shard => shard.ShardId);
 
-    private void Visit(ulong shardId, Action<CopyCheck> checkFirstCopy)
+    private void Visit(ulong shardId, Action<CopyCheck> checkFirstCopy, int sampled = 1)
     {
-        var shard = new ShardCopies { ShardId = shardId, Collection = "docs" };
-        shard.Copies.AddRange("oo".Select(CopyKind.Describe));
+        var shard = Describe(shardId);
         CopyCheck[] checks = [.. shard.Copies.Select(copy => new CopyCheck(shardId, copy))];
+        Array.ForEach(checks, check => check.Findings.Sampled = sampled);
         checkFirstCopy(checks[0]);
         var outcome = new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], Differences: []);
         revisits.Update(ScrubReport.Of(dryRun: false, [outcome]));
