@@ -119,7 +119,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
         {
             updated = ApplyFindings(draft, updated, result, events);
-            updated = ScrubVisits.WithVisit(draft, updated, scrubbed, result, isComparison);
+            updated = new ScrubVisit(draft, updated, scrubbed, result).Record(isComparison);
         }
 
         if (!ReferenceEquals(updated, shard))
