@@ -20,10 +20,8 @@ internal static class CommandTree
     /// <summary>Runs a command line.</summary>
     public static async Task<ExitCode> RunAsync(string[] args)
     {
-        var (parsed, isValid) = ParseWithSynonyms(args);
-        if (!isValid)
+        if (ParseOrExplain(args) is not { } parsed)
         {
-            UsageError.Write(parsed);
             return ExitCode.WrongUsage;
         }
 
@@ -40,6 +38,20 @@ internal static class CommandTree
             CommandOutput.WriteError(failure.Message);
             return ExitCode.WrongUsage;
         }
+    }
+
+    /// <summary>Parses and checks a command line. If it must not run, prints why and returns null.</summary>
+    public static ParseResult? ParseOrExplain(string[] args)
+    {
+        var (words, parsed, isValid) = ParseWithSynonyms(args);
+        var swallowedWord = SwallowedWords.FindProblem(words, parsed);
+        if (!isValid || swallowedWord is not null)
+        {
+            UsageError.Write(parsed, swallowedWord);
+            return null;
+        }
+
+        return parsed;
     }
 
     /// <summary>Parses a command line. An argument that begins with @ is a plain value, not a response file.</summary>
@@ -93,22 +105,22 @@ internal static class CommandTree
     }
 
     // Tries synonyms only if the line is not understood as typed, so that they never change a valid command.
-    private static (ParseResult Parsed, bool IsValid) ParseWithSynonyms(string[] args)
+    private static (string[] Words, ParseResult Parsed, bool IsValid) ParseWithSynonyms(string[] args)
     {
         var asTyped = Parse(Root, args);
         if (IsFullyUnderstood(asTyped))
         {
-            return (asTyped, IsValid: true);
+            return (args, asTyped, IsValid: true);
         }
 
         if (Synonyms.Translate(args) is { } translatedArgs)
         {
             var translated = Parse(Root, translatedArgs);
-            return (translated, IsValid: IsFullyUnderstood(translated));
+            return (translatedArgs, translated, IsValid: IsFullyUnderstood(translated));
         }
 
         // A line with --help has no errors even if it has unknown words, so it still shows the help.
-        return (asTyped, IsValid: asTyped.Errors.Count == 0);
+        return (args, asTyped, IsValid: asTyped.Errors.Count == 0);
     }
 
     private static bool IsFullyUnderstood(ParseResult parsed) =>

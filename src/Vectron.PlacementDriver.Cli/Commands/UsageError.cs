@@ -11,11 +11,14 @@ internal static class UsageError
     private const int MaxProblems = 3;
 
     /// <summary>Writes what is wrong, how the command is used, and where its help is, to standard error.</summary>
-    public static void Write(ParseResult parsed)
+    /// <param name="parsed">The command line.</param>
+    /// <param name="swallowedWord">What <see cref="SwallowedWords"/> has found; null for nothing.</param>
+    public static void Write(ParseResult parsed, string? swallowedWord)
     {
+        var problems = DescribeProblems(parsed).Prepend(swallowedWord).OfType<string>();
         var command = parsed.CommandResult.Command;
         var path = GetPath(parsed.CommandResult);
-        foreach (var problem in DescribeProblems(parsed).Distinct(StringComparer.Ordinal).Take(MaxProblems))
+        foreach (var problem in problems.Distinct(StringComparer.Ordinal).Take(MaxProblems))
         {
             CommandOutput.WriteError(VisibleText.Of(HideSecrets(problem, parsed)));
         }

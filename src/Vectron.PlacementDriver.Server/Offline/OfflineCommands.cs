@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Offline;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Offline;
@@ -59,6 +60,7 @@ internal static class OfflineCommands
         try
         {
             RejectDataDirectoryFlag(args);
+            RejectOptionAsSalvagePath(args);
             if (args is [_, var path, ..])
             {
                 await WarnAboutInnerFoldersAsync(path, error);
@@ -102,6 +104,24 @@ internal static class OfflineCommands
         {
             var operands = string.Join(' ', attachedValue.Concat(rest).DefaultIfEmpty("PATH"));
             throw new FormatException($"leave out -data-dir, and run 'vectron-placementdriver {command} {operands}'");
+        }
+    }
+
+    // After an empty variable or a typo, an option would become the name of the file that salvage writes.
+    private static void RejectOptionAsSalvagePath(string[] args)
+    {
+        if (args is not [SalvageCommand, .. var operands])
+        {
+            return;
+        }
+
+        var knownNames = NodeSettings.All.Select(setting => setting.Flag)
+            .Concat(["accept-loss", "dry-run", "yes", "y", "help", "h", "version"]);
+        if (operands.Take(2).FirstOrDefault(word => OptionWord.Matches(word, knownNames)) is { } option)
+        {
+            var name = OptionWord.GetName(option);
+            throw new FormatException($"'{name}' is in the place of a path. If it is one, write ./{name}\n"
+                + $"usage: vectron-placementdriver {SalvageCommand} PATH FILE [{AcceptLossFlag}]");
         }
     }
 

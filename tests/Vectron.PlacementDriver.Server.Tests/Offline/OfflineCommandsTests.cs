@@ -21,6 +21,21 @@ public sealed class OfflineCommandsTests
     }
 
     [Theory]
+    [InlineData("salvage node-1 --dry-run --accept-loss", "--dry-run")]
+    [InlineData("salvage node-1 -help --accept-loss", "-help")]
+    [InlineData("salvage node-1 --accept-loss", "--accept-loss")]
+    [InlineData("salvage -accept-loss saved.jsonl", "-accept-loss")]
+    public async Task OptionInPlaceOfASalvagePath_IsAUsageError(string line, string option)
+    {
+        await using var errors = new StringWriter();
+
+        var exitCode = await OfflineCommands.RunAsync(line.Split(' '), Stream.Null, errors, CancellationToken.None);
+
+        exitCode.Should().Be(ServerExitCode.WrongSettings);
+        errors.ToString().Should().Contain($"'{option}' is in the place of a path");
+    }
+
+    [Theory]
     [InlineData("inspect -data-dir data", "inspect data")]
     [InlineData("dump --data-dir=data 7", "dump data 7")]
     [InlineData("inspect -data-dir", "inspect PATH")]

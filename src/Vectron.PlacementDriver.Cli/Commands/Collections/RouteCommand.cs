@@ -16,18 +16,20 @@ internal static class RouteCommand
     // Nodes before 1.9.0 send no trailer, and the exit code must be the same with them.
     private const string NoReplicaText = "has no healthy replica";
 
+    /// <summary>The vector's id, which may look like an option.</summary>
+    public static Argument<string> VectorId { get; } = new("vector") { Description = "The vector's id" };
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var collection = new Argument<string>("collection") { Description = "The collection" };
-        var vector = new Argument<string>("vector") { Description = "The vector's id" };
-        return new Command("route", "Shows which worker serves a vector") { collection, vector }.WithReport(
+        return new Command("route", "Shows which worker serves a vector") { collection, VectorId }.WithReport(
             async (session, cancellationToken) =>
             {
                 var request = new GetWorkerRequest
                 {
                     Collection = session.GetRequired(collection),
-                    VectorId = session.GetRequired(vector),
+                    VectorId = session.GetRequired(VectorId),
                 };
                 var route = await FetchRouteAsync(session, request, cancellationToken);
                 return new RouteReport(request.Collection, request.VectorId, route.ShardId, route.ShardEpoch, route.GrpcAddress);
