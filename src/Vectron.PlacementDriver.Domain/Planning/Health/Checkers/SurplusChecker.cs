@@ -117,6 +117,9 @@ internal sealed class SurplusChecker : ShardChecker
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
         var workers = shard.Replicas.Select(id => snapshot.Workers[id]);
 
+        // One worker often leads all shards, and would keep them all if the leader's copy always stayed.
+        var spread = planning.SpreadsCollections ? planning.Health.GetSpread(shard.Collection) : null;
+
         // The criteria are compared in order. A higher number wins, and true wins over false.
         var mostDispensable = workers.MaxBy(worker => (
             CopyDefects: CopyRemovalRank.Of(snapshot.GetReplica(shard, worker)),
@@ -125,6 +128,7 @@ internal sealed class SurplusChecker : ShardChecker
             worker.IsDraining,
             BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
             NeighboursInZoneAndRack: Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
+            ExcessOfCollection: spread?.GetExcess(worker.Id) ?? 0,
             IsFollower: worker.Id != shard.LeaderId,
             ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
             worker.Id));
