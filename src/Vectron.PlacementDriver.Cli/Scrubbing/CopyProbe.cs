@@ -72,20 +72,28 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
             return null;
         }
 
-        try
+        for (var retries = 0; ; retries++)
         {
-            return await call(cancellationToken);
-        }
-        catch (RpcException failure)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (failure.StatusCode != normalError)
+            try
             {
-                var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
-                Check.RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
+                return await call(cancellationToken);
             }
+            catch (RpcException failure)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (failure.StatusCode == normalError)
+                {
+                    return null;
+                }
 
-            return null;
+                var refusesEpoch = failure.StatusCode == StatusCode.FailedPrecondition;
+                if (!refusesEpoch || !await worker.WaitForEpochAsync(retries, cancellationToken))
+                {
+                    var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
+                    Check.RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
+                    return null;
+                }
+            }
         }
     }
 }

@@ -12,6 +12,11 @@ internal sealed class WorkerConnection : IDisposable
     // make the scrub give up on that worker.
     private const int MaxConsecutiveTimeouts = 16;
 
+    // Workers learn new epochs from the answers to their heartbeats, which they send every five seconds. These retries
+    // cover two heartbeats.
+    private const int MaxEpochRetries = 22;
+
+    private static readonly TimeSpan EpochRetryDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock sync = new();
@@ -63,6 +68,24 @@ internal sealed class WorkerConnection : IDisposable
 
         Task<SearchResponse> SendAsync() =>
             channel.GetClient().SearchAsync(search.ToRequest(), CreateOptions(cancellationToken)).ResponseAsync;
+    }
+
+    /// <summary>
+    /// Pauses after the worker has refused a shard's epoch, which it may not have learned yet. The time counts from
+    /// the start of the scrub, so that many refused shards do not add up to a long wait.
+    /// </summary>
+    /// <param name="retries">How often the call has been repeated already.</param>
+    /// <param name="cancellationToken">Cancels the pause.</param>
+    /// <returns>Whether to repeat the call.</returns>
+    public async Task<bool> WaitForEpochAsync(int retries, CancellationToken cancellationToken)
+    {
+        if (retries >= MaxEpochRetries || time.GetElapsedTime(startTimestamp) >= MaxEpochRetries * EpochRetryDelay)
+        {
+            return false;
+        }
+
+        await Task.Delay(EpochRetryDelay, time, cancellationToken);
+        return true;
     }
 
     /// <inheritdoc/>
