@@ -26,9 +26,15 @@ internal static class OpeningReplicas
             return false;
         }
 
-        // A shard's only replica elects itself as soon as it is open.
-        var uptimeAtFirstReportMs = outsideSinceUnixMs - replica.Worker!.RegisteredUnixMs;
-        return replica.Shard.Replicas.Length == 1 || uptimeAtFirstReportMs <= replica.State.Settings.UnhealthyAfterMs;
+        // A shard's only replica elects itself as soon as it is open, so it cannot be cut off instead.
+        if (replica.Shard.Replicas.Length == 1)
+        {
+            return true;
+        }
+
+        // A replica that lost its leader later than just after the restart had already been open.
+        var uptimeWhenLeftOutMs = outsideSinceUnixMs - replica.Worker!.RegisteredUnixMs;
+        return uptimeWhenLeftOutMs <= replica.State.Settings.UnhealthyAfterMs;
     }
 
     /// <summary>Whether a shard has a majority only once its opening replicas are open.</summary>
@@ -52,23 +58,35 @@ internal static class OpeningReplicas
     /// <summary>Says what to do while the shards open.</summary>
     public static string Advise(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
-        const string Wait = "wait until the worker has opened its shards, which can take many minutes. "
-            + "Another restart would begin that work again. ";
-        var ifIdle = shardIds.All(id => snapshot.Shards[id].Replicas.Length == 1)
-            ? "read its log"
-            : "check that it and the other workers reach each other at their raft addresses";
-
-        // Such a worker is told to restart with its volume, which the advice to wait must not contradict.
-        var mayLackVolume = shardIds.Any(id => snapshot.GetReplicas(snapshot.Shards[id])
-            .Any(static replica => replica.Worker is { ReturnedWithoutData: true }));
-        var condition = mayLackVolume ? "if its volume is mounted, " : "";
-        return $"{condition}{Wait}{AdviseLookingAtDisks(snapshot, shardIds)}If the worker's processor is idle, {ifIdle}";
+        var shards = shardIds.Select(id => snapshot.Shards[id]).ToArray();
+        return AdviseWaiting(snapshot, shards) + AdviseLookingAtDisks(snapshot, shards) + AdviseIfIdle(shards);
     }
 
-    private static string AdviseLookingAtDisks(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    private static string AdviseWaiting(PlacementSnapshot snapshot, Shard[] shards)
     {
-        var shards = shardIds.Select(id => snapshot.Shards[id]).Where(shard => HaveAllLongBeenOpening(snapshot, shard));
-        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => shard.Replicas));
+        const string Advice = "wait until the worker has opened its shards, which can take many minutes. "
+            + "Another restart would begin that work again. ";
+
+        // A worker without its data is told to restart with its volume, which this advice must not contradict.
+        var mayLackVolume = shards
+            .SelectMany(shard => snapshot.GetReplicas(shard))
+            .Any(replica => replica.Worker is { ReturnedWithoutData: true });
+        return mayLackVolume ? $"if its volume is mounted, {Advice}" : Advice;
+    }
+
+    private static string AdviseIfIdle(Shard[] shards)
+    {
+        var needsOtherWorkers = shards.Any(shard => shard.Replicas.Length != 1);
+        var step = needsOtherWorkers
+            ? "check that it and the other workers reach each other at their raft addresses"
+            : "read its log";
+        return $"If the worker's processor is idle, {step}";
+    }
+
+    private static string AdviseLookingAtDisks(PlacementSnapshot snapshot, Shard[] shards)
+    {
+        var stuckShards = shards.Where(shard => snapshot.GetReplicas(shard).All(HasLongBeenOpening));
+        var workerIds = new SortedSet<ulong>(stuckShards.SelectMany(shard => shard.Replicas));
         if (workerIds.Count == 0)
         {
             return "";
@@ -80,9 +98,6 @@ internal static class OpeningReplicas
             : $"the data directories of {workers} are empty";
         return $"Meanwhile, look whether {question}, as when a volume is not mounted. ";
     }
-
-    private static bool HaveAllLongBeenOpening(PlacementSnapshot snapshot, Shard shard) =>
-        !snapshot.GetReplicas(shard).Any(replica => !HasLongBeenOpening(replica));
 
     private static bool HasLongBeenOpening(Replica replica)
     {

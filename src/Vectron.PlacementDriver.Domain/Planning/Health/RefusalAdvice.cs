@@ -16,37 +16,41 @@ internal static class RefusalAdvice
     /// <summary>Returns the refusal with advice that fits the cluster.</summary>
     public static CommandOutcome Adapt(Command command, CommandOutcome refusal, PlacementSnapshot state)
     {
-        if (refusal.Reason != RejectionReason.FailedPrecondition)
+        // A frozen cluster gives the freeze as its reason, so advice about workers would not help.
+        if (refusal.Reason != RejectionReason.FailedPrecondition || state.Freeze is not null)
         {
             return refusal;
         }
 
-        if (state.Freeze is not null)
+        var message = command switch
         {
-            // A frozen cluster gives the freeze as its reason, so advice about workers would not help.
-            return refusal;
-        }
-
-        if (command is CreateCollection && state.Workers.Count == 0)
-        {
-            var nextStep = AdviseWithoutWorkers(state);
-            return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
-        }
-
-        var leavingWorker = command switch
-        {
-            DrainWorker drain => state.FindWorker(drain.WorkerId),
-            RemoveWorker removal => state.FindWorker(removal.WorkerId),
+            CreateCollection when state.Workers.Count == 0 => $"{refusal.Message}; {AdviseWithoutWorkers(state)}",
+            DrainWorker drain when state.FindWorker(drain.WorkerId) is { } worker =>
+                ExplainDrain(state, worker, refusal.Message),
+            RemoveWorker removal when state.FindWorker(removal.WorkerId) is { } worker =>
+                ExplainRemoval(state, worker, refusal.Message),
             _ => null,
         };
-        if (leavingWorker is null)
+        return message is null ? refusal : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
+    }
+
+    private static string ExplainDrain(PlacementSnapshot state, Worker worker, CodedMessage refusal)
+    {
+        if (AdviseWaitingForNewShards(state, worker) is { } adviceToWait)
         {
-            return refusal;
+            return adviceToWait;
         }
 
-        var adviceToWait = command is DrainWorker ? AdviseWaitingForNewShards(state, leavingWorker) : null;
-        var message = adviceToWait ?? RewordForLeavingWorker(state, command, leavingWorker, refusal.Message);
-        return CommandOutcome.Rejected(refusal.Reason.Value, message);
+        var reason = FindObstacleToAdvisedMoves(state, worker, refusal) ?? refusal;
+        return WarnOfIncompleteReplacements(state, worker, reason.ToString());
+    }
+
+    private static string ExplainRemoval(PlacementSnapshot state, Worker worker, CodedMessage refusal)
+    {
+        var reason = FindObstacleToAdvisedMoves(state, worker, refusal) is { } obstacle
+            ? $"a worker that still holds replicas cannot be removed, and {obstacle}"
+            : refusal.ToString();
+        return WarnOfIncompleteReplacements(state, worker, reason);
     }
 
     private static string AdviseWithoutWorkers(PlacementSnapshot state)
@@ -87,28 +91,19 @@ internal static class RefusalAdvice
         && state.IsNew(shard)
         && shard.Replicas.Select(id => state.Workers[id]).All(host => host.IsServing && BasicWorkers.IsExtended(host));
 
-    private static string RewordForLeavingWorker(
-        PlacementSnapshot state, Command command, Worker worker, CodedMessage message)
-    {
-        var adviser = new ReplicaAdvice(state);
-        var text = message.ToString();
+    private static string WarnOfIncompleteReplacements(PlacementSnapshot state, Worker worker, string reason) =>
+        new ReplicaAdvice(state).AppendObstacle(worker, reason);
 
-        // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Both help only if replicas can move.
-        var advisesMoves = message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas;
-        if (advisesMoves && ExplainIfUnmovable(state, adviser, worker) is { } drainObstacle)
+    // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Both help only if replicas can move.
+    private static CodedMessage? FindObstacleToAdvisedMoves(
+        PlacementSnapshot state, Worker worker, CodedMessage refusal)
+    {
+        if (refusal.Code is not (MessageCode.CannotDrain or MessageCode.HoldsReplicas))
         {
-            text = command is RemoveWorker
-                ? $"a worker that still holds replicas cannot be removed, and {drainObstacle}"
-                : drainObstacle.ToString();
+            return null;
         }
 
-        // The operator wants to give up this worker, so also warn if its replicas would get no complete replacements.
-        return adviser.AppendObstacle(worker, text);
-    }
-
-    private static CodedMessage? ExplainIfUnmovable(PlacementSnapshot state, ReplicaAdvice adviser, Worker worker)
-    {
-        var shards = adviser.FindUnmovable(worker.Shards).ToArray();
+        var shards = new ReplicaAdvice(state).FindUnmovable(worker.Shards).ToArray();
         if (shards.Length == 0)
         {
             return null;
