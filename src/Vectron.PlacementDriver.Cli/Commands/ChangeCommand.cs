@@ -42,6 +42,17 @@ internal sealed record ChangeCommand
     /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeRisk { get; init; }
 
+    /// <summary>
+    /// Returns why the change must not be made, or null if it may. The command and its dry run then exit with 7.
+    /// </summary>
+    public Func<Session, CancellationToken, Task<string?>>? FindObjection { get; init; }
+
+    /// <summary>Describes the value that the change overwrites, as "name: old -> new"; null for none.</summary>
+    public Func<Session, CancellationToken, Task<string?>>? DescribeReplacedValue { get; init; }
+
+    /// <summary>Adds what the command line knows to the driver's refusal, or returns null to leave it alone.</summary>
+    public Func<Session, PlacementDriverException, string?>? ExplainRefusal { get; init; }
+
     /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
@@ -54,6 +65,9 @@ internal sealed record ChangeCommand
     /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
     /// </summary>
     public bool IsLongRunning { get; init; }
+
+    /// <summary>The command's own options that have no effect without <c>--wait</c>.</summary>
+    public IReadOnlyList<Option> WaitOptions { get; init; } = [];
 
     /// <summary>The message to print if there is nothing to do.</summary>
     public string NoChangeMessage { get; init; } = "";
@@ -123,16 +137,53 @@ internal sealed record ChangeCommand
 
     private async Task<ExitCode> RunAsync(Session session, CancellationToken cancellationToken)
     {
-        if (session.Get(DryRun))
+        if (IsLongRunning && !session.Get(ChangeWaiter.WaitOption))
         {
-            var report = await BuildDryRunReportAsync(session, cancellationToken);
-            CommandOutput.Show(report, session.IsJsonOutput);
-            return ExitCode.Done;
+            ChangeWaiter.WarnOfIgnoredOptions(session, WaitOptions);
         }
 
+        try
+        {
+            return session.Get(DryRun)
+                ? await SimulateAsync(session, cancellationToken)
+                : await ChangeAsync(session, cancellationToken);
+        }
+        catch (PlacementDriverException refusal) when (ExplainRefusal?.Invoke(session, refusal) is { } explanation)
+        {
+            throw new RefusedException(explanation);
+        }
+    }
+
+    private async Task<ExitCode> SimulateAsync(Session session, CancellationToken cancellationToken)
+    {
+        var report = await BuildDryRunReportAsync(session, cancellationToken);
+        if (await AskAsync(FindObjection, session, cancellationToken) is { } objection)
+        {
+            CommandOutput.Show(report with { Sentences = [objection], Workers = 0 }, session.IsJsonOutput);
+            return ExitCode.No;
+        }
+
+        if (await AskAsync(DescribeReplacedValue, session, cancellationToken) is { } replaced)
+        {
+            report = report with { Sentences = report.Sentences.Add(replaced) };
+        }
+
+        CommandOutput.Show(report, session.IsJsonOutput);
+        return ExitCode.Done;
+    }
+
+    private async Task<ExitCode> ChangeAsync(Session session, CancellationToken cancellationToken)
+    {
         await ConfirmAsync(session, cancellationToken);
+        if (await AskAsync(FindObjection, session, cancellationToken) is { } objection)
+        {
+            CommandOutput.Show(new MessageReport(objection), session.IsJsonOutput);
+            return ExitCode.No;
+        }
+
+        var replaced = await AskAsync(DescribeReplacedValue, session, cancellationToken);
         var (code, message) = await ExecuteAllAsync(session, cancellationToken);
-        CommandOutput.Show(new MessageReport(message), session.IsJsonOutput);
+        CommandOutput.Show(new MessageReport(message) { Note = replaced }, session.IsJsonOutput);
         return code;
     }
 
@@ -144,7 +195,7 @@ internal sealed record ChangeCommand
             responses.Add(await DryRunAsync(session, request, cancellationToken));
         }
 
-        var risk = await FindRiskAsync(session, cancellationToken);
+        var risk = await AskAsync(DescribeRisk, session, cancellationToken);
         if (risk is not null)
         {
             var isInDriverNotes = responses.Any(response => response.Notes.Contains(risk));
@@ -158,22 +209,19 @@ internal sealed record ChangeCommand
         return DryRunReport.Of(responses, extraNotes);
     }
 
-    private async Task<string?> FindRiskAsync(Session session, CancellationToken cancellationToken) =>
-        DescribeRisk is null ? null : await DescribeRisk(session, cancellationToken);
+    private static async Task<string?> AskAsync(
+        Func<Session, CancellationToken, Task<string?>>? describe, Session session, CancellationToken token) =>
+        describe is null ? null : await describe(session, token);
 
     // Throws NotConfirmedException if the operator does not agree.
     private async Task ConfirmAsync(Session session, CancellationToken cancellationToken)
     {
-        if (DescribeIrreversibleEffects is not null)
+        if (await AskAsync(DescribeIrreversibleEffects, session, cancellationToken) is { } effects)
         {
-            var effects = await DescribeIrreversibleEffects(session, cancellationToken);
-            if (effects is not null)
-            {
-                Confirmation.Require(session, effects);
-            }
+            Confirmation.Require(session, effects);
         }
 
-        var risk = await FindRiskAsync(session, cancellationToken);
+        var risk = await AskAsync(DescribeRisk, session, cancellationToken);
         if (risk is not null)
         {
             Confirmation.Warn(session, risk + ".", shouldPrompt: true);
@@ -233,10 +281,10 @@ internal sealed record ChangeCommand
         string FinalMessage = "")
     {
         /// <summary>
-        /// Called whenever <see cref="CountRemaining"/> is 0. Returns true to keep waiting, because more work is
-        /// planned; may be null.
+        /// Decides how the wait ends, if a count of 0 does not prove that the goal is reached. It gets each cluster
+        /// state, and returns null to keep waiting.
         /// </summary>
-        public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
+        public Func<ClusterPicture, CancellationToken, Task<(ExitCode Code, string Message)?>>? CheckGoal { get; init; }
 
         /// <summary>
         /// Checks a cluster state and returns the reason why the change was aborted; null if it was not aborted.
@@ -256,9 +304,5 @@ internal sealed record ChangeCommand
 
         /// <summary>Whether there is anything for <c>--wait</c> to do.</summary>
         public bool CanWait => CountRemaining is not null || Poll is not null;
-
-        /// <summary>Creates a result whose wait fails at once. Only a wait can set the exit code.</summary>
-        public static Result FailedWait(string reason) =>
-            new(reason) { Poll = (_, _) => Task.FromResult((ExitCode.No, reason)) };
     }
 }

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 
@@ -20,16 +23,30 @@ internal static class ChangeWaiter
     /// <summary>The <c>--wait-timeout</c> option.</summary>
     public static Option<string> TimeoutOption { get; } = CreateTimeoutOption();
 
+    /// <summary>Warns of <c>--wait-timeout</c> and the given options, in a command that does not wait.</summary>
+    public static void WarnOfIgnoredOptions(Session session, IEnumerable<Option> waitOptions)
+    {
+        foreach (var option in waitOptions.Append(TimeoutOption).Where(session.IsGiven))
+        {
+            CommandOutput.WriteError($"warning: {option.Name} has no effect without --wait: the command does not wait");
+        }
+    }
+
     /// <summary>Waits until the change completes, is aborted, or exceeds the time limit.</summary>
     /// <param name="session">The session. Its command must have the option <see cref="TimeoutOption"/>.</param>
     /// <param name="change">Defines how to measure progress and how to detect an abort.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The exit code and the final message.</returns>
+    public static Task<(ExitCode Code, string Message)> WaitForCompletionAsync(
+        Session session, ChangeCommand.Result change, CancellationToken cancellationToken) =>
+        WaitForCompletionAsync(session, change, session.GetDuration(TimeoutOption), cancellationToken);
+
+    /// <summary>Like the other overload, for a part of a wait, which has only the rest of the time limit.</summary>
     public static async Task<(ExitCode Code, string Message)> WaitForCompletionAsync(
-        Session session, ChangeCommand.Result change, CancellationToken cancellationToken)
+        Session session, ChangeCommand.Result change, TimeSpan limit, CancellationToken cancellationToken)
     {
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(session.GetDuration(TimeoutOption));
+        timeoutSource.CancelAfter(limit > TimeSpan.Zero ? limit : TimeSpan.Zero);
 
         // The last count is kept for the message after a timeout or an interrupt.
         int? lastRemaining = null;
@@ -80,15 +97,9 @@ internal static class ChangeWaiter
             var remaining = change.CountRemaining!(update.Picture);
             reportRemaining(remaining);
 
-            // The count can be 0 between two steps of a change, while the next step is only planned.
-            if (remaining == 0 && !await IsMoreWorkPlannedAsync(change, cancellationToken))
+            if (await FindOutcomeAsync(change, update.Picture, remaining, cancellationToken) is { } outcome)
             {
-                return (ExitCode.Done, change.FinalMessage);
-            }
-
-            if (change.FindAbortReason?.Invoke(update.Picture) is { } reason)
-            {
-                return (ExitCode.Refused, reason);
+                return outcome;
             }
 
             // The watch sends a progress update every second, so this code runs even if the cluster does not change.
@@ -114,9 +125,34 @@ internal static class ChangeWaiter
         hasProgressBar: Terminal.IsWatched,
         TimeProvider.System);
 
-    private static async Task<bool> IsMoreWorkPlannedAsync(
-        ChangeCommand.Result change, CancellationToken cancellationToken) =>
-        change.HasMoreWork is not null && await change.HasMoreWork(cancellationToken);
+    // Returns null while the wait must go on.
+    private static async Task<(ExitCode Code, string Message)?> FindOutcomeAsync(
+        ChangeCommand.Result change, ClusterPicture picture, int remaining, CancellationToken cancellationToken)
+    {
+        // A withdrawn goal may also leave nothing to count, so this check comes first.
+        if (change.FindAbortReason?.Invoke(picture) is { } reason)
+        {
+            return (ExitCode.Refused, reason);
+        }
+
+        if (change.CheckGoal is null)
+        {
+            return remaining == 0 ? (ExitCode.Done, change.FinalMessage) : null;
+        }
+
+        try
+        {
+            return await change.CheckGoal(picture, cancellationToken);
+        }
+        catch (PlacementDriverException failure) when (IsTemporary(failure.StatusCode))
+        {
+            // Like the watch, the wait outlasts an election.
+            return null;
+        }
+    }
+
+    private static bool IsTemporary(StatusCode code) =>
+        code is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.ResourceExhausted;
 
     private static string DescribeUnfinishedChange(ChangeCommand.Result change, int? remaining)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 
@@ -6,6 +7,17 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>A report that consists of a single message.</summary>
 internal sealed record MessageReport(string Message) : Report
 {
+    /// <summary>A second line, such as the value that a change has replaced; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Note { get; init; }
+
     /// <inheritdoc/>
-    public override void Render(IAnsiConsole console) => console.MarkupLineInterpolated($"{Message}");
+    public override void Render(IAnsiConsole console)
+    {
+        console.MarkupLineInterpolated($"{Message}");
+        if (Note is not null)
+        {
+            console.MarkupLineInterpolated($"{Note}");
+        }
+    }
 }

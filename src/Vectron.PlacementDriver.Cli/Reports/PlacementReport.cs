@@ -28,6 +28,10 @@ internal sealed record PlacementReport(
     /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>The rules that the command replaces; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChangedRule>? Changes { get; init; }
+
     /// <summary>Describes the scrub that a lower replication factor needed; null if there was none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Scrub { get; init; }
@@ -47,6 +51,18 @@ internal sealed record PlacementReport(
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
         collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
 
+    /// <summary>Adds the rules that differ from the given ones.</summary>
+    public PlacementReport WithChangesSince(PlacementRules oldRules)
+    {
+        ChangedRule[] changes =
+        [
+            .. Of(Collection, ChangeSummary, oldRules).DescribeRules()
+                .Zip(DescribeRules(), (old, now) => new ChangedRule(now.Name, old.Value, now.Value))
+                .Where(rule => rule.From != rule.To),
+        ];
+        return this with { Changes = changes.Length > 0 ? changes : null };
+    }
+
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
@@ -55,10 +71,16 @@ internal sealed record PlacementReport(
             console.WriteLine($"{Collection}: {ChangeSummary}");
         }
 
-        console.WriteLine($"replication factor     {ReplicationFactor}");
-        console.WriteLine($"required capabilities  {FormatList(RequiredCapabilities, "none")}");
-        console.WriteLine($"allowed zones          {FormatList(UseZones, "any")}");
-        console.WriteLine($"forbidden zones        {FormatList(AvoidZones, "none")}");
+        foreach (var (name, value) in DescribeRules())
+        {
+            console.WriteLine($"{name,-21}  {value}");
+        }
+
+        foreach (var change in Changes ?? [])
+        {
+            console.WriteLine($"{change.Name}: {change.From} -> {change.To}");
+        }
+
         if (StopReason is not null)
         {
             console.WriteLine($"The rules are set, but the scrub stopped: {StopReason}.");
@@ -74,5 +96,16 @@ internal sealed record PlacementReport(
         }
     }
 
+    private (string Name, string Value)[] DescribeRules() =>
+    [
+        ("replication factor", Display.Format(ReplicationFactor)),
+        ("required capabilities", FormatList(RequiredCapabilities, "none")),
+        ("allowed zones", FormatList(UseZones, "any")),
+        ("forbidden zones", FormatList(AvoidZones, "none")),
+    ];
+
     private static string FormatList(ImmutableArray<string> values, string emptyText) => values.IsEmpty ? emptyText : string.Join(", ", values);
+
+    /// <summary>The old and new value of one rule, as the table shows them.</summary>
+    internal sealed record ChangedRule(string Name, string From, string To);
 }

@@ -25,10 +25,12 @@ internal static class InProcessCli
         CaptureAsync(() => CommandTree.RunAsync(arguments));
 
     /// <summary>Runs a part of the CLI, and collects what it prints.</summary>
-    public static async Task<CliRun> CaptureAsync(Func<Task<ExitCode>> run)
+    /// <param name="run">The part.</param>
+    /// <param name="onError">Gets each text that is written to standard error, as soon as it is written.</param>
+    public static async Task<CliRun> CaptureAsync(Func<Task<ExitCode>> run, Action<string>? onError = null)
     {
         using var output = new StringWriter();
-        using var errors = new StringWriter();
+        using var errors = new ObservedWriter(onError);
         var runTask = Task.Run(() =>
         {
             CurrentWriters.Value = (output, errors);
@@ -36,6 +38,15 @@ internal static class InProcessCli
         });
         var exitCode = await runTask.WaitAsync(RunTimeout);
         return new CliRun((int)exitCode, output.ToString(), errors.ToString());
+    }
+
+    private sealed class ObservedWriter(Action<string>? onWrite) : StringWriter
+    {
+        public override void Write(string? value)
+        {
+            base.Write(value);
+            onWrite?.Invoke(value ?? "");
+        }
     }
 
     /// <summary>Writes to the current run's writer, or to the console outside a run.</summary>

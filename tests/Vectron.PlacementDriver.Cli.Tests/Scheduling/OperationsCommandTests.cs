@@ -65,13 +65,14 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
         var replicationFactor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
         dryRun.Output.Should().StartWith(
             $"docs: nothing was changed; the rules would be\nreplication factor     {replicationFactor}\nrequired capabilities  none\n"
-            + "allowed zones          any\nforbidden zones        moon\nwarning: ");
+            + "allowed zones          any\nforbidden zones        moon\nforbidden zones: none -> moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
         (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run 'vectron-pd moves'"));
         repeated.Output.Should().StartWith("docs: nothing was changed: it already has these rules");
         withoutRules.ExitCode.Should().Be(0);
         withoutRules.Output.Should().StartWith("docs: nothing was changed, because no rule was given").And.Contain("moon");
-        cleared.Output.Should().Be(before.Output);
+        cleared.Output.Should().ContainAll("\"from\": \"moon\"", "\"to\": \"none\"");
+        (await cluster.RunAsync("placement", "show", "docs", "-o", "json")).Output.Should().Be(before.Output);
     }
 
     [Theory]

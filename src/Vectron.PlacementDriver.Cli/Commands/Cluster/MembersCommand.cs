@@ -55,10 +55,41 @@ internal static class MembersCommand
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => CreateRemoveRequest(session.GetRequired(id))),
-            DescribeIrreversibleEffects = (session, _) => Task.FromResult<string?>(
-                $"Node {session.GetRequired(id)} will no longer be a member. It keeps its data directory, and can be added again."),
+            DescribeIrreversibleEffects = (session, token) =>
+                DescribeRemovalAsync(session, session.GetRequired(id), token),
             Execute = ExecuteAsync,
         }.AttachTo(command);
+    }
+
+    // "drain node 3" means a worker, so an operator may think that "delete node 3" does too.
+    private static async Task<string?> DescribeRemovalAsync(
+        Session session, ulong nodeId, CancellationToken cancellationToken)
+    {
+        if (session.Get(Confirmation.Yes))
+        {
+            return null;
+        }
+
+        var address = await FindAddressAsync(session, nodeId, cancellationToken);
+        var place = string.IsNullOrEmpty(address) ? "" : $" at {address}";
+        return $"The driver's node {nodeId}{place} will no longer be a member. It keeps its data directory, and can be "
+            + "added again. To remove a worker instead, run 'vectron-pd worker remove'.";
+    }
+
+    private static async Task<string?> FindAddressAsync(
+        Session session, ulong nodeId, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var status = await new StatusReader(session, session.Timeout).ReadLocalAsync(cancellationToken);
+            var node = status.Nodes.FirstOrDefault(node => node.NodeId == nodeId);
+            return node is { GrpcAddress.Length: > 0 } ? node.GrpcAddress : node?.RaftAddress;
+        }
+        catch (PlacementDriverException)
+        {
+            // The question is still asked. The removal itself then reports the failure.
+            return null;
+        }
     }
 
     private static Command BuildReplace()

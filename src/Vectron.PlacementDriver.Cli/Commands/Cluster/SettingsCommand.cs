@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using System.Globalization;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -46,7 +47,7 @@ internal static class SettingsCommand
         };
         values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
         return new Command("set", "Changes settings atomically") { values, ChangeCommand.DryRun, Confirmation.Yes }
-            .WithReport((session, token) => SetAsync(session, session.GetRequired(values), token));
+            .WithReport((session, token) => SetOrSuggestAsync(session, session.GetRequired(values), token));
     }
 
     private static Command BuildHistory()
@@ -88,6 +89,41 @@ internal static class SettingsCommand
         };
         var response = await client.Admin.GetSettingsAsync(callOptions);
         return response.Value.Settings.Select(setting => setting.Name);
+    }
+
+    private static async Task<Report> SetOrSuggestAsync(
+        Session session, string[] values, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SetAsync(session, values, cancellationToken);
+        }
+        catch (Exception failure)
+            when (failure is UsageException or PlacementDriverException { StatusCode: StatusCode.InvalidArgument })
+        {
+            if (await FindNameWithUnitAsync(session, values) is not { } name)
+            {
+                throw;
+            }
+
+            var problem = (failure as PlacementDriverException)?.Detail ?? failure.Message;
+            throw new UsageException($"{problem}; did you mean {name}?");
+        }
+    }
+
+    // A value such as 2m has a unit of its own, so operators leave out the name's.
+    private static async Task<string?> FindNameWithUnitAsync(Session session, string[] values)
+    {
+        try
+        {
+            var candidates = values.Select(text => $"{text.Split('=')[0].ToLowerInvariant()}_ms");
+            return candidates.Intersect(await FetchNamesAsync(session.ParseResult)).FirstOrDefault();
+        }
+        catch (PlacementDriverException)
+        {
+            // The mistake in the command line is reported without a suggestion.
+            return null;
+        }
     }
 
     private static async Task<Report> SetAsync(Session session, string[] values, CancellationToken cancellationToken)

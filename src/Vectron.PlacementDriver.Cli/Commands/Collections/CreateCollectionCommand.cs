@@ -72,6 +72,7 @@ internal static class CreateCollectionCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
+            ExplainRefusal = NameRules,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -125,14 +126,36 @@ internal static class CreateCollectionCommand
         }
 
         var collectionName = session.GetRequired(Name);
+        var finalMessage = $"{collectionName} is created, and all its shards have a leader";
         return new ChangeCommand.Result(
             Message: $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'",
             ProgressLabel: $"shards of {collectionName} without a leader",
-            CountRemaining: picture => CountLeaderlessShards(picture, collectionName),
-            FinalMessage: $"{collectionName} is created, and all its shards have a leader")
+            CountRemaining: picture => CountLeaderlessShards(picture, collectionName))
         {
-            HasMoreWork = token => MayRoutesBePendingAsync(session, collectionName, token),
+            FindAbortReason = picture => picture.Collections.ContainsKey(collectionName)
+                ? null
+                : $"{collectionName} was created, but has been deleted meanwhile",
+            CheckGoal = async (picture, token) =>
+            {
+                var hasLeaders = CountLeaderlessShards(picture, collectionName) == 0;
+                var isReady = hasLeaders && !await MayRoutesBePendingAsync(session, collectionName, token);
+                return isReady ? (ExitCode.Done, finalMessage) : null;
+            },
         };
+    }
+
+    // The driver's refusal mentions the rules without naming them, and has no code of its own.
+    private static string? NameRules(Session session, PlacementDriverException refusal)
+    {
+        var isAboutRules = refusal.StatusCode == StatusCode.FailedPrecondition
+            && refusal.Detail.Contains("its rules allow", StringComparison.Ordinal);
+        var rules = CustomOptions.OfType<Option<string[]>>()
+            .Where(session.IsGiven)
+            .Select(option => $"{option.Name} {string.Join(' ', session.Get(option) ?? [])}")
+            .ToArray();
+        return isAboutRules && rules.Length > 0
+            ? $"{refusal.Detail}. The rules are {string.Join(", ", rules)}: compare them with 'vectron-pd workers'"
+            : null;
     }
 
     private static int CountLeaderlessShards(ClusterPicture picture, string collection) => picture.Shards.Values
@@ -147,15 +170,10 @@ internal static class CreateCollectionCommand
             await session.Client.GetCollectionStatusAsync(new() { Name = name }, PatientLookup, token);
             return false;
         }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
-        {
-            // A collection that was deleted meanwhile leaves nothing to wait for.
-            return false;
-        }
         catch (PlacementDriverException failure)
             when (failure.StatusCode is not (StatusCode.PermissionDenied or StatusCode.Unauthenticated))
         {
-            // The failure may be temporary, so the wait goes on and asks again.
+            // The failure may be temporary, so the wait goes on. If the collection is gone, the watch will show it.
             return true;
         }
     }

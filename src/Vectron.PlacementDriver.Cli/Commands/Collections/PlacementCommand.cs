@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Scrubbing;
@@ -26,7 +27,7 @@ internal static class PlacementCommand
 
     private static readonly Option<bool> Wait = new("--wait")
     {
-        Description = "Wait until surplus replicas are removed, and scrub busy shards again for each removal",
+        Description = "Wait for the moves that the rules need, and scrub busy shards again for each removal",
     };
 
     /// <summary>Builds the command.</summary>
@@ -72,9 +73,14 @@ internal static class PlacementCommand
     private static async Task<Report> SetAsync(Session session, string collection, CancellationToken cancellationToken)
     {
         var scrubOptions = ScrubOptions.Of(session);
+        if (!session.Get(Wait))
+        {
+            ChangeWaiter.WarnOfIgnoredOptions(session, waitOptions: []);
+        }
+
         var oldRules = await GetRulesAsync(session, collection, cancellationToken);
 
-        // Without a rule, --accept-loss and --wait still apply to the surplus replicas from an earlier change.
+        // Without a rule, --accept-loss and --wait still apply to the work that an earlier change has left.
         var hasWork = PlacementRuleEdits.IsAnyGiven(session) || session.Get(AcceptLoss) || session.Get(Wait);
         if (!hasWork)
         {
@@ -96,12 +102,10 @@ internal static class PlacementCommand
             await ConfirmDiscardingCopiesAsync(session, request, cancellationToken);
         }
 
-        if (session.Get(ChangeCommand.DryRun))
-        {
-            return await DryRunAsync(session, request, cancellationToken);
-        }
-
-        return await ApplyAsync(session, request, oldRules, scrubOptions, cancellationToken);
+        var report = session.Get(ChangeCommand.DryRun)
+            ? await DryRunAsync(session, request, cancellationToken)
+            : await ApplyAsync(session, request, oldRules, scrubOptions, cancellationToken);
+        return report.WithChangesSince(oldRules);
     }
 
     private static async Task<PlacementRules> GetRulesAsync(
@@ -123,7 +127,7 @@ internal static class PlacementCommand
         }
     }
 
-    private static async Task<Report> DryRunAsync(
+    private static async Task<PlacementReport> DryRunAsync(
         Session session, SetPlacementRequest request, CancellationToken cancellationToken)
     {
         var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
@@ -132,7 +136,7 @@ internal static class PlacementCommand
         return report with { Warnings = [.. response.Warnings] };
     }
 
-    private static async Task<Report> ApplyAsync(
+    private static async Task<PlacementReport> ApplyAsync(
         Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions,
         CancellationToken cancellationToken)
     {
@@ -142,12 +146,16 @@ internal static class PlacementCommand
         // The summary says if this request ends a waiver, which can only be seen before the request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-        var code = await ScrubAndWaitAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);
+        var (code, waitWarnings) = session.Get(Wait)
+            ? await WaitAsync(session, request, removalScrub, cancellationToken)
+            : (await ScrubOnceIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken), []);
 
         var summary = DescribeChange(request, oldRules, endsWaiver);
         if (session.Get(Wait) && code == ExitCode.Done)
         {
-            summary += ". No surplus replica is left";
+            summary += waitWarnings.Count == 0
+                ? ". No surplus replica is left, and the moves have finished"
+                : ". No surplus replica is left, but other moves cannot start";
         }
 
         return PlacementReport.Of(request.Collection, summary, request.Rules) with
@@ -155,21 +163,37 @@ internal static class PlacementCommand
             ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
-            Warnings = [.. response.Warnings, .. removalScrub.Warnings],
+            Warnings = [.. response.Warnings, .. removalScrub.Warnings, .. waitWarnings],
         };
     }
 
-    // Only --wait waits for the removals. Without that option, there is one scrub at most.
-    private static async Task<ExitCode> ScrubAndWaitAsync(
-        Session session, RemovalScrub removalScrub, int oldFactor, CancellationToken cancellationToken)
+    // The driver removes surplus replicas before it makes other moves. Both waits share one time limit.
+    private static async Task<(ExitCode Code, IReadOnlyList<string> Warnings)> WaitAsync(
+        Session session, SetPlacementRequest request, RemovalScrub removalScrub, CancellationToken cancellationToken)
     {
-        if (session.Get(Wait))
+        var time = TimeProvider.System;
+        long? startTimestamp = null;
+        var removalCode = await removalScrub.ScrubUntilRemovedAsync(WaitForPartAsync, cancellationToken);
+        if (removalCode != ExitCode.Done)
         {
-            return await removalScrub.ScrubUntilRemovedAsync(
-                runPoll: removals => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
-                cancellationToken);
+            return (removalCode, []);
         }
 
+        var moves = new RulesWait(session, request, new MoveFollower(session), time);
+        var (code, message) = await WaitForPartAsync(moves.ToResult());
+        return (code, code == ExitCode.Done ? moves.Leftovers : [message]);
+
+        Task<(ExitCode Code, string Message)> WaitForPartAsync(ChangeCommand.Result part)
+        {
+            startTimestamp ??= time.GetTimestamp();
+            var limit = session.GetDuration(ChangeWaiter.TimeoutOption) - time.GetElapsedTime(startTimestamp.Value);
+            return ChangeWaiter.WaitForCompletionAsync(session, part, limit, cancellationToken);
+        }
+    }
+
+    private static async Task<ExitCode> ScrubOnceIfNeededAsync(
+        Session session, RemovalScrub removalScrub, int oldFactor, CancellationToken cancellationToken)
+    {
         // Scrub for an unchanged factor too, so that an operator can retry a failed scrub with the same command.
         if (session.Get(PlacementRuleOptions.ReplicationFactor) is { } newFactor && newFactor <= oldFactor)
         {

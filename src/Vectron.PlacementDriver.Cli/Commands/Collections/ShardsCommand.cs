@@ -25,8 +25,22 @@ internal static class ShardsCommand
         {
             var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
             var collectionFilter = GetCollectionFilter(picture, session.Get(collection));
+            if (session.Get(worker) is { } id && !picture.Workers.ContainsKey(id))
+            {
+                await RequireFormerWorkerAsync(session, id, cancellationToken);
+            }
+
             return ShardsReport.Of(picture, collectionFilter, session.Get(worker), session.Get(problems));
         });
+    }
+
+    // An empty list for a mistyped id would suggest that the intended worker holds nothing.
+    private static async Task RequireFormerWorkerAsync(Session session, ulong id, CancellationToken cancellationToken)
+    {
+        if (!await WorkerDetails.IsAbsentAsync(session.Admin, id, cancellationToken))
+        {
+            throw new NotFoundException($"worker '{id}' not found");
+        }
     }
 
     // Returns null to list the shards of all collections.

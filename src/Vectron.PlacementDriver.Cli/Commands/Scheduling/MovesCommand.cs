@@ -66,7 +66,7 @@ internal static class MovesCommand
             CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1,
             FinalMessage: $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
         {
-            FindAbortReason = picture => FindAbortReason(picture, shardId),
+            FindAbortReason = picture => FindAbortReason(picture, shardId, source, target),
         };
     }
 
@@ -82,10 +82,11 @@ internal static class MovesCommand
         return hasTargetReplacedSource && !isStillMoving;
     }
 
-    // The wait calls this method only while the replica has not moved. So a move that has ended was aborted.
-    private static string? FindAbortReason(ClusterPicture picture, ulong shardId)
+    private static string? FindAbortReason(ClusterPicture picture, ulong shardId, ulong source, ulong target)
     {
-        if (FindMove(picture, shardId) is not null)
+        // A cancelled move may still be rolling back, which has no target.
+        var isUnderWay = FindMove(picture, shardId)?.TargetWorkerId == target;
+        if (isUnderWay || HasMoved(picture, shardId, source, target))
         {
             return null;
         }

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
@@ -52,13 +52,13 @@ internal static class PlanCommand
     private static async Task<ChangeCommand.Result> ApplyAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        HashSet<ulong> shardIdsToWaitFor = [];
+        IReadOnlyList<PlannedMove> moves = [];
         if (session.Get(ChangeWaiter.WaitOption))
         {
             // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
             // guarantees that the fetched plan is the plan being applied.
             var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), call: null, cancellationToken);
-            shardIdsToWaitFor.UnionWith(plan.Value.Moves.Select(move => move.ShardId));
+            moves = plan.Value.Moves;
         }
 
         var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, call: null, cancellationToken);
@@ -71,13 +71,17 @@ internal static class PlanCommand
         var startedMessage = moveCount == 1
             ? "1 move has started"
             : string.Create(CultureInfo.InvariantCulture, $"{moveCount} moves have started");
-        return new ChangeCommand.Result(
+        if (moveCount < moves.Count)
+        {
+            // The driver does not say which moves it has left out.
+            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+            moves = [.. moves.Where(move => picture.Shards.GetValueOrDefault(move.ShardId)?.Move is not null)];
+        }
+
+        var result = new ChangeCommand.Result(
             startedMessage,
             ProgressLabel: "moves of the plan",
-            CountRemaining: picture => CountMoves(picture, shardIdsToWaitFor),
             FinalMessage: $"{startedMessage}, and all have finished");
+        return new PlanWait(moves, new MoveFollower(session)).AddTo(result);
     }
-
-    private static int CountMoves(ClusterPicture picture, HashSet<ulong> shardIds) =>
-        picture.Shards.Values.Count(shard => shard.Move is not null && shardIds.Contains(shard.ShardId));
 }

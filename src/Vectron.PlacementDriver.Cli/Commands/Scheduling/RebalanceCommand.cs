@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -8,8 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 /// <summary><c>rebalance</c>: starts a round of balancing.</summary>
 internal static class RebalanceCommand
 {
-    private const string MoveKind = "rebalance";
-
     /// <summary>Builds the command.</summary>
     public static Command Build() => new ChangeCommand
     {
@@ -29,19 +28,14 @@ internal static class RebalanceCommand
         }
 
         var driverNote = FormatNoteOnNewRound(response);
-        return new ChangeCommand.Result(
+        var result = new ChangeCommand.Result(
             Message: roundDescription + driverNote,
             ProgressLabel: "balancing moves",
-            CountRemaining: CountBalancingMoves,
             FinalMessage: $"{roundDescription}, and nothing is left to balance{driverNote}")
         {
             ShowsEstimate = true,
-            HasMoreWork = async token =>
-            {
-                var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, token);
-                return HasPlannedBalancingMoves(plan.Value);
-            },
         };
+        return new BalanceWait(session, new MoveFollower(session)).AddTo(result, picture);
     }
 
     // Returns the driver's message as a sentence to append; empty if there is no message or no new round.
@@ -59,11 +53,8 @@ internal static class RebalanceCommand
             return "a round of balancing has started";
         }
 
-        return CountBalancingMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
+        return BalanceWait.FindMovingShards(picture).Length > 0 ? "a round of balancing was already in progress" : null;
     }
-
-    private static int CountBalancingMoves(ClusterPicture picture) =>
-        picture.Shards.Values.Count(shard => shard.Move?.Kind == MoveKind);
 
     /// <summary>Explains why no round was started.</summary>
     internal static string ExplainNotStarted(RebalanceResponse response)
@@ -72,15 +63,5 @@ internal static class RebalanceCommand
             ? response.Message
             : "this version of the driver does not say why; see 'vectron-pd plan'";
         return $"nothing was moved: {reason}";
-    }
-
-    /// <summary>
-    /// Whether a plan may still have balancing moves. Only a few moves run at once, so more may start after the current
-    /// moves finish. If the list of moves is truncated, this assumes that a balancing move was left out.
-    /// </summary>
-    internal static bool HasPlannedBalancingMoves(PlanMovesResponse plan)
-    {
-        var isTruncated = plan.Total > plan.Moves.Count;
-        return isTruncated || plan.Moves.Any(move => move.Kind == MoveKind);
     }
 }

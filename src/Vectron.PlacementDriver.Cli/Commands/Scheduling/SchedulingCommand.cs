@@ -36,12 +36,24 @@ internal static class SchedulingCommand
                     Reason = session.Get(reason) ?? "",
                 },
             }),
+            DescribeReplacedValue = (session, token) =>
+                DescribeReplacedReasonAsync(session, session.GetRequired(kind), session.Get(reason) ?? "", token),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
                 return new ChangeCommand.Result($"{change.PauseScheduling.Kind} is paused");
             },
         }.AttachTo(command);
+    }
+
+    private static async Task<string?> DescribeReplacedReasonAsync(
+        Session session, string kind, string reason, CancellationToken cancellationToken)
+    {
+        var scheduling = await session.FetchSchedulingAsync(cancellationToken);
+        var pause = scheduling.Pauses.FirstOrDefault(pause => pause.Kind == kind);
+        return pause is null || pause.Reason == reason ? null : $"reason: {Quote(pause.Reason)} -> {Quote(reason)}";
+
+        static string Quote(string text) => text.Length == 0 ? "none" : $"'{text}'";
     }
 
     private static Command BuildResume()

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
@@ -47,16 +48,19 @@ internal static class DiskLostCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var worker = change.DeclareDiskLost.WorkerId;
+        var isId = ulong.TryParse(worker, CultureInfo.InvariantCulture, out var id);
+        var wait = isId && session.Get(ChangeWaiter.WaitOption)
+            ? await ReplacementWait.PrepareAsync(session, id, cancellationToken)
+            : null;
         await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
-        return new ChangeCommand.Result(
+        var result = new ChangeCommand.Result(
             Message: $"worker {worker} is retired; {RestartAdvice}",
-            ProgressLabel: $"replicas on worker {worker}",
-            CountRemaining: picture =>
-                DrainCommand.CountReplicasToMove(picture, ulong.Parse(worker, CultureInfo.InvariantCulture)),
+            ProgressLabel: $"replicas of worker {worker} to replace",
             FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}")
         {
             ShowsEstimate = true,
         };
+        return wait?.AddTo(result) ?? result;
     }
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Output;
@@ -11,6 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
+    private const string NoWayBack = "A worker never gets back a shard that it has left, even after 'undrain'. "
+        + "To restart a worker, use 'vectron-pd worker maintenance' instead.";
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
@@ -32,6 +36,7 @@ internal static class DrainCommand
             DescribeRisk = (session, cancellationToken) =>
                 DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = ExecuteAsync,
+            GetDryRunNotes = (_, _) => Task.FromResult<ImmutableArray<string>>([NoWayBack]),
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -45,6 +50,9 @@ internal static class DrainCommand
         var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
         var replicasToMove = CountReplicasToMove(initialPicture, workerId);
+
+        // Say it before the wait, while the operator can still undrain.
+        CommandOutput.WriteNote(NoWayBack);
         if (session.Get(ChangeWaiter.WaitOption))
         {
             await WarnIfDrainPausedAsync(session, cancellationToken);
@@ -63,8 +71,7 @@ internal static class DrainCommand
         };
     }
 
-    /// <summary>Counts the replicas of a current or former worker, excluding those of retiring shards.</summary>
-    public static int CountReplicasToMove(ClusterPicture picture, ulong workerId) =>
+    private static int CountReplicasToMove(ClusterPicture picture, ulong workerId) =>
         picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(workerId));
 
     /// <summary>
@@ -95,21 +102,21 @@ internal static class DrainCommand
     /// </summary>
     internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong workerId)
     {
-        // The first pictures may be from before the drain, so it counts as cancelled only after it was seen running.
-        var wasDraining = false;
+        // An old driver may never show the drain, so there it counts as cancelled only after it was seen running.
+        var showsDrains = false;
         return picture =>
         {
-            if (!picture.Workers.TryGetValue(workerId, out var worker))
+            if (!picture.Workers.TryGetValue(workerId, out var worker) || worker.Replicas == 0)
             {
                 return null;
             }
 
-            if (IsKnownToDrain(worker))
+            if (IsKnownToDrain(worker) || HasDrainingFlag(worker))
             {
-                wasDraining = true;
+                showsDrains = true;
             }
 
-            if (wasDraining && IsKnownNotToDrain(worker))
+            if (showsDrains && IsKnownNotToDrain(worker))
             {
                 return $"worker {workerId} is no longer draining: "
                     + $"the drain was cancelled (remaining replicas: {worker.Replicas})";
@@ -122,15 +129,9 @@ internal static class DrainCommand
     // Older drivers report draining only in State, or not at all. So a worker may pass neither this test nor the next.
     private static bool IsKnownToDrain(WorkerView worker) => worker.Draining || worker.State == "draining";
 
-    private static bool IsKnownNotToDrain(WorkerView worker)
-    {
-        // A driver that reports health also sends the Draining flag.
-        var hasDrainingFlag = worker.Health.Length > 0;
-        if (hasDrainingFlag)
-        {
-            return !worker.Draining;
-        }
+    private static bool IsKnownNotToDrain(WorkerView worker) =>
+        HasDrainingFlag(worker) ? !worker.Draining : worker.State is "ready" or "joining";
 
-        return worker.State is "ready" or "joining";
-    }
+    // A driver that reports health also sends the Draining flag.
+    private static bool HasDrainingFlag(WorkerView worker) => worker.Health.Length > 0;
 }

@@ -48,8 +48,11 @@ internal static class MaintenanceCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
+            FindObjection = FindReasonNotToStopAsync,
+            DescribeReplacedValue = DescribeReplacedEndAsync,
             GetDryRunNotes = GetDryRunNotesAsync,
             IsLongRunning = true,
+            WaitOptions = [RouteTtl],
         }.AttachTo(command);
     }
 
@@ -116,17 +119,6 @@ internal static class MaintenanceCommand
         Session session, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
         var waiter = new MaintenanceWaiter(session.Admin, request.WorkerId, TimeProvider.System);
-
-        // With --wait, the operator asks whether the worker may stop. If it must not, no maintenance begins.
-        if (session.Get(ChangeWaiter.WaitOption))
-        {
-            var refusal = await waiter.FindReasonNotToStopAsync(cancellationToken);
-            if (refusal is not null)
-            {
-                return ChangeCommand.Result.FailedWait(refusal);
-            }
-        }
-
         await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
         var routeTtl = session.GetDuration(RouteTtl);
         return new ChangeCommand.Result(
@@ -135,6 +127,33 @@ internal static class MaintenanceCommand
         {
             Poll = (report, token) => waiter.WaitUntilSafeToStopAsync(routeTtl, request.UntilUnixMs, report, token),
         };
+    }
+
+    // With --wait, the operator asks whether the worker may stop. If it must not, no maintenance begins.
+    private static async Task<string?> FindReasonNotToStopAsync(Session session, CancellationToken cancellationToken)
+    {
+        if (!session.Get(ChangeWaiter.WaitOption) || ComputeEndUnixMs(session) == EndNowUnixMs)
+        {
+            return null;
+        }
+
+        var waiter = new MaintenanceWaiter(session.Admin, session.GetRequired(Worker), TimeProvider.System);
+        return await waiter.FindReasonNotToStopAsync(cancellationToken);
+    }
+
+    private static async Task<string?> DescribeReplacedEndAsync(Session session, CancellationToken cancellationToken)
+    {
+        var endUnixMs = ComputeEndUnixMs(session);
+        if (endUnixMs == EndNowUnixMs)
+        {
+            // Ending a maintenance surprises nobody.
+            return null;
+        }
+
+        var worker = await WorkerDetails.FindAsync(session.Admin, session.GetRequired(Worker), cancellationToken);
+        return worker is { MaintenanceUntilUnixMs: > 0 and var oldEndUnixMs }
+            ? $"end of the maintenance: {Display.FormatTime(oldEndUnixMs)} -> {Display.FormatTime(endUnixMs)}"
+            : null;
     }
 
     private static async Task<ImmutableArray<string>> GetDryRunNotesAsync(

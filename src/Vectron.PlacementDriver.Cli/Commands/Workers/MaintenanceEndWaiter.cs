@@ -22,6 +22,11 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
         while (true)
         {
             var copies = await ReadCopiesAsync(cancellationToken);
+            if (await FindWithdrawalAsync(cancellationToken) is { } withdrawal)
+            {
+                return (ExitCode.Refused, withdrawal);
+            }
+
             var remaining = copies.Count(copy => !IsServing(copy));
             reportProgress(remaining);
             if (remaining == 0)
@@ -41,6 +46,14 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
             await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
+
+    private async Task<string?> FindWithdrawalAsync(CancellationToken cancellationToken) =>
+        await WorkerDetails.FindAsync(admin, workerId, cancellationToken) switch
+        {
+            null or { RetiredSinceUnixMs: > 0 } => $"worker {workerId} was removed or retired meanwhile",
+            { MaintenanceUntilUnixMs: > 0 } => $"somebody has put worker {workerId} in maintenance again",
+            _ => null,
+        };
 
     private async Task<CopyDescription[]> ReadCopiesAsync(CancellationToken cancellationToken)
     {

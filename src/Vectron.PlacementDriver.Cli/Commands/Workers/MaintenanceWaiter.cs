@@ -41,6 +41,11 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         while (true)
         {
             var stopImpact = await ForecastStopAsync(cancellationToken);
+            var worker = await WorkerDetails.FindAsync(admin, workerId, cancellationToken);
+            if (worker is not { MaintenanceUntilUnixMs: > 0 })
+            {
+                return (ExitCode.Refused, $"do not stop worker {workerId}: its maintenance has ended meanwhile");
+            }
 
             // Older versions of the driver do not send the ShardsRouted field.
             if (!stopImpact.HasShardsRouted)

@@ -32,10 +32,12 @@ internal static class MoveFindings
 
     /// <summary>Describes the findings of an assumed state, except those that moves would simply fix.</summary>
     public static (string[] Lines, bool NeedsMoves) DescribeHypothetical(
-        PlacementSnapshot snapshot, List<string>? waitReasons)
+        PlacementSnapshot snapshot, bool mentionsSpares, List<string>? waitReasons)
     {
         var findings = Find(snapshot, waitReasons);
-        var lasting = findings.Where(finding => !WouldBeFixedByMoves(finding));
+        var lasting = findings
+            .Where(finding => !WouldBeFixedByMoves(finding))
+            .Where(finding => mentionsSpares || finding.CheckName != Checks.NoSpare.Name);
         return (Lines: [.. lasting.Select(DescribeAsAssumption)], NeedsMoves: findings.Any(NeedsMove));
     }
 

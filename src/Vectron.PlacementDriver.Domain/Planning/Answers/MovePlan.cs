@@ -54,7 +54,16 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
-        return mayDiffer ? MovePlanDescriber.DescribeDryRun(plan, after, waitReasons) : [];
+        if (!mayDiffer)
+        {
+            return [];
+        }
+
+        var startsDrain = after.Workers.Values.Any(
+            worker => worker.IsDraining && before.FindWorker(worker.Id) is { IsDraining: false });
+        return startsDrain
+            ? MovePlanDescriber.DescribeDryRunOfDrain(plan, after, waitReasons)
+            : MovePlanDescriber.DescribeDryRun(plan, after, waitReasons);
     }
 
     /// <summary>Describes the plan in sentences.</summary>

@@ -16,6 +16,7 @@ internal static class MovePlanDescriber
         Real,
         WhatIf,
         DryRun,
+        DryRunOfDrain,
     }
 
     /// <summary>Describes a plan that was made for the real state.</summary>
@@ -33,6 +34,14 @@ internal static class MovePlanDescriber
         MovePlan plan, PlacementSnapshot after, List<string>? waitReasons) =>
         Describe(plan, Mode.DryRun, planInput: after, stateOfOngoingWork: after, waitReasons);
 
+    /// <summary>
+    /// Like <see cref="DescribeDryRun"/>, but says nothing of spare workers. The drain's warning counts the shards that
+    /// will have none after its moves, and a count from before them would contradict it.
+    /// </summary>
+    public static ImmutableArray<string> DescribeDryRunOfDrain(
+        MovePlan plan, PlacementSnapshot after, List<string>? waitReasons) =>
+        Describe(plan, Mode.DryRunOfDrain, planInput: after, stateOfOngoingWork: after, waitReasons);
+
     private static ImmutableArray<string> Describe(
         MovePlan plan, Mode mode, PlacementSnapshot planInput, PlacementSnapshot stateOfOngoingWork,
         List<string>? waitReasons)
@@ -44,12 +53,13 @@ internal static class MovePlanDescriber
         sentences.Add(Summarize(plan, ongoingMoveCount, needsMoves));
         if (ongoingMoveCount > 0)
         {
-            var status = mode == Mode.DryRun ? "that would be in progress" : "already in progress";
+            var status = mode is Mode.Real or Mode.WhatIf ? "already in progress" : "that would be in progress";
             sentences.Add($"Not counted: {Plural.Of(ongoingMoveCount, "move")} {status}.");
         }
 
         sentences.AddRange(DescribeReshapes(stateOfOngoingWork));
-        if (SpareWorkerWarnings.DescribeAfterMoves(planInput, plan.Moves) is { } spareWarning)
+        var mentionsSpares = mode != Mode.DryRunOfDrain;
+        if (mentionsSpares && SpareWorkerWarnings.DescribeAfterMoves(planInput, plan.Moves) is { } spareWarning)
         {
             sentences.Add(Wording.ToSentence(spareWarning));
         }
@@ -79,7 +89,7 @@ internal static class MovePlanDescriber
 
         return mode == Mode.Real
             ? MoveFindings.DescribeReal(planInput, waitReasons)
-            : MoveFindings.DescribeHypothetical(planInput, waitReasons);
+            : MoveFindings.DescribeHypothetical(planInput, mentionsSpares: mode != Mode.DryRunOfDrain, waitReasons);
     }
 
     private static string Summarize(MovePlan plan, int ongoingMoveCount, bool needsMoves)

@@ -149,8 +149,10 @@ internal static class StopForecastDescriber
             var advice = isOneWorker
                 ? "Do not stop this worker: wait until the missing replicas are back"
                 : "Do not stop them together: stop one after the other";
-            var workers = isOneWorker ? "the worker" : "them";
-            return forecast.CanDrain ? $"{advice}, or drain {workers} first." : $"{advice}.";
+            var removalAdvice = isOneWorker
+                ? "To remove it for good, drain it first."
+                : "To remove them for good, drain them first.";
+            return forecast.CanDrain ? $"{advice}. {removalAdvice}" : $"{advice}.";
         }
 
         if (!forecast.ShardsLosingLastCopy.IsEmpty)

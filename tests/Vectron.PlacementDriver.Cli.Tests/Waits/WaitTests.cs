@@ -1,0 +1,256 @@
+using System.Text.Json;
+using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Cli.Tests.Usage;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Waits;
+
+/// <summary>
+/// Every <c>--wait</c> exits with 0 at its goal, with 5 after a cancellation, and with 8 while it is blocked. Workers 1
+/// to 3 hold both shards of <c>docs</c>, and worker 4 is the only possible target.
+/// </summary>
+public sealed class WaitTests
+{
+    private const string CancelMoves = "cancel all moves";
+
+    // Two waits have no cancellation, because neither a deletion nor a rollback can be undone.
+    private static readonly Dictionary<string, Scenario> Scenarios = new()
+    {
+        ["worker drain"] = new("1", state => state.Workers[1].Shards.IsEmpty, "worker undrain 1"),
+        ["worker disk-lost"] = new(
+            "1 --yes", state => IsSettled(state, [2, 3, 4]), "scheduling pause repair", "worker disk-lost 4 --yes"),
+        ["worker maintenance"] = new("1 10m", state => state.Workers[1].IsInMaintenance, "worker maintenance 1 0"),
+        ["moves start"] = new("1 --from 1 --to 4", HasMoved, CancelMoves),
+        ["moves cancel"] = new("1", state => IsSettled(state, [1, 2, 3])),
+        ["plan apply"] = new("HASH", HasMoved, CancelMoves),
+        ["rebalance"] = new("", HasMoved, "scheduling pause rebalance", CancelMoves),
+        ["placement set"] = new(
+            "docs --replication-factor 4 --force",
+            state => IsSettled(state, [1, 2, 3, 4]),
+            "scheduling pause repair",
+            CancelMoves),
+        ["collections create"] = new(
+            "notes --dimension 4",
+            state => state.Shards.Values.All(shard => shard.LeaderId != 0),
+            "collections delete notes --yes"),
+        ["collections delete"] = new("docs --yes", state => state.Shards.Count == 0),
+    };
+
+    public enum Ending
+    {
+        Success = 0,
+        Cancelled = 5,
+        Blocked = 8,
+    }
+
+    public static IEnumerable<object[]> Runs =>
+        from scenario in Scenarios
+        from ending in Enum.GetValues<Ending>()
+        where ending != Ending.Cancelled || scenario.Value.Cancellation.Length > 0
+        select new object[] { scenario.Key, ending };
+
+    [Fact]
+    public void EveryCommandThatWaits_HasAScenario() => CommandPaths.All
+        .Where(entry => entry.Value.Options.Any(option => option.Name == "--wait"))
+        .Select(entry => entry.Key)
+        .Should().BeEquivalentTo(Scenarios.Keys);
+
+    [Theory]
+    [MemberData(nameof(Runs))]
+    [Trait("Category", "Long")]
+    public async Task Wait_EndsWithTheCodeOfWhatHappened(string command, Ending ending)
+    {
+        var scenario = Scenarios[command];
+        await using var fixture = await StartAsync();
+        var line = await PrepareAsync(fixture, command, isBlocked: ending != Ending.Success);
+        if (ending == Ending.Cancelled && command is ("worker disk-lost" or "placement set"))
+        {
+            // The driver starts these moves a moment later. Start one now, so that the wait's first state shows it.
+            await RunAsync(fixture, line);
+            await Eventually.ResultAsync(
+                () => Task.FromResult(fixture.Replication.Current.MovingShards.Count), count => count > 0);
+        }
+
+        var limit = ending == Ending.Blocked ? "3s" : "30s";
+        var waiting = await StartWaitingAsync(fixture, $"{line} --wait --wait-timeout {limit}");
+        if (ending == Ending.Cancelled)
+        {
+            await CancelAsync(fixture, scenario.Cancellation);
+        }
+        else if (command == "moves cancel")
+        {
+            // The long wait has kept the move from finishing, and would also hold up its rollback.
+            await Eventually.ResultAsync(
+                () => Task.FromResult(fixture.Replication.Current), state => state.Shards[1].Move?.TargetId == 0);
+            await RunAsync(fixture, "settings set catch_up_wait_ms=1s");
+        }
+
+        var run = await waiting;
+        run.ExitCode.Should().Be((int)ending, $"{run}\n{await RunAsync(fixture, "moves")}");
+        if (ending == Ending.Success)
+        {
+            scenario.IsReached(fixture.Replication.Current).Should().BeTrue(run.ToString());
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Drain_SurvivesACancelledMove()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.Workers[3].StopSilentlyAsync();
+        var waiting = RunAsync(fixture, "worker drain 1 --wait");
+        await Eventually.ResultAsync(() => RunAsync(fixture, "moves cancel 1"), run => run.ExitCode == 0);
+
+        await fixture.Workers[3].StartAsync();
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
+
+        (await waiting).ExitCode.Should().Be(0);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_RepeatedAfterACancelledRepair_StillCountsTheShardThatTheWorkerHasLeft()
+    {
+        await using var fixture = await StartAsync();
+        var line = await PrepareAsync(fixture, "worker disk-lost", isBlocked: true);
+        await RunAsync(fixture, line);
+        await Eventually.ResultAsync(
+            () => Task.FromResult(fixture.Replication.Current.Shards.Values.Select(shard => shard.Move?.Phase)),
+            phases => phases.Contains(MovePhase.Starting));
+        await CancelAsync(fixture, Scenarios["worker disk-lost"].Cancellation);
+        await Eventually.ResultAsync(
+            () => Task.FromResult(fixture.Replication.Current.MovingShards.Count), count => count == 0);
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
+
+        var run = await RunAsync(fixture, $"{line} --wait --wait-timeout 3s");
+
+        run.ExitCode.Should().Be(8, run.ToString());
+        run.Output.Should().Contain("2 left");
+    }
+
+    [Theory]
+    [InlineData("--replication-factor 5 --force", "scheduling pause repair", "replicas are still missing in 2 shards")]
+    [InlineData("--require gpu --force", "scheduling resume rebalance", "that the collection's rules forbid")]
+    [Trait("Category", "Long")]
+    public async Task PlacementSet_WhenNoMoveCanStart_SucceedsAndSaysWhatIsLeft(string rules, string first, string left)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
+        await RunAsync(fixture, first);
+
+        var run = await RunAsync(fixture, $"placement set docs {rules} --wait");
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.Output.Should().ContainAll("other moves cannot start", left).And.NotContain("have finished");
+    }
+
+    private static async Task<LiveWorkersFixture> StartAsync()
+    {
+        var time = new SkippingClock();
+        var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots, time: time);
+        await RunAsync(fixture, "scheduling pause rebalance");
+        await RunAsync(fixture, "settings set catch_up_wait_ms=1s catch_up_idle_ms=1s newcomer_wait_ms=0");
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
+
+        // A new leader starts no move for half a minute.
+        for (var i = 0; i < 7; i++)
+        {
+            time.Skip(TimeSpan.FromSeconds(5));
+            await fixture.Workers.SendHeartbeatsAsync();
+        }
+
+        return fixture;
+    }
+
+    // Returns the command line. Workers that stop silently block a change, because the driver still counts on them.
+    private static async Task<string> PrepareAsync(LiveWorkersFixture fixture, string command, bool isBlocked)
+    {
+        var line = $"{command} {Scenarios[command].Arguments}";
+        switch (command)
+        {
+            case "worker maintenance":
+                return $"{line} --route-ttl {(isBlocked ? "5m" : "10ms")}";
+            case "worker disk-lost":
+                await fixture.Workers[0].StopAsync();
+                break;
+            case "rebalance":
+                // Only an operator's request may use the newcomer.
+                await RunAsync(fixture, "settings set newcomer_wait_ms=1h");
+                await RunAsync(fixture, "scheduling resume rebalance");
+                break;
+            case "plan apply":
+                var plan = JsonElement.Parse((await RunAsync(fixture, "plan -o json")).Output);
+                line = $"{command} {plan.GetProperty("hash")}";
+                break;
+            case "moves cancel":
+                await RunAsync(fixture, "settings set catch_up_wait_ms=1h");
+                await RunAsync(fixture, "moves start 1 --from 1 --to 4");
+                await Eventually.ResultAsync(fixture.GetCopiesAsync, copies => copies.Any(copy => copy.WorkerId == 4));
+                break;
+            default:
+                break;
+        }
+
+        if (isBlocked)
+        {
+            var needsTarget = command is not ("moves cancel" or "collections create" or "collections delete");
+            foreach (var worker in fixture.Workers.All.Where(worker => worker.Id == 4 || !needsTarget))
+            {
+                await worker.StopSilentlyAsync();
+            }
+        }
+
+        return line;
+    }
+
+    // Returns the run as soon as it has shown its first progress, or has ended.
+    private static async Task<Task<CliRun>> StartWaitingAsync(LiveWorkersFixture fixture, string line)
+    {
+        var words = SplitWords($"{line} --address {fixture.Address} --timeout 1m");
+        var progress = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var run = InProcessCli.CaptureAsync(() => CommandTree.RunAsync(words), NoteProgress);
+        await Task.WhenAny(progress.Task, run);
+        return run;
+
+        void NoteProgress(string text)
+        {
+            if (text.EndsWith(" left", StringComparison.Ordinal))
+            {
+                progress.TrySetResult();
+            }
+        }
+    }
+
+    private static async Task CancelAsync(LiveWorkersFixture fixture, string[] steps)
+    {
+        foreach (var step in steps)
+        {
+            var lines = step == CancelMoves
+                ? fixture.Replication.Current.MovingShards.Select(id => $"moves cancel {id}")
+                : [step];
+            foreach (var line in lines)
+            {
+                var run = await RunAsync(fixture, line);
+                run.ExitCode.Should().Be(0, run.ToString());
+            }
+        }
+    }
+
+    private static bool IsSettled(PlacementSnapshot state, ulong[] workerIds) =>
+        state.Shards.Values.All(shard => shard.Move is null && shard.Replicas.Order().SequenceEqual(workerIds));
+
+    private static bool HasMoved(PlacementSnapshot state) =>
+        state.MovingShards.Count == 0 && state.Workers[4].Shards.Count == 1;
+
+    private static Task<CliRun> RunAsync(LiveWorkersFixture fixture, string line) =>
+        fixture.RunAsync(SplitWords(line));
+
+    private static string[] SplitWords(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private sealed record Scenario(
+        string Arguments, Func<PlacementSnapshot, bool> IsReached, params string[] Cancellation);
+}
