@@ -201,7 +201,8 @@ internal sealed class HaproxyConfig
         var interval = options.Client == ProxyClient.Worker ? "5s" : "1s";
         return $"""
 
-            # Follows changed IP addresses. While DNS fails, the last address stays in use; 24 days is the longest time allowed.
+            # Follows changed IP addresses.
+            # While DNS fails, the last address stays in use; 24 days is the longest time allowed.
             resolvers dns
                 parse-resolv-conf
                 timeout resolve {interval}
