@@ -14,7 +14,7 @@ internal sealed class FairQueue<T>
 {
     private readonly Dictionary<object, Flow> flows = [];
     private readonly LinkedList<Flow> rotation = [];
-    private readonly LinkedList<Flow> newcomers = [];
+    private readonly LinkedList<Flow> unserved = [];
     private bool isNewestNext;
 
     /// <summary>Whether no item waits.</summary>
@@ -32,7 +32,7 @@ internal sealed class FairQueue<T>
             flow = new Flow(key, path.IsEmpty ? null : new FairQueue<T>());
             flows.Add(key, flow);
             rotation.AddLast(flow.InRotation);
-            newcomers.AddLast(flow.AmongNewcomers);
+            unserved.AddLast(flow.AmongUnserved);
         }
 
         flow.Inner?.Enqueue(item, path[1..]);
@@ -41,9 +41,9 @@ internal sealed class FairQueue<T>
     /// <summary>Removes the next item. The queue must not be empty.</summary>
     public T Dequeue()
     {
-        var flow = (isNewestNext ? newcomers.Last : null)?.Value ?? rotation.First!.Value;
+        var flow = (isNewestNext ? unserved.Last : null)?.Value ?? rotation.First!.Value;
         isNewestNext = !isNewestNext;
-        flow.AmongNewcomers.List?.Remove(flow.AmongNewcomers);
+        flow.AmongUnserved.List?.Remove(flow.AmongUnserved);
         rotation.Remove(flow.InRotation);
 
         var item = flow.Inner?.Dequeue() ?? (T)flow.Key;
@@ -66,7 +66,7 @@ internal sealed class FairQueue<T>
             Key = key;
             Inner = inner;
             InRotation = new LinkedListNode<Flow>(this);
-            AmongNewcomers = new LinkedListNode<Flow>(this);
+            AmongUnserved = new LinkedListNode<Flow>(this);
         }
 
         public object Key { get; }
@@ -75,6 +75,6 @@ internal sealed class FairQueue<T>
 
         public LinkedListNode<Flow> InRotation { get; }
 
-        public LinkedListNode<Flow> AmongNewcomers { get; }
+        public LinkedListNode<Flow> AmongUnserved { get; }
     }
 }

@@ -40,7 +40,7 @@ internal static class UrgentChanges
         var hasJoined = !before.IsServing && (before.IsDown || after.Shards.IsEmpty);
         var isUndrained = before.IsDraining && !after.IsDraining;
 
-        // An operator's rebalance ends the wait of a newcomer.
+        // An operator's rebalance ends the wait for a new worker.
         var hasWaitEnded = before.JoinedUnixMs is not null && after.JoinedUnixMs is null;
         return hasJoined || isUndrained || hasWaitEnded;
     }

@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
-/// <summary>The letters for what the driver knows of a copy. A capital letter is a worker with full snapshots.</summary>
+/// <summary>
+/// The letters for what the driver knows of a copy. A capital letter is a worker with full snapshots.
+/// </summary>
 internal static class CopyKind
 {
     public const char Proven = 'o';

@@ -38,7 +38,7 @@ public sealed partial class ShardVoteModelTests
     [InlineData(DuringMoves, 624, "1112 112 112- 1122 112_")]
     [InlineData(FiveCopies, 472, "11112 1112- 11122 11123 1112_ 11223 1123- 1123_")]
     [Trait("Category", "Long")]
-    public void Vote_AsAnException_SparesAnOldValueThatOnlyNewcomersOppose(string model, int viewCount, string answers) =>
+    public void Vote_AsAnException_SparesAValueThatOnlyNewcomersOppose(string model, int viewCount, string answers) =>
         ShouldBeListed(Judge(model).Where(IsSparedForItsOldVectors), viewCount, answers);
 
     [Fact]

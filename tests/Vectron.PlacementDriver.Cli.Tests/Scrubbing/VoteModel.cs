@@ -37,7 +37,8 @@ internal static partial class VoteModel
     {
         var shards = report.ShardsWithFindings;
         var workerIds = shards.SelectMany(shard => shard.Copies, (_, copy) => copy.WorkerId);
-        var lines = TrustAdvice.Describe(report with { ShardsByWorker = workerIds.ToDictionary(id => id, _ => shards) });
+        var shardsByWorker = workerIds.ToDictionary(id => id, _ => shards);
+        var lines = TrustAdvice.Describe(report with { ShardsByWorker = shardsByWorker });
         return string.Concat(lines.Select(line => HintPattern().Match(line).Value));
     }
 

@@ -169,7 +169,7 @@ public sealed class PatientPlanningTests
     }
 
     [Fact]
-    public void Newcomer_IsKeptForADrainSoThatAllWorkersCanBeReplaced()
+    public void NewWorker_IsKeptForADrainSoThatAllWorkersCanBeReplaced()
     {
         var (cluster, workers) = MoveTestCluster.Create(3, new ClusterSettings { ShardsPerCollection = 4 });
         for (var old = 1UL; old <= 3; old++)
@@ -189,7 +189,7 @@ public sealed class PatientPlanningTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Newcomer_GetsItsShareAfterTheWaitOrAnOperatorsRequest(bool rebalances)
+    public void NewWorker_GetsItsShareAfterTheWaitOrAnOperatorsRequest(bool rebalances)
     {
         var (cluster, workers) = MoveTestCluster.Create(3, new ClusterSettings { ShardsPerCollection = 8, NewcomerWaitMs = rebalances ? null : 180_000 });
         cluster.Register(4);
@@ -198,7 +198,7 @@ public sealed class PatientPlanningTests
         cluster.Worker(4).Shards.Should().BeEmpty();
         MovePlan.CreateForNextMoves(cluster.Current).Describe(cluster.Current).Should()
             .ContainMatch($"*worker 4*Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.");
-        cluster.Current.GetFindingsText("collection-spread").Should().BeEmpty("its advice would use up the newcomer");
+        cluster.Current.GetFindingsText("collection-spread").Should().BeEmpty("its advice would use up the new worker");
 
         if (rebalances)
         {

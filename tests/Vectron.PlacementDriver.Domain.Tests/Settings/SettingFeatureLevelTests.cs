@@ -20,7 +20,7 @@ public sealed class SettingFeatureLevelTests
     {
         var changed = new ClusterSettings { NewcomerWaitMs = 1 };
 
-        var reset = SettingCatalog.Find("newcomer_wait_ms")!.WithValue(changed, NewcomerWait.DefaultMs);
+        var reset = SettingCatalog.Find("newcomer_wait_ms")!.WithValue(changed, NewWorkerWait.DefaultMs);
 
         reset.NewcomerWaitMs.Should().BeNull();
     }

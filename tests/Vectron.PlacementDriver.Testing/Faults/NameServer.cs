@@ -42,7 +42,9 @@ public sealed class NameServer : IAsyncDisposable
     /// <summary>The name of a node's peer address.</summary>
     public static string GetHostName(int node) => $"pd{node}.test";
 
-    /// <summary>Writes the files that make a node ask only this server. Returns them by the paths they replace.</summary>
+    /// <summary>
+    /// Writes the files that make a node ask only this server. Returns them by the paths they replace.
+    /// </summary>
     public static Dictionary<string, string> WriteSystemFiles(int node, string folder)
     {
         Dictionary<string, string> contents = new()

@@ -75,7 +75,9 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Files that the node sees in place of the machine's, by the path that each replaces. Needs root.</summary>
+    /// <summary>
+    /// Files that the node sees in place of the machine's, by the path that each replaces. Needs root.
+    /// </summary>
     public IReadOnlyDictionary<string, string> ReplacedFiles { get; init; } = new Dictionary<string, string>();
 
     public bool IsRunning => inProcessNode is not null || process is { HasExited: false };

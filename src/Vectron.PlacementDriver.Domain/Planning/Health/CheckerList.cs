@@ -69,7 +69,7 @@ internal static class CheckerList
         new TrustReplicasChecker(),
         new SpareChecker(),
         new RepairHeadroomChecker(),
-        new NewcomerChecker(),
+        new NewWorkerChecker(),
         new PauseChecker(),
     ];
 }

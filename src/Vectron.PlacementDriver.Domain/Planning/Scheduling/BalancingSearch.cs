@@ -5,24 +5,24 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Finds the best balancing move for one donor. Each movable shard and its best target make a
+/// Finds the best balancing move for one source. Each movable shard and its best target make a
 /// <see cref="BalancingOption"/>, and the best option wins. A <em>busy</em> shard must wait for other moves, so it is
 /// skipped.
 /// </summary>
 /// <param name="planning">The plan.</param>
-/// <param name="donor">The worker that gives up a replica.</param>
+/// <param name="source">The worker that gives up a replica.</param>
 /// <param name="goal">What the move should achieve.</param>
-internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IBalancingGoal goal)
+internal sealed class BalancingSearch(MovePlanning planning, Candidate source, IBalancingGoal goal)
 {
     // The search compares at most this many options.
     private const int MaxOptions = 32;
 
-    private readonly BalancingTargets targets = new(planning, donor, goal);
+    private readonly BalancingTargets targets = new(planning, source, goal);
 
     // Whether the search skipped busy shards, and whether one of them would still have a spare worker after a move.
     private readonly record struct BusyShards(bool Exist, bool AnyKeepsSpare);
 
-    /// <summary>Finds the best move among the donor's shards, which must be grouped by collection.</summary>
+    /// <summary>Finds the best move among the source's shards, which must be grouped by collection.</summary>
     public MoveSearchResult Find(IEnumerable<Shard> shards)
     {
         var (best, busyShards) = CompareOptions(shards);
@@ -92,12 +92,12 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IB
 
     private bool IsMovable(Shard shard) =>
         !shard.Retiring
-        && shard.Replicas.Contains(donor.Id)
+        && shard.Replicas.Contains(source.Id)
         && planning.CanCopySafely(shard.Id)
         && MoveStartRule.IsIntact(planning.Snapshot, shard);
 
     private bool IsBusy(Shard shard) =>
-        planning.HasPendingMove(shard) || planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, donor.Id);
+        planning.HasPendingMove(shard) || planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, source.Id);
 
     private static bool MayBusyShardBeBetter(BalancingOption best, BusyShards busyShards)
     {

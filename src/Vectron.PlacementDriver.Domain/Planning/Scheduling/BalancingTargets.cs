@@ -6,16 +6,16 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Chooses the target for one replica of a donor. Of the workers farthest from the shard's other replicas, the least
+/// Chooses the target for one replica of a source. Of the workers farthest from the shard's other replicas, the least
 /// loaded is the first choice. <see cref="TargetRank"/> decides instead if that worker is at a move limit, or if it
 /// already has its share of the collection that is being evened out.
 /// </summary>
 /// <param name="planning">The plan.</param>
-/// <param name="donor">The worker that gives up a replica.</param>
+/// <param name="source">The worker that gives up a replica.</param>
 /// <param name="goal">To even out either one collection or the workers' total replica counts.</param>
-internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, IBalancingGoal goal)
+internal sealed class BalancingTargets(MovePlanning planning, Candidate source, IBalancingGoal goal)
 {
-    /// <summary>Returns the move of the donor's replica to its best target; null if there is no target.</summary>
+    /// <summary>Returns the move of the source's replica to its best target; null if there is no target.</summary>
     /// <param name="shard">The shard whose replica would move.</param>
     /// <param name="keepsSpare">Whether the shard would still have a spare worker after a move.</param>
     public BalancingOption? FindOption(Shard shard, bool keepsSpare)
@@ -33,7 +33,7 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
             IsTargetInNeed: goal.IsInNeed(spread, target),
             KeepsSpare: keepsSpare,
             IsTargetThrottled: MustWaitForLimitOrDiskSpace(shard, target),
-            MovesLeader: shard.LeaderId == donor.Id);
+            MovesLeader: shard.LeaderId == source.Id);
     }
 
     private Candidate? ChooseTarget(Shard shard, CollectionSpread spread)
@@ -43,11 +43,11 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
             return null;
         }
 
-        var maxExcess = spread.GetExcess(donor.Id) - goal.MinExcessGap;
+        var maxExcess = spread.GetExcess(source.Id) - goal.MinExcessGap;
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var leastLoaded = planning.Targets.FindForBalancing(shard, donor, goal.NeedsLighterTarget, CanReceive);
+        var leastLoaded = planning.Targets.FindForBalancing(shard, source, goal.NeedsLighterTarget, CanReceive);
         if (leastLoaded is null)
         {
             return null;
@@ -56,7 +56,7 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
         if (IsAtMoveLimit(shard, leastLoaded) || goal.MayPreferAnotherTarget(spread, leastLoaded))
         {
             return planning.Targets.FindBestRanked(
-                shard, donor.Id, leastLoaded, getRank: candidate => GetRank(shard, spread, candidate), CanReceive);
+                shard, source.Id, leastLoaded, getRank: candidate => GetRank(shard, spread, candidate), CanReceive);
         }
 
         return leastLoaded;
@@ -64,12 +64,12 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
 
     private bool IsAllowed(Shard shard, Candidate target)
     {
-        if (goal.NeedsLighterTarget && !donor.CanOffloadTo(target))
+        if (goal.NeedsLighterTarget && !source.CanOffloadTo(target))
         {
             return false;
         }
 
-        return planning.MayBalance(shard, donor.Id, target.Worker) && AskDeciders(shard, target) != Verdict.No;
+        return planning.MayBalance(shard, source.Id, target.Worker) && AskDeciders(shard, target) != Verdict.No;
     }
 
     private TargetRank GetRank(Shard shard, CollectionSpread spread, Candidate target)
@@ -80,11 +80,11 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
     }
 
     private bool IsAtMoveLimit(Shard shard, Candidate target) =>
-        planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, donor.Id, target.Worker);
+        planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, source.Id, target.Worker);
 
     private bool MustWaitForLimitOrDiskSpace(Shard shard, Candidate target) =>
         AskDeciders(shard, target) == Verdict.Throttle;
 
     private Verdict AskDeciders(Shard shard, Candidate target) =>
-        planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id);
+        planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, source.Id);
 }

@@ -8,18 +8,18 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Spreads each collection evenly over its workers, because some collections are much busier than others. Replicas move
-/// from donors with a high excess to workers with a low excess. A worker's excess is the number of replicas that it
+/// from sources with a high excess to workers with a low excess. A worker's excess is the number of replicas that it
 /// holds beyond its share (see <see cref="CollectionSpread"/>).
 /// </summary>
 /// <remarks>
-/// Each step plans one move for the best donor: the donor with the highest excess, and among those the most loaded.
-/// A donor is <em>throttled</em> if its move must wait for other moves. It is not tried again in this plan.
+/// Each step plans one move for the best source: the source with the highest excess, and among those the most loaded.
+/// A source is <em>throttled</em> if its move must wait for other moves. It is not tried again in this plan.
 /// </remarks>
 internal sealed class CollectionBalancer
 {
-    // Planning for a collection stops once this many donors must wait for other moves. The remaining donors would most
-    // likely have to wait too.
-    private const int MaxThrottledDonors = 16;
+    // Planning for a collection stops once this many sources must wait for other moves. The remaining sources would
+    // most likely have to wait too.
+    private const int MaxThrottledSources = 16;
 
     // Shares are rounded down, so some workers must hold one replica beyond their share.
     private const int UnavoidableExcess = 1;
@@ -29,15 +29,15 @@ internal sealed class CollectionBalancer
     private readonly CollectionSpread spread;
     private readonly Topology targets;
 
-    // The donors that are still to be tried. The best donor is the maximum.
-    private readonly SortedSet<DonorRank> donors = [];
+    // The sources that are still to be tried. The best source is the maximum.
+    private readonly SortedSet<SourceRank> sources = [];
 
-    // The donors that were tried and must wait for other moves, best first.
-    private readonly List<DonorRank> throttledDonors = [];
+    // The sources that were tried and must wait for other moves, best first.
+    private readonly List<SourceRank> throttledSources = [];
 
-    // A donor needs at least this excess. After a move the value is stale: it may be too low, and let too many pass.
-    private long minDonorExcess;
-    private bool isMinDonorExcessStale;
+    // A source needs at least this excess. After a move the value is stale: it may be too low, and let too many pass.
+    private long minSourceExcess;
+    private bool isMinSourceExcessStale;
 
     private CollectionBalancer(MovePlanning planning, Collection collection)
     {
@@ -45,7 +45,7 @@ internal sealed class CollectionBalancer
         this.collection = collection;
         spread = planning.Health.GetSpread(collection.Name);
         targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
-        RefreshMinDonorExcess();
+        RefreshMinSourceExcess();
     }
 
     /// <summary>Plans the moves for all collections.</summary>
@@ -65,105 +65,105 @@ internal sealed class CollectionBalancer
             {
                 var balancer = new CollectionBalancer(planning, collection);
                 balancer.Balance();
-                isThrottled |= balancer.throttledDonors.Count > 0;
+                isThrottled |= balancer.throttledSources.Count > 0;
             }
         }
     }
 
     private void Balance()
     {
-        CollectDonors();
-        if (donors.Count == 0)
+        CollectSources();
+        if (sources.Count == 0)
         {
             return;
         }
 
         var shardsByWorker = GroupByWorker(planning.Health.GetShards(collection));
-        while (donors.Count > 0 && IsWorthTrying(donors.Max))
+        while (sources.Count > 0 && IsWorthTrying(sources.Max))
         {
-            TryBestDonor(shardsByWorker);
+            TryBestSource(shardsByWorker);
         }
     }
 
-    private void RefreshMinDonorExcess()
+    private void RefreshMinSourceExcess()
     {
         // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
-        minDonorExcess = (long)spread.FindLowestExcess(targets) + EvenCollectionGoal.Instance.MinExcessGap;
-        isMinDonorExcessStale = false;
+        minSourceExcess = (long)spread.FindLowestExcess(targets) + EvenCollectionGoal.Instance.MinExcessGap;
+        isMinSourceExcessStale = false;
     }
 
-    private void CollectDonors()
+    private void CollectSources()
     {
-        foreach (var holder in spread.FindHoldersWithExcess(minDonorExcess))
+        foreach (var holder in spread.FindHoldersWithExcess(minSourceExcess))
         {
-            if (planning.Pool.Find(holder.WorkerId) is { } donor)
+            if (planning.Pool.Find(holder.WorkerId) is { } source)
             {
-                donors.Add(GetRank(donor));
+                sources.Add(GetRank(source));
             }
         }
     }
 
-    private DonorRank GetRank(Candidate donor) => new(spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id);
+    private SourceRank GetRank(Candidate source) => new(spread.GetExcess(source.Id), source.RelativeLoad, source.Id);
 
-    private bool IsWorthTrying(DonorRank donor)
+    private bool IsWorthTrying(SourceRank source)
     {
-        if (planning.MustStopBalancing || throttledDonors.Count >= MaxThrottledDonors)
+        if (planning.MustStopBalancing || throttledSources.Count >= MaxThrottledSources)
         {
             return false;
         }
 
-        var isBalanced = donor.Excess < minDonorExcess;
-        return !isBalanced && !MustYieldToThrottledDonor(donor);
+        var isBalanced = source.Excess < minSourceExcess;
+        return !isBalanced && !MustYieldToThrottledSource(source);
     }
 
-    // A move could fill the target that a throttled donor is waiting for. So a donor goes ahead only if it must give up
-    // a replica in any case, or if it ties with the best throttled donor.
-    private bool MustYieldToThrottledDonor(DonorRank donor)
+    // A move could fill the target that a throttled source is waiting for. So a source goes ahead only if it must give
+    // up a replica in any case, or if it ties with the best throttled source.
+    private bool MustYieldToThrottledSource(SourceRank source)
     {
-        if (throttledDonors.Count == 0)
+        if (throttledSources.Count == 0)
         {
             return false;
         }
 
-        var mayGoAhead = donor.Excess > UnavoidableExcess || donor.TiesWith(throttledDonors[0]);
+        var mayGoAhead = source.Excess > UnavoidableExcess || source.TiesWith(throttledSources[0]);
         return !mayGoAhead;
     }
 
-    private void TryBestDonor(ILookup<ulong, Shard> shardsByWorker)
+    private void TryBestSource(ILookup<ulong, Shard> shardsByWorker)
     {
-        var rank = donors.Max;
-        var donor = planning.Pool.Find(rank.Id)!;
-        var result = FindMove(donor, shardsByWorker);
+        var rank = sources.Max;
+        var source = planning.Pool.Find(rank.Id)!;
+        var result = FindMove(source, shardsByWorker);
         if (result.Move is { } move)
         {
-            planning.AddMove(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
-            isMinDonorExcessStale = true;
-            donors.Remove(rank);
-            donors.Add(GetRank(donor));
+            planning.AddMove(move.Shard, MoveKind.Rebalance, source.Id, move.Target, ExplainMove(source));
+            isMinSourceExcessStale = true;
+            sources.Remove(rank);
+            sources.Add(GetRank(source));
             return;
         }
 
-        // The collection may be balanced by now. If it is not, this donor gets one more try.
-        if (isMinDonorExcessStale)
+        // The collection may be balanced by now. If it is not, this source gets one more try.
+        if (isMinSourceExcessStale)
         {
-            RefreshMinDonorExcess();
+            RefreshMinSourceExcess();
             return;
         }
 
-        donors.Remove(rank);
+        sources.Remove(rank);
         if (result.IsThrottled)
         {
-            throttledDonors.Add(rank);
+            throttledSources.Add(rank);
         }
     }
 
-    private MoveSearchResult FindMove(Candidate donor, ILookup<ulong, Shard> shardsByWorker) =>
-        planning.ShouldTry(donor.Id)
-            ? new BalancingSearch(planning, donor, EvenCollectionGoal.Instance).Find(shardsByWorker[donor.Id])
+    private MoveSearchResult FindMove(Candidate source, ILookup<ulong, Shard> shardsByWorker) =>
+        planning.ShouldTry(source.Id)
+            ? new BalancingSearch(planning, source, EvenCollectionGoal.Instance).Find(shardsByWorker[source.Id])
             : MoveSearchResult.None;
 
-    private CodedMessage ExplainMove(Candidate donor) => MessageCode.PlanLopsidedCollection.With(
-        donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
+    private CodedMessage ExplainMove(Candidate source) => MessageCode.PlanLopsidedCollection.With(
+        source.Id, spread.GetCount(source.Id), collection.Name, spread.GetShare(source.Id));
 
     private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
         .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))

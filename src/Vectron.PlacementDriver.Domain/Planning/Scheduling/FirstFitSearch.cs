@@ -6,14 +6,14 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Finds the first possible balancing move for one donor. From <see cref="Upgrades.FeatureLevels.CollectionSpread"/>
+/// Finds the first possible balancing move for one source. From <see cref="Upgrades.FeatureLevels.CollectionSpread"/>
 /// on, <see cref="BalancingSearch"/> is used instead.
 /// </summary>
 /// <param name="planning">The plan.</param>
-/// <param name="donor">The worker that gives up a replica.</param>
-internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
+/// <param name="source">The worker that gives up a replica.</param>
+internal sealed class FirstFitSearch(MovePlanning planning, Candidate source)
 {
-    // The donor's role in a shard's group.
+    // The source's role in a shard's group.
     private enum Role
     {
         Follower,
@@ -50,10 +50,10 @@ internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
     private MoveSearchResult FindFirst(Spare spare, Role role)
     {
         var isAnyThrottled = false;
-        foreach (var id in donor.Worker.Shards)
+        foreach (var id in source.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            var isWanted = GetDonorRole(shard) == role && IsMovable(shard) && GetSpareAfterMove(shard) == spare;
+            var isWanted = GetSourceRole(shard) == role && IsMovable(shard) && GetSpareAfterMove(shard) == spare;
             if (isWanted && planning.CanCopySafely(id))
             {
                 var result = FindMove(shard);
@@ -69,17 +69,17 @@ internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
         return isAnyThrottled ? MoveSearchResult.Throttled : MoveSearchResult.None;
     }
 
-    private Role GetDonorRole(Shard shard) => shard.LeaderId == donor.Id ? Role.Leader : Role.Follower;
+    private Role GetSourceRole(Shard shard) => shard.LeaderId == source.Id ? Role.Leader : Role.Follower;
 
     private bool IsMovable(Shard shard) =>
-        shard.Replicas.Contains(donor.Id) && MoveStartRule.IsIntact(planning.Snapshot, shard);
+        shard.Replicas.Contains(source.Id) && MoveStartRule.IsIntact(planning.Snapshot, shard);
 
     private Spare GetSpareAfterMove(Shard shard) =>
         SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard) ? Spare.Kept : Spare.UsedUp;
 
     private MoveSearchResult FindMove(Shard shard)
     {
-        if (planning.HasPendingMove(shard) || planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, donor.Id))
+        if (planning.HasPendingMove(shard) || planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, source.Id))
         {
             return MoveSearchResult.Throttled;
         }
@@ -106,14 +106,14 @@ internal sealed class FirstFitSearch(MovePlanning planning, Candidate donor)
     private (Candidate? Ready, Candidate? FirstThrottled) SearchTargets(Shard shard)
     {
         Candidate? firstThrottled = null;
-        var ready = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, isAcceptable: candidate =>
+        var ready = planning.Targets.FindForBalancing(shard, source, mustBeLighter: true, isAcceptable: candidate =>
         {
-            if (!donor.CanOffloadTo(candidate))
+            if (!source.CanOffloadTo(candidate))
             {
                 return false;
             }
 
-            var verdict = planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id);
+            var verdict = planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, source.Id);
             if (verdict == Verdict.Throttle)
             {
                 firstThrottled ??= candidate;

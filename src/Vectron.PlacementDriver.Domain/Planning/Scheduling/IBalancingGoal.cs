@@ -7,10 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 internal interface IBalancingGoal
 {
-    /// <summary>The target's excess in the shard's collection must be at least this far below the donor's.</summary>
+    /// <summary>The target's excess in the shard's collection must be at least this far below the source's.</summary>
     int MinExcessGap { get; }
 
-    /// <summary>Whether the donor must still be at least as loaded as the target after the move.</summary>
+    /// <summary>Whether the source must still be at least as loaded as the target after the move.</summary>
     bool NeedsLighterTarget { get; }
 
     /// <summary>How many options of one collection the search compares before it skips to the next.</summary>

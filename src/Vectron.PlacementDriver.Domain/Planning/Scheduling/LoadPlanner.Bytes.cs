@@ -5,29 +5,29 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Reduces the vector bytes on an overloaded worker, the donor. Donors and targets are identified by their positions in
-/// <see cref="MovePlanning.Pool"/>.
+/// Reduces the vector bytes on an overloaded worker, the source. Sources and targets are identified by their positions
+/// in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 internal sealed partial class LoadPlanner
 {
-    private bool TryMoveBytesAway(int donor)
+    private bool TryMoveBytesAway(int source)
     {
-        var minBytes = GetMinLoadToMove(byteLoads, donor);
-        var heavyShards = FindHeaviestShards(donor, minBytes);
+        var minBytes = GetMinLoadToMove(byteLoads, source);
+        var heavyShards = FindHeaviestShards(source, minBytes);
         foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
         {
-            // The least loaded targets come first, so the search ends at the donor itself, or at the first target that
+            // The least loaded targets come first, so the search ends at the source itself, or at the first target that
             // is too loaded even for the smallest move.
-            if (target == donor || !byteLoads.ImprovesBalance(donor, target, minBytes))
+            if (target == source || !byteLoads.ImprovesBalance(source, target, minBytes))
             {
                 return false;
             }
 
             // The replica counts must stay balanced, so the two workers normally swap replicas. A single move is enough
-            // if the donor has one more: counts of 5 and 4 become 4 and 5.
-            var isPlanned = DonorHasOneMoreReplica(donor, target)
-                ? TryMoveHeavyShard(heavyShards, donor, target)
-                : TrySwapHeavyShard(heavyShards, minBytes, donor, target);
+            // if the source has one more: counts of 5 and 4 become 4 and 5.
+            var isPlanned = SourceHasOneMoreReplica(source, target)
+                ? TryMoveHeavyShard(heavyShards, source, target)
+                : TrySwapHeavyShard(heavyShards, minBytes, source, target);
             if (isPlanned)
             {
                 return true;
@@ -37,13 +37,13 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    private SizedShard[] FindHeaviestShards(int donor, long minBytes) =>
+    private SizedShard[] FindHeaviestShards(int source, long minBytes) =>
     [
-        .. FindMovableShards(donor, shard => !LeadsHotShard(donor, shard))
+        .. FindMovableShards(source, shard => !LeadsHotShard(source, shard))
             .Select(shard => new SizedShard(shard, loadMap.GetBytes(shard.Id)))
             .Where(entry => entry.Bytes >= minBytes)
             .OrderByDescending(entry => entry.Bytes)
-            .ThenBy(entry => Leads(donor, entry.Shard)) // Followers come first, because their moves need no election.
+            .ThenBy(entry => Leads(source, entry.Shard)) // Followers come first, because their moves need no election.
             .ThenBy(entry => entry.Shard.Id)
             .Take(MaxShardsToTry),
     ];
@@ -51,14 +51,14 @@ internal sealed partial class LoadPlanner
     // The leader of a hot shard is not moved to balance bytes, because its many queries would shift to another worker.
     private bool LeadsHotShard(int position, Shard shard) => Leads(position, shard) && loadMap.IsHot(shard.Id);
 
-    private bool TryMoveHeavyShard(SizedShard[] heavyShards, int donor, int target)
+    private bool TryMoveHeavyShard(SizedShard[] heavyShards, int source, int target)
     {
         foreach (var (shard, bytes) in heavyShards)
         {
-            var wouldHelp = EvensBytes(donor, target, bytes);
-            if (wouldHelp && KeepsCollectionSpread(shard, donor, target) && MayMoveBetween(shard, donor, target))
+            var wouldHelp = EvensBytes(source, target, bytes);
+            if (wouldHelp && KeepsCollectionSpread(shard, source, target) && MayMoveBetween(shard, source, target))
             {
-                PlanMove(shard, donor, target, ExplainByteOverload(donor));
+                PlanMove(shard, source, target, ExplainByteOverload(source));
                 return true;
             }
         }
@@ -66,11 +66,11 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    // The move must improve the balance between the two, and must not leave the donor too far below its fair share.
-    private bool EvensBytes(int donor, int target, long bytes) =>
-        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
+    // The move must improve the balance between the two, and must not leave the source too far below its fair share.
+    private bool EvensBytes(int source, int target, long bytes) =>
+        byteLoads.ImprovesBalance(source, target, bytes) && byteLoads.CanSpare(source, bytes);
 
-    private bool TrySwapHeavyShard(SizedShard[] heavyShards, long minBytes, int donor, int target)
+    private bool TrySwapHeavyShard(SizedShard[] heavyShards, long minBytes, int source, int target)
     {
         if (heavyShards.Length == 0)
         {
@@ -80,9 +80,9 @@ internal sealed partial class LoadPlanner
         var lightShards = FindLightestFollowers(target);
         foreach (var heavy in heavyShards)
         {
-            if (FindSwapPartner(heavy, lightShards, minBytes, donor, target) is { } lightShard)
+            if (FindSwapPartner(heavy, lightShards, minBytes, source, target) is { } lightShard)
             {
-                PlanSwap(heavy.Shard, lightShard, donor, target, ExplainByteOverload(donor));
+                PlanSwap(heavy.Shard, lightShard, source, target, ExplainByteOverload(source));
                 return true;
             }
         }
@@ -99,7 +99,7 @@ internal sealed partial class LoadPlanner
             .Take(MaxShardsToTry),
     ];
 
-    private Shard? FindSwapPartner(SizedShard heavy, SizedShard[] lightShards, long minBytes, int donor, int target)
+    private Shard? FindSwapPartner(SizedShard heavy, SizedShard[] lightShards, long minBytes, int source, int target)
     {
         foreach (var light in lightShards)
         {
@@ -110,15 +110,15 @@ internal sealed partial class LoadPlanner
                 return null;
             }
 
-            var wouldHelp = light.Shard.Id != heavy.Shard.Id && EvensBytes(donor, target, shiftedBytes);
+            var wouldHelp = light.Shard.Id != heavy.Shard.Id && EvensBytes(source, target, shiftedBytes);
             if (!wouldHelp)
             {
                 continue;
             }
 
-            var isEachAllowedAlone = MayMoveBetween(heavy.Shard, from: donor, to: target)
-                && MayMoveBetween(light.Shard, from: target, to: donor);
-            if (isEachAllowedAlone && MayMoveTogether(heavy.Shard, light.Shard, donor, target))
+            var isEachAllowedAlone = MayMoveBetween(heavy.Shard, from: source, to: target)
+                && MayMoveBetween(light.Shard, from: target, to: source);
+            if (isEachAllowedAlone && MayMoveTogether(heavy.Shard, light.Shard, source, target))
             {
                 return light.Shard;
             }
@@ -127,11 +127,11 @@ internal sealed partial class LoadPlanner
         return null;
     }
 
-    private CodedMessage ExplainByteOverload(int donor)
+    private CodedMessage ExplainByteOverload(int source)
     {
-        var heldBytes = Wording.FormatBytes(byteLoads[donor]);
-        var fairShare = Wording.FormatBytes(byteLoads.GetFairShare(donor));
-        return MessageCode.PlanBytes.With(GetWorkerId(donor), heldBytes, fairShare);
+        var heldBytes = Wording.FormatBytes(byteLoads[source]);
+        var fairShare = Wording.FormatBytes(byteLoads.GetFairShare(source));
+        return MessageCode.PlanBytes.With(GetWorkerId(source), heldBytes, fairShare);
     }
 
     private readonly record struct SizedShard(Shard Shard, long Bytes);

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// The steps that balancing bytes and balancing queries share: finding movable shards, checking a move, and adding it
-/// to the plan. An overloaded worker, the donor, gives a heavy replica to a target. In a <em>swap</em>, the target
+/// to the plan. An overloaded worker, the source, gives a heavy replica to a target. In a <em>swap</em>, the target
 /// gives a light replica back. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>, and
 /// <c>from</c> and <c>to</c> are the ends of one move in either direction.
 /// </summary>
@@ -23,8 +23,8 @@ internal sealed partial class LoadPlanner
     // A move must shift at least a twentieth of the worker's share.
     private const int MinMoveDivisor = 20;
 
-    private static long GetMinLoadToMove(LoadDistribution distribution, int donor) =>
-        Math.Max(distribution.GetFairShare(donor) / MinMoveDivisor, 1);
+    private static long GetMinLoadToMove(LoadDistribution distribution, int source) =>
+        Math.Max(distribution.GetFairShare(source) / MinMoveDivisor, 1);
 
     private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
     {
@@ -55,13 +55,13 @@ internal sealed partial class LoadPlanner
         planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
         && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
 
-    // With one more replica on the donor, a single move keeps the counts balanced: 5 and 4 become 4 and 5. So
+    // With one more replica on the source, a single move keeps the counts balanced: 5 and 4 become 4 and 5. So
     // RebalancePlanner will not undo it. The counts are comparable only at equal capacities.
-    private bool DonorHasOneMoreReplica(int donor, int target)
+    private bool SourceHasOneMoreReplica(int source, int target)
     {
         var candidates = planning.Pool.All;
-        return candidates[donor].Capacity == candidates[target].Capacity
-            && candidates[donor].ReplicaCount == candidates[target].ReplicaCount + 1;
+        return candidates[source].Capacity == candidates[target].Capacity
+            && candidates[source].ReplicaCount == candidates[target].ReplicaCount + 1;
     }
 
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
@@ -78,11 +78,11 @@ internal sealed partial class LoadPlanner
     }
 
     // Checks the two moves of a swap together. The caller has checked each on its own with MayMoveBetween.
-    private bool MayMoveTogether(Shard heavyShard, Shard lightShard, int donor, int target) =>
-        SwapKeepsCollectionSpread(heavyShard, lightShard, donor, target)
-        && planning.HasRoomForSwap(heavyShard, lightShard, GetWorker(donor), GetWorker(target));
+    private bool MayMoveTogether(Shard heavyShard, Shard lightShard, int source, int target) =>
+        SwapKeepsCollectionSpread(heavyShard, lightShard, source, target)
+        && planning.HasRoomForSwap(heavyShard, lightShard, GetWorker(source), GetWorker(target));
 
-    private bool SwapKeepsCollectionSpread(Shard heavyShard, Shard lightShard, int donor, int target)
+    private bool SwapKeepsCollectionSpread(Shard heavyShard, Shard lightShard, int source, int target)
     {
         // A swap within one collection changes neither worker's count of its replicas.
         if (heavyShard.Collection == lightShard.Collection)
@@ -90,25 +90,25 @@ internal sealed partial class LoadPlanner
             return true;
         }
 
-        return KeepsCollectionSpread(heavyShard, from: donor, to: target)
-            && KeepsCollectionSpread(lightShard, from: target, to: donor);
+        return KeepsCollectionSpread(heavyShard, from: source, to: target)
+            && KeepsCollectionSpread(lightShard, from: target, to: source);
     }
 
-    private void PlanMove(Shard shard, int donor, int target, CodedMessage overload)
+    private void PlanMove(Shard shard, int source, int target, CodedMessage overload)
     {
         var (bytes, queryRate) = FormatLoads(target);
         var reason = MessageCode.PlanLightTarget.With(overload, GetWorkerId(target), bytes, queryRate);
-        AddMove(shard, from: donor, to: target, reason);
+        AddMove(shard, from: source, to: target, reason);
     }
 
-    private void PlanSwap(Shard heavyShard, Shard lightShard, int donor, int target, CodedMessage overload)
+    private void PlanSwap(Shard heavyShard, Shard lightShard, int source, int target, CodedMessage overload)
     {
         var (bytes, queryRate) = FormatLoads(target);
         var reason = MessageCode.PlanExchange.With(overload, GetWorkerId(target), bytes, queryRate, lightShard.Id);
-        AddMove(heavyShard, from: donor, to: target, reason);
+        AddMove(heavyShard, from: source, to: target, reason);
 
-        var returnReason = MessageCode.PlanReturn.With(GetWorkerId(target), heavyShard.Id, GetWorkerId(donor));
-        AddMove(lightShard, from: target, to: donor, returnReason);
+        var returnReason = MessageCode.PlanReturn.With(GetWorkerId(target), heavyShard.Id, GetWorkerId(source));
+        AddMove(lightShard, from: target, to: source, returnReason);
     }
 
     private (CodedMessage Bytes, CodedMessage QueryRate) FormatLoads(int position) =>

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// counts are balanced. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 /// <remarks>
-/// This file sums the loads and picks the <em>donors</em>: the overloaded workers that should give a replica away.
-/// LoadPlanner.Bytes.cs and LoadPlanner.Queries.cs choose each donor's shard and target.
+/// This file sums the loads and picks the <em>sources</em>: the overloaded workers that should give a replica away.
+/// LoadPlanner.Bytes.cs and LoadPlanner.Queries.cs choose each source's shard and target.
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -106,23 +106,23 @@ internal sealed partial class LoadPlanner
     // Repeatedly moves load off the most loaded candidate, until no overloaded candidate has anything to move.
     private void Balance(LoadDistribution distribution, long minLoad, Func<int, bool> tryOffload)
     {
-        var stuckDonors = new SortedSet<int>();
+        var stuckSources = new SortedSet<int>();
         while (!planning.MustStopBalancing)
         {
-            if (FindMostLoaded(distribution, except: stuckDonors) is not { } donor)
+            if (FindMostLoaded(distribution, except: stuckSources) is not { } source)
             {
                 return;
             }
 
-            var needsRelief = distribution.IsOverloaded(donor) && distribution[donor] > minLoad;
+            var needsRelief = distribution.IsOverloaded(source) && distribution[source] > minLoad;
             if (!needsRelief)
             {
                 return;
             }
 
-            if (!tryOffload(donor))
+            if (!tryOffload(source))
             {
-                stuckDonors.Add(donor);
+                stuckSources.Add(source);
             }
         }
     }

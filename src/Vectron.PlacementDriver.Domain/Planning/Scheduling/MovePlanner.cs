@@ -91,15 +91,15 @@ public static class MovePlanner
     /// more urgent move is waiting.
     /// </summary>
     /// <remarks>
-    /// Automatic balancing waits before it uses a newcomer (a worker that has just joined) that is a shard's last spare
-    /// worker. An operator's request ignores this <see cref="NewcomerWait"/>.
+    /// Automatic balancing waits before it uses a worker that has just joined and is a shard's last spare worker.
+    /// An operator's request ignores this <see cref="NewWorkerWait"/>.
     /// </remarks>
     /// <param name="snapshot">The state.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
-        var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: true, cancellationToken);
+        var planning = new MovePlanning(NewWorkerWait.Ignore(snapshot), enforcesMoveLimits: true, cancellationToken);
 
         // The fixes of some checkers count as rebalancing too.
         AddFixes(planning, kind => kind == SchedulingKind.Rebalance);
@@ -114,21 +114,21 @@ public static class MovePlanner
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var moves = PlanRebalance(snapshot, cancellationToken);
-        if (!HasNewcomer(snapshot))
+        if (!HasNewWorker(snapshot))
         {
             return moves.IsEmpty ? null : new StartMoves(moves);
         }
 
-        // The command also ends the newcomers' wait, so it can have an effect even without moves.
-        var hasEffect = !moves.IsEmpty || FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0;
+        // The command also ends the wait for new workers, so it can have an effect even without moves.
+        var hasEffect = !moves.IsEmpty || FindAwaitedNewWorkers(new HealthContext(snapshot)).Length > 0;
         return hasEffect ? new StartMoves(moves) { EndsNewcomerWait = true } : null;
     }
 
-    /// <summary>The ids of the newcomers whose wait holds up a balancing move, in ascending order.</summary>
-    internal static ulong[] FindAwaitedNewcomers(HealthContext context)
+    /// <summary>The ids of the new workers whose wait holds up a balancing move, in ascending order.</summary>
+    internal static ulong[] FindAwaitedNewWorkers(HealthContext context)
     {
         var snapshot = context.Snapshot;
-        if (!HasNewcomer(snapshot))
+        if (!HasNewWorker(snapshot))
         {
             return [];
         }
@@ -140,7 +140,7 @@ public static class MovePlanner
         }
 
         // Plan as if there were no wait, and then see which of those moves the wait delays.
-        var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: false);
+        var planning = new MovePlanning(NewWorkerWait.Ignore(snapshot), enforcesMoveLimits: false);
         BalancingSteps.Plan(planning);
 
         var awaitedIds = new SortedSet<ulong>();
@@ -148,7 +148,7 @@ public static class MovePlanner
         {
             var shard = snapshot.Shards[move.ShardId];
             var target = snapshot.Workers[move.TargetId];
-            if (NewcomerWait.DelaysMove(snapshot, context.GetMatchingWorkers(shard), shard, target))
+            if (NewWorkerWait.DelaysMove(snapshot, context.GetMatchingWorkers(shard), shard, target))
             {
                 awaitedIds.Add(target.Id);
             }
@@ -157,7 +157,7 @@ public static class MovePlanner
         return [.. awaitedIds];
     }
 
-    // The end of the wait is 0 for a worker that is not a newcomer.
-    private static bool HasNewcomer(PlacementSnapshot snapshot) =>
-        snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
+    // The end of the wait is 0 for a worker that is not new.
+    private static bool HasNewWorker(PlacementSnapshot snapshot) =>
+        snapshot.Workers.Values.Any(worker => NewWorkerWait.GetEndUnixMs(snapshot, worker) != 0);
 }

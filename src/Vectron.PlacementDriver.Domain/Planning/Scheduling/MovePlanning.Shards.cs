@@ -23,7 +23,7 @@ internal sealed partial class MovePlanning
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
-        && !NewcomerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
+        && !NewWorkerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
 

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Plans moves from the most loaded workers to the least loaded ones, until no move improves the balance. Here, a
-/// worker's load is its replica count relative to its capacity. A worker that gives up a replica is called a donor.
+/// worker's load is its replica count relative to its capacity. A worker that gives up a replica is called a source.
 /// </summary>
 /// <remarks>
 /// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared
@@ -23,8 +23,8 @@ internal sealed class RebalancePlanner
     // At first, all workers of the pool. A worker leaves when it makes no move, and returns if it gets a replica.
     private readonly SortedSet<Candidate> remainingByLoad;
 
-    // The first donor whose move must wait until other moves have finished; null while there is none.
-    private Candidate? firstThrottledDonor;
+    // The first source whose move must wait until other moves have finished; null while there is none.
+    private Candidate? firstThrottledSource;
 
     private RebalancePlanner(MovePlanning planning)
     {
@@ -40,39 +40,39 @@ internal sealed class RebalancePlanner
         }
     }
 
-    // Each round takes the most loaded donor out of the set. The donor is put back if it gives up a replica.
+    // Each round takes the most loaded source out of the set. The source is put back if it gives up a replica.
     private void Balance()
     {
         while (remainingByLoad.Count > 0 && !planning.MustStopBalancing)
         {
-            var donor = remainingByLoad.Max!;
-            if (MustYieldToThrottledDonor(donor))
+            var source = remainingByLoad.Max!;
+            if (MustYieldToThrottledSource(source))
             {
                 return;
             }
 
-            remainingByLoad.Remove(donor);
-            if (CanOffloadToLeastLoaded(donor))
+            remainingByLoad.Remove(source);
+            if (CanOffloadToLeastLoaded(source))
             {
-                PlanForDonor(donor);
+                PlanForSource(source);
             }
             else if (planning.Pool.HasUniformCapacity)
             {
-                // With equal capacities, if the fullest donor cannot give up a replica, none can.
+                // With equal capacities, if the fullest source cannot give up a replica, none can.
                 return;
             }
         }
     }
 
-    // While a fuller donor is throttled, emptier donors wait too. Their moves could cause unnecessary moves later.
-    private bool MustYieldToThrottledDonor(Candidate donor) =>
-        firstThrottledDonor is not null && IsMoreLoaded(firstThrottledDonor, than: donor);
+    // While a fuller source is throttled, emptier sources wait too. Their moves could cause unnecessary moves later.
+    private bool MustYieldToThrottledSource(Candidate source) =>
+        firstThrottledSource is not null && IsMoreLoaded(firstThrottledSource, than: source);
 
     private static bool IsMoreLoaded(Candidate worker, Candidate than) => worker.CompareLoad(than) > 0;
 
     // This is only a quick check: FindMove chooses the actual target.
-    private bool CanOffloadToLeastLoaded(Candidate donor) =>
-        FindLeastLoadedReceiver() is { } receiver && donor.CanOffloadTo(receiver);
+    private bool CanOffloadToLeastLoaded(Candidate source) =>
+        FindLeastLoadedReceiver() is { } receiver && source.CanOffloadTo(receiver);
 
     // Skips workers that cannot take replicas. Otherwise such a worker would remain the least loaded, and every plan
     // would needlessly try to move every shard of every other worker to it.
@@ -93,23 +93,23 @@ internal sealed class RebalancePlanner
         !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs)
         && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
 
-    private void PlanForDonor(Candidate donor)
+    private void PlanForSource(Candidate source)
     {
-        var result = FindMove(donor);
+        var result = FindMove(source);
         if (result.Move is { } move)
         {
-            AddMove(move.Shard, donor, move.Target.Id);
-            remainingByLoad.Add(donor);
+            AddMove(move.Shard, source, move.Target.Id);
+            remainingByLoad.Add(source);
         }
         else if (result.IsThrottled)
         {
-            firstThrottledDonor ??= donor;
+            firstThrottledSource ??= source;
         }
     }
 
-    private MoveSearchResult FindMove(Candidate donor)
+    private MoveSearchResult FindMove(Candidate source)
     {
-        var isWorthSearching = planning.ShouldTry(donor.Id) && donor.Worker.Shards.Any(planning.CanCopySafely);
+        var isWorthSearching = planning.ShouldTry(source.Id) && source.Worker.Shards.Any(planning.CanCopySafely);
         if (!isWorthSearching)
         {
             return MoveSearchResult.None;
@@ -117,23 +117,23 @@ internal sealed class RebalancePlanner
 
         if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
         {
-            return new FirstFitSearch(planning, donor).Find();
+            return new FirstFitSearch(planning, source).Find();
         }
 
-        var shards = donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]);
-        return new BalancingSearch(planning, donor, EvenTotalsGoal.Instance).Find(shards);
+        var shards = source.Worker.Shards.Select(id => planning.Snapshot.Shards[id]);
+        return new BalancingSearch(planning, source, EvenTotalsGoal.Instance).Find(shards);
     }
 
-    private void AddMove(Shard shard, Candidate donor, ulong targetId)
+    private void AddMove(Shard shard, Candidate source, ulong targetId)
     {
         // A collection with placement rules has a pool of its own, with other Candidate objects for the same workers.
         // The search may have returned one of those, but the set needs the one from planning.Pool.
         var target = planning.Pool.Find(targetId)!;
-        var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.ReplicaCount);
+        var reason = MessageCode.PlanManyReplicas.With(source.Id, source.ReplicaCount);
 
         // The move changes the target's load, so the target must be out of the sorted set meanwhile.
         remainingByLoad.Remove(target);
-        planning.AddMove(shard, MoveKind.Rebalance, donor.Id, target, reason);
+        planning.AddMove(shard, MoveKind.Rebalance, source.Id, target, reason);
         remainingByLoad.Add(target);
     }
 }

@@ -39,32 +39,32 @@ internal sealed class TargetSearch(MovePlanning planning)
 
         var pool = planning.GetPool(shard);
         var others = GetOtherReplicaLocations(shard, sourceId);
-        return pool.FindMoveTarget(others, minSeparation, donor: null, WithWorkCounted(isAcceptable));
+        return pool.FindMoveTarget(others, minSeparation, source: null, WithWorkCounted(isAcceptable));
     }
 
-    /// <summary>Like <see cref="Find"/>, but the target must be as far from the other replicas as the donor.</summary>
+    /// <summary>Like <see cref="Find"/>, but the target must be as far from the other replicas as the source.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="donor">The worker whose replica leaves.</param>
-    /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
+    /// <param name="source">The worker whose replica leaves.</param>
+    /// <param name="mustBeLighter">Whether the move must even out the loads of source and target.</param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
     public Candidate? FindForBalancing(
-        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
+        Shard shard, Candidate source, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
     {
-        if (!IsWorthSearching(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, isAcceptable))
+        if (!IsWorthSearching(shard, MoveKind.Rebalance, source.Id, neighbourLimit: null, isAcceptable))
         {
             return null;
         }
 
         var pool = planning.GetPool(shard);
-        var others = GetOtherReplicaLocations(shard, donor.Id);
+        var others = GetOtherReplicaLocations(shard, source.Id);
 
-        // If the donor's zone has no candidates, the pool cannot tell how well the donor is separated. A target
+        // If the source's zone has no candidates, the pool cannot tell how well the source is separated. A target
         // with a zone to itself is then required, because it cannot be worse.
-        var donorRack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
-        var minSeparation = donorRack is null ? Separation.Zone : GetSeparation(donorRack, others);
+        var sourceRack = pool.FindCandidateAtLocationOf(source.Worker)?.Rack;
+        var minSeparation = sourceRack is null ? Separation.Zone : GetSeparation(sourceRack, others);
         return mustBeLighter
-            ? pool.FindMoveTarget(others, minSeparation, donor, WithWorkCounted(isAcceptable))
-            : pool.FindMoveTarget(others, minSeparation, donor: null, WithWorkCounted(isAcceptable));
+            ? pool.FindMoveTarget(others, minSeparation, source, WithWorkCounted(isAcceptable))
+            : pool.FindMoveTarget(others, minSeparation, source: null, WithWorkCounted(isAcceptable));
     }
 
     /// <summary>Finds the acceptable worker with the lowest rank. The target so far stays if none is lower.</summary>

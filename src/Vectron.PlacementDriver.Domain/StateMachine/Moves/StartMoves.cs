@@ -24,7 +24,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 
     /// <summary>
     /// True if an operator asked for balancing; otherwise null. Automatic balancing may wait before it uses a worker
-    /// that has just joined (<see cref="NewcomerWait"/>). The operator's request ends that wait.
+    /// that has just joined (<see cref="NewWorkerWait"/>). The operator's request ends that wait.
     /// </summary>
     /// <remarks>Null stands for false, because a null is left out of the log entry.</remarks>
     public bool? EndsNewcomerWait { get; init; }
@@ -89,7 +89,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         if (EndsNewcomerWait == true)
         {
             // The wait must end even if no move has started, so the command is accepted in any case.
-            NewcomerWait.End(draft);
+            NewWorkerWait.End(draft);
             return CommandOutcome.Accepted(startedCount);
         }
 

@@ -131,7 +131,7 @@ internal sealed class CandidatePool
         foreach (var separation in SeparationsFromWidest)
         {
             var search = new CandidateSearch(zones, others, separation);
-            if (search.FindLeastLoaded(donor: null, isAcceptable: static _ => true) is { } best)
+            if (search.FindLeastLoaded(source: null, isAcceptable: static _ => true) is { } best)
             {
                 return search.FindTies(best).Take(MaxTiedCandidates);
             }
@@ -145,7 +145,7 @@ internal sealed class CandidatePool
     /// </summary>
     /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
     /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
-    /// <param name="donor">
+    /// <param name="source">
     /// The source of a balancing move. The move must improve the balance between it and the target. Pass null to skip
     /// the balance check.
     /// </param>
@@ -154,12 +154,15 @@ internal sealed class CandidatePool
     /// </param>
     /// <returns>Null when no candidate fits.</returns>
     public Candidate? FindMoveTarget(
-        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
+        IReadOnlyList<Candidate> others,
+        Separation minSeparation,
+        Candidate? source,
+        Func<Candidate, bool> isAcceptable)
     {
         foreach (var separation in SeparationsFromWidest)
         {
             var search = new CandidateSearch(zones, others, separation);
-            if (search.FindLeastLoaded(donor, isAcceptable) is { } best)
+            if (search.FindLeastLoaded(source, isAcceptable) is { } best)
             {
                 return best;
             }

@@ -12,9 +12,11 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Candidate> others, Separation separation)
 {
     /// <summary>Finds the least loaded acceptable candidate; null if there is none.</summary>
-    /// <param name="donor">If given, moving a replica from the donor to the result must improve their balance.</param>
+    /// <param name="source">
+    /// If given, moving a replica from the source to the result must improve their balance.
+    /// </param>
     /// <param name="isAcceptable">Whether a candidate may get the replica.</param>
-    public Candidate? FindLeastLoaded(Candidate? donor, Func<Candidate, bool> isAcceptable)
+    public Candidate? FindLeastLoaded(Candidate? source, Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var zone in zones)
@@ -29,7 +31,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                 continue;
             }
 
-            if (FindLeastLoadedInZone(zone, donor, isAcceptable) is not { } found)
+            if (FindLeastLoadedInZone(zone, source, isAcceptable) is not { } found)
             {
                 continue;
             }
@@ -43,7 +45,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
         return best;
     }
 
-    private Candidate? FindLeastLoadedInZone(Zone zone, Candidate? donor, Func<Candidate, bool> isAcceptable)
+    private Candidate? FindLeastLoadedInZone(Zone zone, Candidate? source, Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var rack in zone.Racks)
@@ -65,7 +67,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                     break;
                 }
 
-                if (donor is not null && !donor.CanOffloadTo(candidate))
+                if (source is not null && !source.CanOffloadTo(candidate))
                 {
                     break;
                 }

@@ -152,7 +152,7 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// How long a worker must have been in the cluster before automatic balancing uses it as a shard's last spare worker,
-    /// in milliseconds, 0 to 2,592,000,000; null means <see cref="Scheduling.NewcomerWait.DefaultMs"/>.
+    /// in milliseconds, 0 to 2,592,000,000; null means <see cref="Scheduling.NewWorkerWait.DefaultMs"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.PatientPlanning)]
     public long? NewcomerWaitMs { get; init; }

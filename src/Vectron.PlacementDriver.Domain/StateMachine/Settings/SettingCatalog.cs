@@ -127,8 +127,8 @@ public static class SettingCatalog
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
         new("newcomer_wait_ms", SettingUnit.Milliseconds, 0, 2_592_000_000,
             "How long automatic balancing waits before it uses a new worker that is a shard's last spare worker",
-            settings => settings.NewcomerWaitMs ?? NewcomerWait.DefaultMs,
-            (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewcomerWait.DefaultMs) })
+            settings => settings.NewcomerWaitMs ?? NewWorkerWait.DefaultMs,
+            (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewWorkerWait.DefaultMs) })
         { SinceFeatureLevel = FeatureLevels.PatientPlanning },
         // This default depends on another setting, so only ResetToDerivedDefault is stored as null.
         // Any other value stays fixed, even if it equals the current default.

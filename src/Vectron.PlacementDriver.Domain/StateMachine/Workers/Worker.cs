@@ -202,7 +202,7 @@ public sealed partial record Worker
 
     /// <summary>
     /// When the worker first registered. For a while after that, some balancing moves to the worker must wait (see
-    /// <see cref="Scheduling.NewcomerWait"/>). Null if the time was not recorded, or if the wait was ended early.
+    /// <see cref="Scheduling.NewWorkerWait"/>). Null if the time was not recorded, or if the wait was ended early.
     /// </summary>
     [SinceLevel(FeatureLevels.PatientPlanning)]
     public long? JoinedUnixMs { get; init; }

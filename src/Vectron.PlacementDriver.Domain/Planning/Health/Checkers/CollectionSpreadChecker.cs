@@ -104,9 +104,9 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             return false;
         }
 
-        // Balancing deliberately waits before it uses a newcomer that is the shard's last spare worker. Such a move
+        // Balancing deliberately waits before it uses a new worker that is the shard's last spare worker. Such a move
         // does not count, because this checker would advise 'vectron-pd rebalance', which ends that wait.
-        if (NewcomerWait.DelaysMove(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
+        if (NewWorkerWait.DelaysMove(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
         {
             return false;
         }

@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports that balancing waits for new workers. See <see cref="NewcomerWait"/>.</summary>
-internal sealed class NewcomerChecker : ClusterChecker
+/// <summary>Reports that balancing waits for new workers. See <see cref="NewWorkerWait"/>.</summary>
+internal sealed class NewWorkerChecker : ClusterChecker
 {
     public override CheckDefinition Definition => Checks.BalancingWaits;
 
@@ -14,10 +14,10 @@ internal sealed class NewcomerChecker : ClusterChecker
     public override IEnumerable<Violation> Check(HealthContext context)
     {
         var snapshot = context.Snapshot;
-        var workerIds = MovePlanner.FindAwaitedNewcomers(context);
+        var workerIds = MovePlanner.FindAwaitedNewWorkers(context);
         if (workerIds.Length > 0)
         {
-            var endUnixMs = workerIds.Max(id => NewcomerWait.GetEndUnixMs(snapshot, snapshot.Workers[id]));
+            var endUnixMs = workerIds.Max(id => NewWorkerWait.GetEndUnixMs(snapshot, snapshot.Workers[id]));
             yield return new Violation(
                 Severity.Warning,
                 $"balancing does not use up {Wording.FormatWorkers(workerIds)} yet: "

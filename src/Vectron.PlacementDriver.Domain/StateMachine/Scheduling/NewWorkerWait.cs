@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Makes automatic balancing wait before it moves a shard to a worker that has just joined (a newcomer), if the
-/// newcomer is the shard's last spare worker. The operator may have added the newcomer to replace an old worker. If
-/// balancing used the newcomer first, the drain of the old worker would have no target.
+/// Makes automatic balancing wait before it moves a shard to a worker that has just joined, if that new worker is the
+/// shard's last spare worker. The operator may have added it to replace an old worker. If balancing used the new worker
+/// first, the drain of the old worker would have no target.
 /// </summary>
-internal static class NewcomerWait
+internal static class NewWorkerWait
 {
     /// <summary>The default of <see cref="Settings.ClusterSettings.NewcomerWaitMs"/>.</summary>
     public const long DefaultMs = 3_600_000;
 
-    /// <summary>When a worker stops being a newcomer, by the cluster clock; 0 if it is not a newcomer.</summary>
+    /// <summary>When a worker stops being new, by the cluster clock; 0 if it is not new.</summary>
     public static long GetEndUnixMs(IPlacementState state, Worker worker)
     {
         if (worker.JoinedUnixMs is not { } joinedUnixMs)
@@ -30,7 +30,7 @@ internal static class NewcomerWait
     /// <summary>Whether automatic balancing must wait before it moves a shard to a worker.</summary>
     public static bool DelaysMove(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target)
     {
-        if (!IsNewcomer(state, target))
+        if (!IsNew(state, target))
         {
             return false;
         }
@@ -39,18 +39,18 @@ internal static class NewcomerWait
         return wouldUseLastSpareWorker;
     }
 
-    /// <summary>Returns a state in which balancing waits for no newcomer.</summary>
+    /// <summary>Returns a state in which balancing waits for no new worker.</summary>
     public static PlacementSnapshot Ignore(PlacementSnapshot snapshot) => snapshot with { Settings = snapshot.Settings with { NewcomerWaitMs = 0 } };
 
-    /// <summary>Ends the wait for all current newcomers, so that balancing may use them at once.</summary>
+    /// <summary>Ends the wait for all workers that are new now, so that balancing may use them at once.</summary>
     public static void End(PlacementDraft draft)
     {
-        var newcomers = draft.AllWorkers.Where(worker => IsNewcomer(draft, worker)).ToArray();
-        foreach (var newcomer in newcomers)
+        var newWorkers = draft.AllWorkers.Where(worker => IsNew(draft, worker)).ToArray();
+        foreach (var worker in newWorkers)
         {
-            draft.Put(newcomer with { JoinedUnixMs = null });
+            draft.Put(worker with { JoinedUnixMs = null });
         }
     }
 
-    private static bool IsNewcomer(IPlacementState state, Worker worker) => GetEndUnixMs(state, worker) != 0;
+    private static bool IsNew(IPlacementState state, Worker worker) => GetEndUnixMs(state, worker) != 0;
 }
