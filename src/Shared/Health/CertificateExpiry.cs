@@ -9,8 +9,9 @@ internal static class CertificateExpiry
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
     public const string NodeAdvice =
-        "replace the node's certificate and key now, and the CA certificate if that is expiring or wrong: "
-        + "the node loads the new files within a second, without a restart";
+        "renew the node's certificate now, for example with 'vectron-pd certs renew', and copy it and its key to the "
+        + "node. Replace the CA certificate too if that is expiring or wrong. "
+        + "The node loads the new files within a second, without a restart";
 
     /// <summary>The advice if an authority expires before the certificates that it has signed.</summary>
     public const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "

@@ -183,13 +183,21 @@ internal sealed class ScrubReportText(ScrubReport report)
             var effect = isRecorded
                 ? "Routes avoid a replica with a poor index as long as its shard has a better one."
                 : "Gateways may still search the replicas with a poor index.";
-            var shardIds = report.Copies.Where(copy => copy.PoorIndex).Select(copy => copy.ShardId);
+            var poorCopies = report.Copies.Where(copy => copy.PoorIndex).ToArray();
+            var otherCauses = poorCopies.Any(IsOnUnchangedWorker)
+                ? "Other causes are mass deletes and, on a worker without full_snapshots, updates and restarts."
+                : "The other cause is that most vectors of a shard were deleted.";
+            var collections = report.DescribeCollections(poorCopies.Select(copy => copy.ShardId));
             yield return $"{effect} Its vectors are not lost. "
                 + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
-                + "The other cause is that most vectors of a shard were deleted. Repair the index of "
-                + $"{report.DescribeCollections(shardIds)} as docs/scrub.md describes, then scrub again.";
+                + $"{otherCauses} Repair the index of {collections} as docs/scrub.md describes, then scrub again.";
         }
     }
+
+    private bool IsOnUnchangedWorker(CopyResult result) => report.ShardsWithFindings
+        .Where(shard => shard.ShardId == result.ShardId)
+        .SelectMany(shard => shard.Copies)
+        .Any(copy => copy.WorkerId == result.WorkerId && !copy.FullSnapshots);
 
     private IEnumerable<string> DescribeRecordFailure()
     {

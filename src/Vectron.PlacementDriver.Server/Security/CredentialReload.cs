@@ -100,10 +100,15 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         [LoggerMessage(3401, LogLevel.Error, "The changed credentials cannot be used, so the previous ones stay in use: {Reason}")]
         public static partial void NotReloaded(ILogger logger, string reason);
 
-        [LoggerMessage(3402, LogLevel.Warning, "This node's certificate, or a CA certificate in its chain, expires in {Hours:0} h: replace the certificate files")]
+        [LoggerMessage(3402, LogLevel.Warning,
+            "This node's certificate, or a CA certificate in its chain, expires in {Hours:0} h: renew it, " +
+            "for example with 'vectron-pd certs renew', and replace the certificate files")]
         public static partial void Expires(ILogger logger, double hours);
 
-        [LoggerMessage(3403, LogLevel.Error, "This node's certificate, or a CA certificate in its chain, has expired ({End:u}): clients and other nodes refuse to connect to this node. Replace the certificate files; no restart is needed")]
+        [LoggerMessage(3403, LogLevel.Error,
+            "This node's certificate, or a CA certificate in its chain, has expired ({End:u}): clients and other " +
+            "nodes refuse to connect to this node. Renew it, for example with 'vectron-pd certs renew', " +
+            "and replace the certificate files; no restart is needed")]
         public static partial void HasExpired(ILogger logger, DateTimeOffset end);
 
         [LoggerMessage(3404, LogLevel.Warning,

@@ -36,12 +36,15 @@ internal sealed class PoorIndexChecker : ShardChecker
     // The state does not say why an index is poor. The setting comes first, because a new collection would need it too.
     private static string GetNextStep(PlacementSnapshot snapshot, IEnumerable<ulong> workerIds)
     {
-        var isRestartRisky = workerIds.Any(id => snapshot.FindWorker(id) is { HasFullSnapshots: false });
-        var caution = isRestartRisky
+        var hasUnchangedWorker = workerIds.Any(id => snapshot.FindWorker(id) is { HasFullSnapshots: false });
+        var caution = hasUnchangedWorker
             ? ", but note that without full_snapshots, a restart can lose vectors and ruin searches"
             : "";
+        var otherCauses = hasUnchangedWorker
+            ? "Mass deletes cause this too, and so do updates and restarts on such workers"
+            : "Mass deletes cause this too, and a restart repairs that";
         return "set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0 on the workers that lack it, "
-            + $"and restart them in turn{caution}. Mass deletes cause this too, and a restart repairs that. "
+            + $"and restart them in turn{caution}. {otherCauses}. "
             + "First read 'Repair a poor index' in docs/scrub.md";
     }
 }
