@@ -27,6 +27,21 @@ public sealed class DamagedClusterTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task SilentWorker_ShowsTheTimeUntilItCountsAsDown_InTheOverviewAndInItsPanel()
+    {
+        const string Countdown = "It counts as down in";
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        fixture.SetWorkerHealth(1, isHealthy: false);
+
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator(".problems li").First).ToContainTextAsync(Countdown);
+        await fixture.NavigateAsync("workers/1");
+        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync(Countdown);
+    }
+
+    [SkippableFact]
     public async Task Page_WithEveryWorkerDead_ShowsAnOutageAndNoLoad()
     {
         Browser.SkipIfNotInstalled();

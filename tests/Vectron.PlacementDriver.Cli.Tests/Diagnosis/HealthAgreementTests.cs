@@ -171,9 +171,9 @@ public sealed partial class HealthAgreementTests : IAsyncLifetime, IDisposable
             CultureInfo.InvariantCulture);
     }
 
-    // Omits the time since the last heartbeat, because the cluster's clock may advance between two views.
+    // Omits the times about a silent worker, because the cluster's clock may advance between two views.
     private static string DescribeFinding(JsonElement finding, string messageProperty) => $"{GetString(finding, "severity")}: {AgeRegex().Replace(GetString(finding, messageProperty), "")}";
 
-    [GeneratedRegex("(?<=no heartbeat for ).*(?= and holds)")]
+    [GeneratedRegex("(?<=no heartbeat for ).*(?= and holds)|(?<=counts as down in ).*")]
     private static partial Regex AgeRegex();
 }

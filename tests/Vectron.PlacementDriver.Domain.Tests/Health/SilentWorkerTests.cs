@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
@@ -21,12 +22,30 @@ public sealed class SilentWorkerTests
         fleet.Workers.RunFor(durationMs);
 
         var finding = fleet.State.GetFinding("worker-down")!;
-        finding.Problem.Should().Contain("but it runs").And.EndWith("still names it as a shard's leader");
+        finding.Problem.Should().Contain("but it runs").And.Contain("still names it as a shard's leader");
         finding.Advice.Should().ContainAll("proxy", "certificate", "network", "many shards", "Do not restart it");
         fleet.State.GetFinding("shards-leaderless")!.Problem.Should().EndWith("so writes should work");
         $"{GetAllText(fleet)} {fleet.ExplainShard(1)}".Should()
             .NotContainAny("writes fail", "start it ", "stop it", "disk-lost");
         finding.NextStep.Should().StartWith("check its proxy").And.EndWith("do not restart it");
+    }
+
+    [Fact]
+    public void SilentWorker_CountsAsDownWhenItsFindingSays_AndOnlyAFurtherFailureLacksASpare()
+    {
+        var fleet = new Fleet("a a a a").CreateCollection();
+        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("down_after_ms", 10 * Fleet.MinuteMs)]));
+
+        fleet.StopWorkers(1);
+        fleet.Workers.RunFor(90_000);
+
+        fleet.State.GetFinding("worker-down")!.Problem.Should().EndWith(". It counts as down in 8 min");
+        fleet.State.GetFinding("room")!.Problem.Should().StartWith("a further failure could not be repaired");
+        fleet.Workers.RunFor(8 * Fleet.MinuteMs);
+        fleet.State.GetFinding("worker-down")!.Problem.Should().Contain("is silent");
+        fleet.Workers.RunFor(Fleet.MinuteMs);
+        fleet.State.Workers[1].IsDown.Should().BeTrue();
+        (fleet.State.GetFinding("worker-down")?.Problem ?? "").Should().NotContain("counts as down");
     }
 
     [Fact]

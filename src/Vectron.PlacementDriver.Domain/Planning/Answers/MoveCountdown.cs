@@ -13,6 +13,15 @@ internal static class MoveCountdown
     public static string FormatTimeUntilStart(PlacementSnapshot snapshot, long dueUnixMs) =>
         Wording.FormatDuration(GetMsUntilStart(snapshot, dueUnixMs));
 
+    /// <summary>Formats the time until a silent worker counts as down; null if that is already due.</summary>
+    public static string? FormatTimeUntilDown(PlacementSnapshot snapshot, Worker worker)
+    {
+        var waitMs = snapshot.Settings.EffectiveDownAfterMs;
+        var dueUnixMs = Math.Max(worker.LastHeartbeatUnixMs + waitMs, worker.MaintenanceUntilUnixMs);
+        var remainingMs = NotBeforeElectionPlus(waitMs, snapshot, dueUnixMs) - snapshot.ClockUnixMs;
+        return remainingMs < MinShownMs ? null : Wording.FormatDuration(remainingMs);
+    }
+
     /// <summary>Says when a worker's missing replica will be replaced. In the sentence, "it" is the worker.</summary>
     public static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {

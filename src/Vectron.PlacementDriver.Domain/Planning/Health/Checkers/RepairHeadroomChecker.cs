@@ -16,14 +16,17 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
             .Max();
         if (maxReplicationFactor > 1 && context.HealthyStorageWorkerCount == maxReplicationFactor)
         {
+            // A worker that has already failed may well have a spare for its repair.
+            var hasFailure = context.Snapshot.Workers.Values.Any(worker => !worker.Healthy && !worker.Shards.IsEmpty);
+            var risk = hasFailure ? "a further failure could not be repaired" : "no worker is left for a repair";
             yield return new Violation(
                 Severity.Warning,
-                "no worker is left for a repair, "
+                $"{risk}, "
                     + InvariantText.Of($"because each shard needs {maxReplicationFactor} replicas ")
                     + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers"),
                 context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"))
             {
-                Brief = "no worker is left for a repair",
+                Brief = risk,
             };
         }
     }

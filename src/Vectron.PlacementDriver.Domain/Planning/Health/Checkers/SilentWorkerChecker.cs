@@ -24,8 +24,13 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             return null;
         }
 
-        return Describe(context, worker, health) with
+        var violation = Describe(context, worker, health);
+        var timeLeft = health == WorkerHealth.Silent
+            ? MoveCountdown.FormatTimeUntilDown(context.Snapshot, worker)
+            : null;
+        return violation with
         {
+            Problem = timeLeft is null ? violation.Problem : $"{violation.Problem}. It counts as down in {timeLeft}",
             Brief = DescribeStatus(worker, health),
             Essential = AdviseToKeepDisk(context, worker) is null ? NoRestart : $"keep its disk, and {NoRestart}",
             HasCommonCause = context.SilentGroups.Contains(worker),
