@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -14,6 +15,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
 {
     private const int MaxShardsShown = 5;
     private const string NotReported = "not reported";
+    private const string FullSnapshots = "full_snapshots";
 
     // A trailing '#' in a name marks a right-aligned column of numbers.
     private static readonly Column[] Columns =
@@ -31,6 +33,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         new("cpu#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.CpuPercent), IsOptional: true),
         new("memory#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.MemoryPercent), IsOptional: true),
         new("disk#", worker => FormatPercent(worker.ShownLoad.DiskPercent), IsOptional: true),
+        new("capabilities", FormatCapabilities, IsOptional: true),
     ];
 
     /// <summary>Whether the table also shows the optional columns.</summary>
@@ -70,10 +73,23 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             console.WriteLine("Where disk use is not reported, watch the worker's disk yourself.");
         }
 
+        if (FindWorkersLeftUnchanged() is { Length: > 0 } ids)
+        {
+            console.WriteLine($"{WorkerNames.Of(ids, "does", "do")} not announce {FullSnapshots}, unlike the others");
+        }
+
         foreach (var worker in Workers.Where(worker => GetProblems(worker).Any()))
         {
             console.WriteLine($"worker {worker.WorkerId}: {string.Join("; ", GetProblems(worker))}");
         }
+    }
+
+    // Snapshots matter only to workers that can hold replicas.
+    private ulong[] FindWorkersLeftUnchanged()
+    {
+        var byAnnouncement = Workers.Where(worker => worker is { Role: "write", State: not "retired" })
+            .ToLookup(worker => worker.Capabilities.Contains(FullSnapshots), worker => worker.WorkerId);
+        return byAnnouncement.Contains(true) ? [.. byAnnouncement[false]] : [];
     }
 
     // In this report, a copy is incomplete if it is marked or has probably missed writes.
@@ -117,7 +133,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.ShowsLaterState,
             worker.Health,
             [.. GetModes(worker)],
-            incompleteCopies)
+            incompleteCopies,
+            [.. worker.Capabilities])
         {
             // The raw figures above go into the JSON. For the table, missing figures become null. So does the fixed
             // 50 % that Vectron's workers send for both CPU and disk.
@@ -194,6 +211,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
+    private static string FormatCapabilities(WorkerRow worker) =>
+        worker.Capabilities.IsEmpty ? "-" : string.Join(',', worker.Capabilities);
+
     private static string FormatVectorCount(WorkerRow worker) =>
         worker.ShownLoad.Vectors is { } count ? Display.Format(count) : NotReported;
 
@@ -233,6 +253,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="Health">The worker's health status.</param>
     /// <param name="Modes">Additional states, such as "suspect", "draining" or "in maintenance".</param>
     /// <param name="IncompleteCopies">The number of its copies that are marked, or have probably missed writes.</param>
+    /// <param name="Capabilities">What the worker announces, such as "full_snapshots".</param>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,
@@ -257,7 +278,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         bool ShowsLaterState,
         string Health,
         ImmutableArray<string> Modes,
-        int IncompleteCopies)
+        int IncompleteCopies,
+        ImmutableArray<string> Capabilities)
     {
         /// <summary>The load as the table shows it. It is not part of the JSON.</summary>
         internal MeasuredLoad ShownLoad { get; init; }

@@ -45,6 +45,27 @@ public sealed class WorkersReportTests
         (report.Workers[0].CpuPercent, report.Workers[0].DiskPercent).Should().Be((cpu / 1000.0, 50.0));
     }
 
+    // The capabilities of workers 1, 2 and 3.
+    [Theory]
+    [InlineData("full_snapshots write write", "workers 2, 3 do not announce full_snapshots, unlike the others")]
+    [InlineData("full_snapshots write search_only", "worker 2 does not announce full_snapshots, unlike the others")]
+    [InlineData("full_snapshots full_snapshots search_only", null)]
+    [InlineData("write write write", null)]
+    public void UnchangedWorkers_AreNamed_OnlyBesideChangedOnes(string capabilities, string? note)
+    {
+        var state = new StateView { Workers = { CreateWorker(1), CreateWorker(2), CreateWorker(3) } };
+        foreach (var (worker, capability) in state.Workers.Zip(capabilities.Split(' ')))
+        {
+            worker.Capabilities.AddRange([capability, "gpu"]);
+            worker.SearchOnly = capability == "search_only";
+        }
+
+        var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(state), new());
+
+        Render(report).Split('\n').SingleOrDefault(line => line.Contains("full_snapshots")).Should().Be(note);
+        Render(report with { ShowAllColumns = true }).Should().Contain($"{state.Workers[2].Capabilities[0]},gpu");
+    }
+
     private static string Render(WorkersReport report)
     {
         using var output = new StringWriter();
