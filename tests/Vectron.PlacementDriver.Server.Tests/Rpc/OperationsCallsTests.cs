@@ -181,6 +181,24 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
+    public async Task GetHistory_OfChanges_AdmitsThatPlainTextHasNoKind()
+    {
+        await SetUpClusterAsync(3);
+        var created = Replication.Current.History.Entries.Single(entry => entry.Collection == "docs");
+        var plain = created with { UnixMs = 1, Text = Domain.Messages.CodedMessage.FromText("collection was deleted") };
+        Replication.Apply(new Domain.Upgrades.RaiseFeatureLevel(Domain.Upgrades.FeatureLevels.Newest));
+        Replication.Restore(Replication.Current with { History = Domain.History.HistoryLedger.Of([plain]) });
+        await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance" });
+
+        var all = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { OnlyChanges = true });
+        var recent = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { SinceUnixMs = 2 });
+
+        all.Entries.Select(entry => entry.ChangeKind).Should().Equal("scheduling-paused");
+        recent.Entries.Should().NotContain(entry => entry.UnixMs == 1);
+        (all.ChangeKindsKnown, recent.ChangeKindsKnown).Should().Be((false, true));
+    }
+
+    [Fact]
     public async Task GetHistory_WithTheHighestLimit_ReachesEveryKeptEntry()
     {
         await SetUpClusterAsync(3);

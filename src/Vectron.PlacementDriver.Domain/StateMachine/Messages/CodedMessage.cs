@@ -88,6 +88,12 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
         or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
 
+    /// <summary>
+    /// The kind of change that the message records, such as "collection-deleted". Empty for the driver's routine, and
+    /// null for plain text, which could say anything.
+    /// </summary>
+    public string? ChangeKind => Code is { } code ? ChangeKinds.Of(code) : null;
+
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     /// <remarks>Stored text is recognized only for a code without arguments.</remarks>
     internal bool HasCode(MessageCode code)

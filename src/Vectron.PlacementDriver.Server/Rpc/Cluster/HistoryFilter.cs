@@ -13,12 +13,17 @@ internal sealed record HistoryFilter(
     private const int MaxEntries = 100_000;
     private const int DefaultEntries = 100;
 
+    private bool OnlyChanges { get; init; }
+
+    private long SinceUnixMs { get; init; }
+
     /// <summary>Validates a request and creates a filter from it.</summary>
     public static HistoryFilter Of(GetHistoryRequest request)
     {
         var validator = new RequestValidator();
         var workerId = validator.ParseOptionalWorkerId(request.WorkerId);
         validator.RequireNonNegative("after_revision", request.AfterRevision);
+        validator.RequireNonNegative("since_unix_ms", request.SinceUnixMs);
         validator.EnsureValid();
         if (request.Limit is < 0 or > MaxEntries)
         {
@@ -27,7 +32,11 @@ internal sealed record HistoryFilter(
 
         var subject = ParseSubject(request.Subject);
         var limit = request.Limit == 0 ? DefaultEntries : request.Limit;
-        return new HistoryFilter(workerId, request.ShardId, request.Collection, subject, request.AfterRevision, limit);
+        return new HistoryFilter(workerId, request.ShardId, request.Collection, subject, request.AfterRevision, limit)
+        {
+            OnlyChanges = request.OnlyChanges,
+            SinceUnixMs = request.SinceUnixMs,
+        };
     }
 
     /// <summary>Returns the most recent matching entries, in chronological order.</summary>
@@ -40,6 +49,8 @@ internal sealed record HistoryFilter(
             More = matching.Count > Limit,
             OldestRevision = oldest?.Revision ?? 0,
             OldestUnixMs = oldest?.UnixMs ?? 0,
+            ChangeKindsKnown = !history.Entries.Any(
+                entry => entry.UnixMs >= SinceUnixMs && entry.Text.ChangeKind is null),
         };
         response.Entries.AddRange(matching.TakeLast(Limit).Select(Describe));
         return response;
@@ -48,7 +59,12 @@ internal sealed record HistoryFilter(
     // A criterion that is 0, empty or null matches every entry.
     private bool Matches(HistoryEntry entry)
     {
-        if (entry.Revision <= AfterRevision)
+        if (entry.Revision <= AfterRevision || entry.UnixMs < SinceUnixMs)
+        {
+            return false;
+        }
+
+        if (OnlyChanges && string.IsNullOrEmpty(entry.Text.ChangeKind))
         {
             return false;
         }
@@ -69,6 +85,7 @@ internal sealed record HistoryFilter(
         ShardId = entry.ShardId,
         Collection = entry.Collection,
         Text = entry.Text,
+        ChangeKind = entry.Text.ChangeKind ?? "",
     };
 
     private static HistorySubject? ParseSubject(string name)
