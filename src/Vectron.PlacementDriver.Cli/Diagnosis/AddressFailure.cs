@@ -14,6 +14,13 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
     /// <summary>The host name cannot be resolved.</summary>
     public const string NoSuchName = "no such name";
 
+    /// <summary>No name server answered in time, so no connection was tried.</summary>
+    public const string Lookup = "no address";
+
+    /// <summary>What to do if no name server answers in time.</summary>
+    public const string LookupAdvice = "check the name servers in this machine's /etc/resolv.conf. "
+        + "If the first is silent, each lookup takes 5 s, and 'options timeout:1' there shortens that";
+
     /// <summary>The connection was refused, or the program there refused the call.</summary>
     public const string Refused = "refused";
 
@@ -32,9 +39,19 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
     /// <param name="detail">The client's description of that attempt.</param>
     public static AddressFailure Of(string address, RpcException? rpc, string detail)
     {
-        if (rpc is null || rpc.StatusCode == StatusCode.DeadlineExceeded)
+        if (rpc is null)
         {
             return new AddressFailure(address, NoAnswer);
+        }
+
+        if (ConnectionErrors.FindUnansweredLookup(rpc) is { } lookup)
+        {
+            return new AddressFailure(address, Lookup, lookup);
+        }
+
+        if (rpc.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            return new AddressFailure(address, NoAnswer, rpc.Status.Detail);
         }
 
         if (ConnectionErrors.IsUnknownHost(rpc))

@@ -41,7 +41,8 @@ internal sealed record AddressSurvey(
     /// <summary>Calls the addresses that gave no answer again, because a busy machine may have been too slow.</summary>
     public async Task<AddressSurvey> RepeatUnansweredAsync(Session session, CancellationToken cancellationToken)
     {
-        var unanswered = Failures.Where(failure => failure.Kind == AddressFailure.NoAnswer).ToArray();
+        var unanswered = Failures.Where(failure => failure.Kind is AddressFailure.NoAnswer or AddressFailure.Lookup)
+            .ToArray();
         var second = await RunAsync(session, unanswered.Select(failure => failure.Address), cancellationToken);
         return new AddressSurvey([.. Answers, .. second.Answers], [.. Failures.Except(unanswered), .. second.Failures]);
     }
@@ -52,32 +53,47 @@ internal sealed record AddressSurvey(
     /// <summary>Creates the finding for a survey in which every address failed.</summary>
     public HealthFinding DescribeOutage()
     {
-        var advice = "if an address is a proxy or a tunnel, check that first. "
+        var finding = Findings.Error(
+            $"no node answers: {string.Join("; ", DescribeFailures())}", string.Join(". ", ListAdvice()));
+        finding.Check = Checks.NoAnswer.Name;
+        return finding;
+    }
+
+    private IEnumerable<string> ListAdvice()
+    {
+        if (Failures.All(failure => failure.Kind == AddressFailure.Lookup))
+        {
+            yield return AddressFailure.LookupAdvice;
+            yield break;
+        }
+
+        yield return "if an address is a proxy or a tunnel, check that first. "
             + "Then look at a node's log, its disk and its -grpc-addr";
+        if (HasFailure(AddressFailure.Lookup))
+        {
+            yield return $"For a lookup, {AddressFailure.LookupAdvice}";
+        }
+
         if (HasFailure(AddressFailure.NoSuchName))
         {
-            advice += ". For a name, check --address and DNS";
+            yield return "For a name, check --address and DNS";
         }
 
         if (Failures.Any(failure => failure.WasClosed))
         {
-            advice += ". A node that has reached -max-connections or its open file limit closes new connections, "
+            yield return "A node that has reached -max-connections or its open file limit closes new connections, "
                 + "and logs that";
         }
 
         if (HasFailure(AddressFailure.NoAnswer))
         {
-            advice += ". Where no answer comes, check the machine, the firewall and the network's MTU too";
+            yield return "Where no answer comes, check the machine, the firewall and the network's MTU too";
         }
 
         if (HasFailure(AddressFailure.Tls))
         {
-            advice += ". For TLS, check --ca, the node's certificate and this machine's clock";
+            yield return "For TLS, check --ca, the node's certificate and this machine's clock";
         }
-
-        var finding = Findings.Error($"no node answers: {string.Join("; ", DescribeFailures())}", advice);
-        finding.Check = Checks.NoAnswer.Name;
-        return finding;
     }
 
     private bool HasFailure(string kind) => Failures.Any(failure => failure.Kind == kind);

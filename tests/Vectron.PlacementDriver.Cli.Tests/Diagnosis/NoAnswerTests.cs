@@ -25,7 +25,7 @@ public sealed class NoAnswerTests
         run.ExitCode.Should().Be(3);
         run.Errors.Should().StartWith("vectron-pd: GetClusterStatus got no answer within 0.5 s");
         run.Output.Should().Match(
-            $"error   no node answers: {closed}: refused; {frozen.LocalEndpoint}: no answer\n"
+            $"error   no node answers: {closed}: refused; {frozen.LocalEndpoint}: no answer*\n"
             + "*proxy or a tunnel*log, its disk and its -grpc-addr*firewall*1 problem found\n");
     }
 
