@@ -27,11 +27,13 @@ internal static class CallPath
         var nodes = CheckNodes(status, survey, hasRoutes: probe is not null);
         var leader = Leader.WithFailures(FindPeerFailures(status, survey));
         var isUnavailable = status.Health.Status == ClusterVerdict.Unavailable;
-        var workers = isUnavailable ? WorkerSteps.Unchecked : WorkerSteps.Of(status, probe ?? ProbeResult.None);
+        var workers = isUnavailable
+            ? WorkerSteps.Unchecked
+            : new WorkerSteps(status, probe ?? ProbeResult.None).Check();
         return [nodes, leader, .. workers, Gateways];
     }
 
-    /// <summary>Says where to look if clients fail; null if a finding or a step may already explain that.</summary>
+    /// <summary>Says what was seen and what was not looked at; null if a finding or a step comes first.</summary>
     public static string? Suggest(
         IReadOnlyList<PathStep> path, IEnumerable<DoctorFinding> findings, ProbeResult probe)
     {
@@ -40,24 +42,29 @@ internal static class CallPath
             return null;
         }
 
+        return DescribeReads(path, probe) is { } seen
+            ? $"{seen} Not looked at: the gateway and its proxy, writes, searches, and the workers' logs."
+            : null;
+    }
+
+    private static string? DescribeReads(IReadOnlyList<PathStep> path, ProbeResult probe)
+    {
         var errors = probe.Recovered.Concat(probe.Unconfirmed).Where(failure => !failure.MayBePacketLoss);
         if (errors.Select(failure => failure.Read.Worker.WorkerId).ToHashSet() is { Count: > 0 } failedIds)
         {
-            return $"Some reads from {WorkerNames.Of(failedIds)} failed, as the table shows. "
-                + "If clients fail, check the workers' logs.";
+            return $"Some reads from {WorkerNames.Of(failedIds)} failed, as the table shows.";
         }
 
-        if (probe.FindLossyIds().Union(probe.SlowIds) is { IsEmpty: false } ids)
+        if (probe.FindUnevenIds() is { IsEmpty: false } unevenIds)
         {
-            return $"Reads from {WorkerNames.Of(ids)} were slow or had to be repeated. "
-                + "If clients fail, check that network for packet loss.";
+            var ids = unevenIds.Union(UnevenReads.FindAffectedIds(probe));
+            var times = UnevenReads.CompareTimes(probe, ids) is { } comparison ? $": {comparison}" : "";
+            return $"Reads from {WorkerNames.Of(ids)} were slow or had to be repeated{times}. "
+                + $"If that recurs, {UnevenReads.Advise(probe, ids)}.";
         }
 
         var areAllOk = path.All(step => step.Result == PathStep.Ok || step == Gateways);
-        return areAllOk
-            ? "Reads work from here. If clients fail, check the gateway and its proxy. "
-                + "If only searches or writes fail, check the workers' logs."
-            : null;
+        return areAllOk ? "Reads work from here, which proves little unless this is a gateway's host." : null;
     }
 
     private static PathStep CheckNodes(GetClusterStatusResponse status, AddressSurvey survey, bool hasRoutes)

@@ -97,6 +97,11 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
 
     private static ProbeFailure OfMissingConnection(ProbeRead read, RpcException error)
     {
+        if (ConnectionErrors.FindUnansweredLookup(error) is { } lookup)
+        {
+            return new ProbeFailure(read, ProbeProblem.UnansweredLookup, lookup);
+        }
+
         if (ConnectionErrors.IsUnknownHost(error))
         {
             return new ProbeFailure(read, ProbeProblem.UnknownHost, Detail: "");

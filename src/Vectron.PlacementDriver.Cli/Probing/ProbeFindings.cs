@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -16,14 +18,15 @@ internal static class ProbeFindings
     {
         var allCauses = result.FindAllCauses();
         var reachedNoWorker = allCauses.Count(failure => failure.IsUnreachable) == result.WorkerCount;
-        var lossyIds = result.FindLossyIds();
+        var unevenIds = result.FindUnevenIds();
         var groups = result.FindCauses()
-            .GroupBy(failure => (failure.Problem, failure.Read.IsToSilentWorker))
+            .GroupBy(failure => (failure.Problem, failure.Read.IsToSilentWorker, IsSlow: IsSlow(failure, unevenIds)))
             .OrderBy(alike => alike.Key);
         foreach (var (position, alike) in groups.Index())
         {
-            var finding = Describe([.. alike]);
-            if (reachedNoWorker && position == 0 && !alike.Key.IsToSilentWorker)
+            var finding = Describe([.. alike], result, alike.Key.IsSlow);
+            var blamesWorker = alike.Key is { IsToSilentWorker: false, Problem: not ProbeProblem.UnansweredLookup };
+            if (reachedNoWorker && position == 0 && blamesWorker)
             {
                 finding.Advice = "no worker was reached, so this machine may be the cause: "
                     + $"run the probe on a gateway's machine. If it fails there too, {finding.Advice}";
@@ -36,24 +39,43 @@ internal static class ProbeFindings
                 finding.Advice = $"check this machine's clock first. If it is right, {finding.Advice}";
             }
 
-            var hasUnevenResults = alike.All(
-                failure => failure.HasTimedOut && lossyIds.Contains(failure.Read.Worker.WorkerId));
-            if (hasUnevenResults)
+            // If packets are lost everywhere, chance decides which worker fails twice.
+            if (alike.First().MayBePacketLoss && !alike.Key.IsToSilentWorker)
             {
-                finding.Problem += ". Other reads failed only at first, so the network may be losing packets";
+                finding.Problem += NameOtherAffected(result, alike);
             }
 
             yield return finding;
         }
     }
 
-    private static HealthFinding Describe(ProbeFailure[] alike)
+    // Such a worker has answered other reads, so neither its address nor a deadlock explains the timeout.
+    private static bool IsSlow(ProbeFailure failure, ImmutableHashSet<ulong> unevenIds) =>
+        failure is { HasTimedOut: true, Read.IsToSilentWorker: false }
+        && unevenIds.Contains(failure.Read.Worker.WorkerId);
+
+    private static string NameOtherAffected(ProbeResult result, IEnumerable<ProbeFailure> alike)
+    {
+        var ids = UnevenReads.FindAffectedIds(result).Except(alike.Select(failure => failure.Read.Worker.WorkerId));
+        return ids.IsEmpty ? "" : $". Reads from {WorkerNames.Of(ids)} failed, were repeated or were slow as well";
+    }
+
+    private static string DescribeSlowness(ProbeResult result, ulong[] ids)
+    {
+        var times = UnevenReads.CompareTimes(result, ids) is { } comparison ? $" ({comparison})" : "";
+        return $"is slow: it answers some reads, and others time out{times}";
+    }
+
+    private static HealthFinding Describe(ProbeFailure[] alike, ProbeResult result, bool isSlow)
     {
         var first = alike[0];
         var worker = first.Read.Worker;
         var workerIds = Array.ConvertAll(alike, failure => failure.Read.Worker.WorkerId);
-        var problem = $"worker {worker.WorkerId} at {worker.GrpcAddress} {DescribeProblem(first)}";
-        var finding = Findings.Error(problem + NameOthers(workerIds[1..]), Advise(alike));
+        var (problem, advice) = isSlow
+            ? (DescribeSlowness(result, workerIds), UnevenReads.Advise(result, workerIds))
+            : (DescribeProblem(first), Advise(alike));
+        var finding = Findings.Error(
+            $"worker {worker.WorkerId} at {worker.GrpcAddress} {problem}{NameOthers(workerIds[1..])}", advice);
         finding.Check = GetCheck(first).Name;
         finding.Count = workerIds.Length;
         finding.WorkerIds.AddRange(workerIds.Take(MaxListedIds));
@@ -87,6 +109,7 @@ internal static class ProbeFindings
         var shard = $"shard {route.ShardId} of '{route.Collection}'";
         var problem = failure.Problem switch
         {
+            ProbeProblem.UnansweredLookup => $"could not be asked: {failure.Detail}",
             ProbeProblem.UnknownHost => "has a host name that cannot be resolved",
             ProbeProblem.ClosedPort => "refuses connections",
             ProbeProblem.ConnectTimeout => "does not respond to attempts to connect",
@@ -106,7 +129,8 @@ internal static class ProbeFindings
             return $"{problem}, and its heartbeats have stopped";
         }
 
-        var saysEnough = failure.Problem is ProbeProblem.Hang or ProbeProblem.ExpiredLease;
+        var saysEnough = failure.Problem is ProbeProblem.Hang or ProbeProblem.ExpiredLease
+            or ProbeProblem.UnansweredLookup;
         return saysEnough ? problem : $"{problem}, but is in the routes";
     }
 
@@ -125,6 +149,7 @@ internal static class ProbeFindings
         {
             ProbeProblem.Hang => ProbeAdvice.ForHang(reads),
             ProbeProblem.ExpiredLease => "set the worker's clock, and keep the clocks of all machines synchronized",
+            ProbeProblem.UnansweredLookup => AddressFailure.LookupAdvice,
             _ when failure.Read.IsToSilentWorker => "check the worker's process, machine and network",
             ProbeProblem.NoAnswer => ProbeAdvice.ForHang(reads),
             ProbeProblem.UnknownHost => $"check DNS, and {CheckAddress}",

@@ -25,6 +25,10 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     /// <summary>The workers that answered far more slowly than the others.</summary>
     public ImmutableHashSet<ulong> SlowIds { get; init; } = [];
 
+    /// <summary>How long each worker's timed reads took.</summary>
+    public IReadOnlyDictionary<ulong, TimeSpan[]> Durations { get; init; } =
+        ImmutableDictionary<ulong, TimeSpan[]>.Empty;
+
     /// <summary>The workers in maintenance, which are not asked.</summary>
     public ImmutableHashSet<ulong> MaintenanceIds { get; init; } = [];
 
@@ -47,9 +51,9 @@ internal sealed record ProbeResult(int WorkerCount, ImmutableArray<ProbeFailure>
     public bool HaveAllAnswered =>
         !AnsweringIds.IsEmpty && Failures.IsEmpty && UncheckedIds.IsEmpty && UnaskedShardCount == 0;
 
-    /// <summary>The workers that answered a repeat after a failure that lost packets could explain.</summary>
-    public ImmutableHashSet<ulong> FindLossyIds() =>
-        [.. Recovered.Where(failure => failure.MayBePacketLoss).Select(failure => failure.Read.Worker.WorkerId)];
+    /// <summary>The workers that were slow, or answered a repeat after a read had timed out or broken off.</summary>
+    public ImmutableHashSet<ulong> FindUnevenIds() => SlowIds.Union(
+        Recovered.Where(failure => failure.MayBePacketLoss).Select(failure => failure.Read.Worker.WorkerId));
 
     /// <summary>For each worker that needs a finding of the probe, the failure that may cause its others.</summary>
     public ProbeFailure[] FindCauses() => PickCauses(Failures.Where(failure => failure.NeedsFinding));

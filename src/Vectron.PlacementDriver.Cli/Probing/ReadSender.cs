@@ -32,7 +32,7 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
 
     /// <summary>Sends the reads over a new connection to each worker, and returns those that failed.</summary>
     /// <param name="reads">The reads.</param>
-    /// <param name="timedReadCount">How many reads follow one by one, if a worker has answered all.</param>
+    /// <param name="timedReadCount">How many reads follow one by one, if a worker has answered any.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public async Task<ProbeFailure[]> SendAllAsync(
         IEnumerable<ProbeRead> reads, int timedReadCount, CancellationToken cancellationToken)
@@ -55,9 +55,14 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
             {
                 using var channel = new WorkerChannel(own[0].Worker.GrpcAddress, timeout);
                 var outcomes = await Task.WhenAll(own.Select(read => SendAsync(channel, read, cancellationToken)));
-                return timedReadCount > 0 && outcomes.All(failure => failure is null)
-                    ? [await TimeAsync(channel, own[^1], timedReadCount, cancellationToken)]
-                    : outcomes;
+                var lastAnswered = Array.LastIndexOf(outcomes, null);
+                if (timedReadCount > 0 && lastAnswered >= 0)
+                {
+                    var read = own[lastAnswered];
+                    outcomes[lastAnswered] = await TimeAsync(channel, read, timedReadCount, cancellationToken);
+                }
+
+                return outcomes;
             }
             finally
             {
@@ -72,11 +77,16 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
         WorkerChannel channel, ProbeRead read, int count, CancellationToken cancellationToken)
     {
         List<TimeSpan> own = [];
+        ProbeFailure? failure = null;
         var firstTimestamp = time.GetTimestamp();
         while (own.Count < ReadLatency.MinReads || (own.Count < count && time.GetElapsedTime(firstTimestamp) < timeout))
         {
             var startTimestamp = time.GetTimestamp();
-            if (await SendAsync(channel, read, cancellationToken) is { } failure)
+            var hasFailedBefore = failure is not null;
+            failure = await SendAsync(channel, read, cancellationToken);
+
+            // A slow worker may miss one deadline. One that misses two in a row may hang, so its times mean nothing.
+            if (failure is not null && (hasFailedBefore || !failure.IsUnanswered))
             {
                 return failure;
             }
@@ -85,7 +95,7 @@ internal sealed class ReadSender(TimeSpan timeout, TimeProvider time)
         }
 
         durations[read.Worker.WorkerId] = [.. own];
-        return null;
+        return failure;
     }
 
     private async Task<ProbeFailure?> SendAsync(

@@ -57,6 +57,7 @@ internal sealed class WorkerProbe(
             Unconfirmed = Sort(unconfirmed),
             DepartedIds = firstRoutedIds.Except(routedIds),
             SlowIds = ReadLatency.FindSlowWorkers(sender.Durations),
+            Durations = sender.Durations,
             MaintenanceIds = [.. maintenanceIds],
             WasLeaseAccepted = readShardIds.Count > 0,
             UnreadShardCount = failures.Select(failure => failure.Read.Route.ShardId).Except(readShardIds).Count(),

@@ -25,7 +25,11 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PathStep>? Path { get; init; }
 
-    /// <summary>Where <c>--probe</c> suggests to look; null if a finding or a step says that.</summary>
+    /// <summary>The changes of the last hour; null without <c>--probe</c>, or if no node answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RecentChanges? Changes { get; init; }
+
+    /// <summary>What <c>--probe</c> saw and what it did not look at; null if a finding or a step comes first.</summary>
     internal string? Suggestion { get; init; }
 
     private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
@@ -43,18 +47,16 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        if (Suggestion is not null)
+        Action[] paragraphs = [.. ListParagraphs(console)];
+        paragraphs[0]();
+        foreach (var line in Changes?.Describe() ?? [])
         {
-            console.WriteLine(Suggestion);
+            console.MarkupLineInterpolated($"[blue]change[/]  {line}");
         }
 
-        if (Summary is null)
+        foreach (var write in paragraphs[1..])
         {
-            RenderFindings(console);
-        }
-        else
-        {
-            RenderSummary(console, Summary);
+            write();
         }
 
         if (Path is not null)
@@ -74,34 +76,48 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
         Display.WriteTable(console, table);
     }
 
-    private void RenderFindings(IAnsiConsole console)
+    private static void RenderEntry(IAnsiConsole console, SummaryEntry entry)
     {
-        foreach (var finding in Findings)
+        var heading = DoctorFinding.Of(entry.Cause) with
         {
-            finding.Render(console);
-        }
-
-        var risks = Findings.Count(finding => finding.IsRisk);
-        console.MarkupLine(GetConclusion(Findings.Length, risks) + DescribeProbe());
+            Severity = entry.IsError ? DoctorSeverity.Error : DoctorSeverity.Warning,
+            IsRisk = !entry.Degrades,
+        };
+        heading.Render(console, entry.Notes.Concat(entry.Effects.Select(effect => $"- {effect}")));
     }
 
-    private void RenderSummary(IAnsiConsole console, SummaryEntry[] entries)
+    // Each action writes one paragraph. There is always the last, which is the conclusion.
+    private IEnumerable<Action> ListParagraphs(IAnsiConsole console)
     {
-        foreach (var entry in entries)
+        if (Suggestion is not null)
         {
-            var heading = DoctorFinding.Of(entry.Cause) with
-            {
-                Severity = entry.IsError ? DoctorSeverity.Error : DoctorSeverity.Warning,
-                IsRisk = !entry.Degrades,
-            };
-            heading.Render(console, entry.Notes.Concat(entry.Effects.Select(effect => $"- {effect}")));
+            yield return () => console.WriteLine(Suggestion);
         }
 
-        var isComplete = entries.Length == Findings.Length
-            && entries.All(entry => entry.Notes.Contains(entry.Cause.Advice));
+        foreach (var finding in Summary is null ? Findings : [])
+        {
+            yield return () => finding.Render(console);
+        }
+
+        foreach (var entry in Summary ?? [])
+        {
+            yield return () => RenderEntry(console, entry);
+        }
+
+        yield return () => console.MarkupLine(Conclude() + DescribeProbe());
+    }
+
+    private string Conclude()
+    {
+        if (Summary is null)
+        {
+            return GetConclusion(Findings.Length, risks: Findings.Count(finding => finding.IsRisk));
+        }
+
+        var isComplete = Summary.Length == Findings.Length
+            && Summary.All(entry => entry.Notes.Contains(entry.Cause.Advice));
         var hint = isComplete ? "" : "; --verbose has more advice";
-        var risks = entries.Count(entry => !entry.Degrades);
-        console.MarkupLine(GetConclusion(entries.Length, risks) + hint + DescribeProbe());
+        return GetConclusion(Summary.Length, risks: Summary.Count(entry => !entry.Degrades)) + hint;
     }
 
     private string DescribeProbe() => ProbedWorkers switch

@@ -38,7 +38,7 @@ public sealed class DoctorProbeTests
         var run = await ProbeUntilEvenAsync(fixture);
 
         run.ExitCode.Should().Be(0, run.ToString());
-        run.Output.Should().StartWith("Reads work from here. If clients fail, check the gateway and its proxy.")
+        run.Output.Should().StartWith("Reads work from here, which proves little unless this is a gateway's host.")
             .And.Contain("; asked 3 workers");
         run.Output.TrimEnd().Should().MatchRegex("gateways, their proxies, writes and searches +not checked$");
         fixture.Workers.All.Should().OnlyContain(worker => worker.IsRunning);
@@ -46,7 +46,7 @@ public sealed class DoctorProbeTests
     }
 
     [Fact]
-    public async Task SoundCluster_HasFiveStepsOk_InAtMost65MoreWords()
+    public async Task SoundCluster_HasFiveStepsOk_InAtMost110MoreWords()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
 
@@ -54,7 +54,7 @@ public sealed class DoctorProbeTests
         var probed = await ProbeUntilEvenAsync(fixture);
         var json = await ProbeUntilEvenAsync(fixture, "-o", "json");
 
-        (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 65);
+        (CountWords(probed) - CountWords(plain)).Should().BeInRange(30, 110);
         json.Output.Should().NotContain("Reads work");
         json.GetPath().Should().Equal(
             "nodes ok", "leader ok", "heartbeats ok", "shards ok", "reads ok", "gateways not checked");
@@ -152,5 +152,5 @@ public sealed class DoctorProbeTests
     private static Task<CliRun> ProbeUntilEvenAsync(LiveWorkersFixture fixture, params string[] options) =>
         Eventually.ResultAsync(
             () => fixture.RunAsync(["doctor", "--probe", .. options]),
-            run => !run.Output.Contains("packet loss", StringComparison.Ordinal));
+            run => !run.Output.Contains("processor and network", StringComparison.Ordinal));
 }

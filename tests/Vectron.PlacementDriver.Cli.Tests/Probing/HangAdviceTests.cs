@@ -64,18 +64,6 @@ public sealed class HangAdviceTests
         finding.NextStep.Should().BeEmpty();
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void WorkerWhoseOtherReadsRecovered_MayLosePackets_IfTheyTimedOut(bool haveTimedOut)
-    {
-        var recovered = PathSamples.CreateFailure(haveTimedOut ? ProbeProblem.NoAnswer : ProbeProblem.FailedRead);
-        var result = CreateResult(ProbeProblem.Hang, sendsHeartbeats: true) with { Recovered = [recovered] };
-
-        ProbeFindings.Of(result).Single().Problem
-            .EndsWith("the network may be losing packets", StringComparison.Ordinal).Should().Be(haveTimedOut);
-    }
-
     private static ProbeResult CreateResult(ProbeProblem problem, bool sendsHeartbeats, params string[] capabilities)
     {
         var worker = new WorkerView { WorkerId = 2, Healthy = sendsHeartbeats, Capabilities = { capabilities } };

@@ -34,7 +34,7 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
         // Retry, because on a busy machine a sound worker's reads may be slow.
         var run = await Eventually.ResultAsync(
             () => fixture.RunAsync("doctor", "--probe"),
-            run => !run.Output.Contains("packet loss", StringComparison.Ordinal));
+            run => !run.Output.Contains("processor and network", StringComparison.Ordinal));
 
         (await fixture.RunAsync("doctor")).Output.Should().Contain("stopped, start");
         run.ExitCode.Should().Be(7);

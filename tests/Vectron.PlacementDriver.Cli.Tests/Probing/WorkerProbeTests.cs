@@ -304,7 +304,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var result = await RunProbeAsync(picture => picture.Workers[2].GrpcAddress = worker.Address);
 
         result.Failures.Should().BeEmpty();
-        result.FindLossyIds().Should().Equal(2UL);
+        (result with { SlowIds = [] }).FindUnevenIds().Should().Equal(2UL);
     }
 
     [Fact]

@@ -18,7 +18,8 @@ internal static class DoctorCommand
         var verbose = new Option<bool>("--verbose") { Description = "Show every finding, with all of its advice" };
         var probe = new Option<bool>("--probe")
         {
-            Description = "Also read from each worker as a gateway would, and show where a client's call breaks",
+            Description = "Also read from each worker as a gateway would, and show where a client's call breaks and "
+                + "what changed in the last hour. Reads that work prove little unless this runs on a gateway's host",
         };
         var command = new Command("doctor", "Finds mistakes and risks in the cluster, and says how to fix them")
         {
@@ -49,6 +50,7 @@ internal static class DoctorCommand
     private static async Task<DoctorReport> ProbeAsync(
         Session session, GetClusterStatusResponse status, bool isVerbose, CancellationToken cancellationToken)
     {
+        var changes = RecentChanges.ReadAsync(session, status, cancellationToken);
         var addresses = GlobalOptions.GetAddresses(session.ParseResult);
         var survey = await AddressSurvey.RunAsync(session, addresses, cancellationToken);
         survey = await survey.RepeatUnansweredAsync(session, cancellationToken);
@@ -61,7 +63,7 @@ internal static class DoctorCommand
         }
         catch (PlacementDriverException failure) when (reader.IsUnreachable(failure))
         {
-            CommandOutput.Show(CreateProbeReport(result: null), session.IsJsonOutput);
+            CommandOutput.Show(CreateProbeReport(result: null) with { Changes = await changes }, session.IsJsonOutput);
             throw;
         }
 
@@ -72,7 +74,7 @@ internal static class DoctorCommand
         }
 
         ProbeAdvice.Adapt(status.Health.Findings, result);
-        return CreateProbeReport(result);
+        return CreateProbeReport(result) with { Changes = await changes };
 
         DoctorReport CreateProbeReport(ProbeResult? result)
         {
