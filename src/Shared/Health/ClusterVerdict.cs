@@ -23,8 +23,6 @@ internal static class ClusterVerdict
     /// </summary>
     public const string Outage = "outage: no shard is served";
 
-    private const string NoLiveReplicaStatus = "none";
-
     /// <summary>Adds the node findings and the verdict to the health in a response.</summary>
     /// <param name="status">The response. It already has the findings about workers and shards.</param>
     /// <param name="addressFindings">The findings of <see cref="AddressCheckers.CheckWorkers"/>.</param>
@@ -68,7 +66,7 @@ internal static class ClusterVerdict
 
         // Each entry of Shards counts the shards that have one status.
         var statusesInUse = health.Shards.Where(entry => entry.Count > 0).Select(entry => entry.Status).ToArray();
-        return statusesInUse is [NoLiveReplicaStatus];
+        return statusesInUse is [StatusWords.ShardNone];
     }
 
     /// <summary>Whether a finding is only a risk, and one that fails no client's call.</summary>

@@ -105,7 +105,7 @@ internal static class BasicChecks
     private static IEnumerable<ulong> FindMissingWorkerIds(ClusterPicture picture, ShardView[] shards) => shards
         .SelectMany(shard => shard.Replicas)
         .Distinct()
-        .Where(id => picture.Workers.GetValueOrDefault(id) is not { Health: "up" });
+        .Where(id => picture.Workers.GetValueOrDefault(id) is not { Health: StatusWords.WorkerUp });
 
     private static bool LacksMajority(ShardView shard) =>
         shard.Health.CountedReplicas < DerivedHealth.GetMajority(shard);
@@ -122,7 +122,7 @@ internal static class BasicChecks
         var results = CheckWorkerLiveness(worker, subject).Concat(CheckWorkerData(worker, subject, isFrozen));
         foreach (var (check, finding) in results)
         {
-            if (worker.Health != "up")
+            if (worker.Health != StatusWords.WorkerUp)
             {
                 finding.Degrades = true;
             }
@@ -135,7 +135,7 @@ internal static class BasicChecks
     private static IEnumerable<(CheckDefinition Check, HealthFinding Finding)> CheckWorkerLiveness(
         WorkerView worker, string subject)
     {
-        if (worker.Health is "silent" or "down")
+        if (worker.Health is StatusWords.WorkerSilent or StatusWords.WorkerDown)
         {
             yield return (Checks.WorkerDown, Findings.Create(
                 isError: worker.Replicas > 0,
@@ -145,13 +145,13 @@ internal static class BasicChecks
                 + EmptyReplicasNote));
         }
 
-        if (worker.Health == "retired")
+        if (worker.Health == StatusWords.WorkerRetired)
         {
             yield return (Checks.WorkerRetired, Findings.Warning(
                 $"{subject} is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"));
         }
 
-        if (worker.Health == "joining")
+        if (worker.Health == StatusWords.WorkerJoining)
         {
             yield return (Checks.WorkerJoining, Findings.Warning(
                 $"{subject} has registered, but sent no heartbeat since", "see its log"));

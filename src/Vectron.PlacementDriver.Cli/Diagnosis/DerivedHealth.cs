@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
@@ -19,8 +20,8 @@ internal static class DerivedHealth
         foreach (var worker in picture.Workers.Values)
         {
             worker.Health = GetWorkerStatus(worker);
-            worker.Draining = worker.State == "draining";
-            worker.InMaintenance = worker.State == "in maintenance";
+            worker.Draining = worker.State == StatusWords.StateDraining;
+            worker.InMaintenance = worker.State == StatusWords.StateInMaintenance;
         }
 
         foreach (var shard in picture.Shards.Values)
@@ -34,14 +35,14 @@ internal static class DerivedHealth
 
     private static string GetWorkerStatus(WorkerView worker) => worker switch
     {
-        { State: "retired" or "down" } => worker.State,
-        { Healthy: false } => "silent",
-        { Serving: false } => "joining",
+        { State: StatusWords.StateRetired or StatusWords.StateDown } => worker.State,
+        { Healthy: false } => StatusWords.WorkerSilent,
+        { Serving: false } => StatusWords.WorkerJoining,
 
         // The worker has reported a worker, shard or epoch that the driver's state has not reached.
-        { ShowsLaterState: true } => "impaired",
-        { StrangeShardId: not 0 } or { HungShards.Count: > 0 } => "impaired",
-        _ => "up",
+        { ShowsLaterState: true } => StatusWords.WorkerImpaired,
+        { StrangeShardId: not 0 } or { HungShards.Count: > 0 } => StatusWords.WorkerImpaired,
+        _ => StatusWords.WorkerUp,
     };
 
     private static ShardHealthView Evaluate(ClusterPicture picture, ShardView shard)
@@ -53,7 +54,7 @@ internal static class DerivedHealth
         var health = new ShardHealthView { CountedReplicas = liveCount, HasLeader = IsServing(shard.LeaderId) };
         if (shard.Retiring || shard.Forming)
         {
-            health.Status = shard.Retiring ? "retiring" : "forming";
+            health.Status = shard.Retiring ? StatusWords.ShardRetiring : StatusWords.ShardForming;
             return health;
         }
 
@@ -79,14 +80,14 @@ internal static class DerivedHealth
     {
         if (liveCount == 0)
         {
-            return "none";
+            return StatusWords.ShardNone;
         }
 
         if (liveCount < GetMajority(shard))
         {
-            return "no majority";
+            return StatusWords.ShardNoMajority;
         }
 
-        return liveCount < replicationFactor ? "reduced" : null;
+        return liveCount < replicationFactor ? StatusWords.ShardReduced : null;
     }
 }

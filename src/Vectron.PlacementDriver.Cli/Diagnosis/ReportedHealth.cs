@@ -131,8 +131,8 @@ internal static class ReportedHealth
         ClusterVerdict.Complete(status, addressFindings, isServing: true);
     }
 
-    private static WorkerAddresses GetAddresses(WorkerView worker) =>
-        new(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, IsRetired: worker.State == "retired");
+    private static WorkerAddresses GetAddresses(WorkerView worker) => new(
+        worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, IsRetired: worker.State == StatusWords.StateRetired);
 
     private static HealthFinding CreateNoAnswerFinding(string readFailure)
     {

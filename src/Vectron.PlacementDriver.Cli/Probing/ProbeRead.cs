@@ -1,6 +1,7 @@
 using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 
@@ -71,7 +72,8 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
         Math.Clamp(ReadsInAll / Math.Max(1, workerCount), ReadLatency.MinReads, MaxTimedReadsPerWorker);
 
     /// <summary>Whether a worker is in maintenance. Older nodes report that only in its state.</summary>
-    public static bool IsInMaintenance(WorkerView worker) => worker.InMaintenance || worker.State == "in maintenance";
+    public static bool IsInMaintenance(WorkerView worker) =>
+        worker.InMaintenance || worker.State == StatusWords.StateInMaintenance;
 
     // Older nodes list only the replicas.
     private static RepeatedField<ulong> GetRoutedIds(ShardView route) =>
@@ -80,5 +82,6 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
     private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
 
     // Another worker may run at the address of a retired one.
-    private static bool IsOutOfService(WorkerView worker) => IsInMaintenance(worker) || worker.State == "retired";
+    private static bool IsOutOfService(WorkerView worker) =>
+        IsInMaintenance(worker) || worker.State == StatusWords.StateRetired;
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 
@@ -46,7 +47,8 @@ internal sealed class WorkerProbe(
 
         var answeringIds = sender.Answered.Select(read => read.Worker.WorkerId).ToImmutableHashSet();
         var checkedIds = answeringIds.Union(failures.Select(failure => failure.Read.Worker.WorkerId));
-        var holders = workers.Where(worker => worker.Replicas > worker.RetiringReplicas && worker.State != "retired");
+        var holders = workers.Where(
+            worker => worker.Replicas > worker.RetiringReplicas && worker.State != StatusWords.StateRetired);
         var readShardIds = GetShardsOfReplicas(sender.Answered);
         WorkerView[] uncheckedWorkers = [.. holders.ExceptBy(checkedIds, worker => worker.WorkerId)];
         var unconfirmed = sender.Failed.ExceptBy(failures.Select(each => each.Read.Key), each => each.Read.Key);
@@ -101,7 +103,7 @@ internal sealed class WorkerProbe(
     private async Task<ImmutableHashSet<ulong>> FindMissingIdsAsync(
         WorkerView[] uncheckedWorkers, CancellationToken cancellationToken)
     {
-        var ids = uncheckedWorkers.Where(worker => !worker.Draining && worker.State != "draining")
+        var ids = uncheckedWorkers.Where(worker => !worker.Draining && worker.State != StatusWords.StateDraining)
             .Select(worker => worker.WorkerId)
             .Except(maintenanceIds)
             .ToImmutableHashSet();
@@ -188,6 +190,6 @@ internal sealed class WorkerProbe(
             failure is { Problem: ProbeProblem.NoAnswer or ProbeProblem.FailedRead, Read.Worker.SearchOnly: false };
 
         bool IsOut(ShardView route) => picture.Shards.GetValueOrDefault(route.ShardId)?.Health
-            is { HasLeader: false } or { Status: "no majority" or "none" };
+            is { HasLeader: false } or { Status: StatusWords.ShardNoMajority or StatusWords.ShardNone };
     }
 }

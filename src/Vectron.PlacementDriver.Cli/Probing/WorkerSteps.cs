@@ -18,6 +18,8 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
 
     private ImmutableHashSet<ulong> UnsteadyIds => FindWorkers(Checks.WorkerUnsteady).Except(probe.MaintenanceIds);
 
+    private int SilentOrDownCount => CountWorkers(StatusWords.WorkerSilent, StatusWords.WorkerDown);
+
     // A new shard has no leader at first, which is no failure.
     private int StartingShardCount =>
         status.Health.Findings.FirstOrDefault(finding => finding.Is(Checks.ShardsStarting))?.Count ?? 0;
@@ -38,7 +40,7 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
 
     private IEnumerable<string> ListHeartbeatFailures()
     {
-        var total = status.Counts.Workers - CountWorkers("retired");
+        var total = status.Counts.Workers - CountWorkers(StatusWords.WorkerRetired);
         if (total == 0)
         {
             yield return "no worker has registered";
@@ -46,7 +48,7 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
 
         var workers = Plural.Of(total, "worker");
         var stoppedAsPlanned = FindWorkers(Checks.WorkerDown, Checks.WorkerJoining).Intersect(probe.MaintenanceIds);
-        var silentCount = CountWorkers("silent", "down", "joining") - stoppedAsPlanned.Count;
+        var silentCount = SilentOrDownCount + CountWorkers(StatusWords.WorkerJoining) - stoppedAsPlanned.Count;
         if (silentCount > 0)
         {
             yield return $"no heartbeats from {silentCount} of {workers}";
@@ -104,7 +106,7 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
         }
 
         // The state may still name a leader, but none lasts without a majority.
-        var lostCount = Count(status.Health.Shards, "no majority", "none");
+        var lostCount = Count(status.Health.Shards, StatusWords.ShardNoMajority, StatusWords.ShardNone);
         if (lostCount > 0)
         {
             yield return $"no live majority for {OfAllShards(lostCount)}";
@@ -121,7 +123,7 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
         // The state learns of leaders from heartbeats, so it can be blind to workers that are cut off, or late.
         if (hasFailures)
         {
-            var doSilentWorkersRun = CountWorkers("silent", "down") > 0 && probe.HaveAllAnswered;
+            var doSilentWorkersRun = SilentOrDownCount > 0 && probe.HaveAllAnswered;
             return doSilentWorkersRun ? "the silent workers' reports are missing" : null;
         }
 

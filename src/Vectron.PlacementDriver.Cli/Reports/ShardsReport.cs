@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -70,7 +71,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
 
     private static ShardRow CreateRow(ShardView shard, long nowUnixMs)
     {
-        var problem = shard.Retiring ? "retiring" : DescribeProblems(shard);
+        var problem = shard.Retiring ? StatusWords.ShardRetiring : DescribeProblems(shard);
         var health = shard.Health?.Status ?? ReportedHealth.UnknownStatus;
         return new ShardRow(
             shard.ShardId,

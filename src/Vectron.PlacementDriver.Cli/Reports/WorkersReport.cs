@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -87,7 +88,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     // Snapshots matter only to workers that can hold replicas.
     private ulong[] FindWorkersLeftUnchanged()
     {
-        var byAnnouncement = Workers.Where(worker => worker is { Role: "write", State: not "retired" })
+        var byAnnouncement = Workers.Where(worker => worker is { Role: "write", State: not StatusWords.StateRetired })
             .ToLookup(worker => worker.Capabilities.Contains(FullSnapshots), worker => worker.WorkerId);
         return byAnnouncement.Contains(true) ? [.. byAnnouncement[false]] : [];
     }

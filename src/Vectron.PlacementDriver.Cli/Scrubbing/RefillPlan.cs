@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -124,7 +125,7 @@ internal sealed class RefillPlan
             return false;
         }
 
-        if (copy.Reason == "lacking")
+        if (copy.Reason == StatusWords.ReasonLacking)
         {
             // An earlier scrub marked the copy, and this sample may have missed the loss.
             return false;

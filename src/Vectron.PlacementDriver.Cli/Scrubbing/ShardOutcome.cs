@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -100,7 +101,7 @@ internal sealed record ShardOutcome(
         { SearchOnly: true } => false,
 
         // A doubt is too weak to count: the replica only seemed to be behind, and its report may have been old.
-        { Reason: "doubt" } => false,
+        { Reason: StatusWords.ReasonDoubt } => false,
         _ => !copyBefore.Proven,
     };
 }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 
@@ -23,7 +24,8 @@ internal sealed class ReplacementWait(ulong workerId, Dictionary<ulong, int> mem
             .ToDictionary(shard => shard.ShardId, shard => shard.Replicas.Union([workerId]).Count());
 
         // A worker that was gone already may have left shards, and the driver does not say which.
-        if (before.Workers.GetValueOrDefault(workerId) is null or { State: "retired" or "down" })
+        var worker = before.Workers.GetValueOrDefault(workerId);
+        if (worker is null or { State: StatusWords.StateRetired or StatusWords.StateDown })
         {
             foreach (var shard in await FindShardsToFillUpAsync(session, cancellationToken))
             {

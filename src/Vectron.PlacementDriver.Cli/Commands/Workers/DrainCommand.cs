@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -127,10 +128,12 @@ internal static class DrainCommand
     }
 
     // Older drivers report draining only in State, or not at all. So a worker may pass neither this test nor the next.
-    private static bool IsKnownToDrain(WorkerView worker) => worker.Draining || worker.State == "draining";
+    private static bool IsKnownToDrain(WorkerView worker) =>
+        worker.Draining || worker.State == StatusWords.StateDraining;
 
-    private static bool IsKnownNotToDrain(WorkerView worker) =>
-        HasDrainingFlag(worker) ? !worker.Draining : worker.State is "ready" or "joining";
+    private static bool IsKnownNotToDrain(WorkerView worker) => HasDrainingFlag(worker)
+        ? !worker.Draining
+        : worker.State is StatusWords.StateReady or StatusWords.StateJoining;
 
     // A driver that reports health also sends the Draining flag.
     private static bool HasDrainingFlag(WorkerView worker) => worker.Health.Length > 0;

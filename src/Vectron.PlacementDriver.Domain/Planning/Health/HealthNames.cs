@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -10,55 +11,55 @@ public static class HealthNames
     /// <summary>The display name of a worker's health.</summary>
     public static string Of(WorkerHealth health) => health switch
     {
-        WorkerHealth.Up => "up",
-        WorkerHealth.Joining => "joining",
-        WorkerHealth.Impaired => "impaired",
-        WorkerHealth.Silent => "silent",
-        WorkerHealth.Down => "down",
-        _ => "retired",
+        WorkerHealth.Up => StatusWords.WorkerUp,
+        WorkerHealth.Joining => StatusWords.WorkerJoining,
+        WorkerHealth.Impaired => StatusWords.WorkerImpaired,
+        WorkerHealth.Silent => StatusWords.WorkerSilent,
+        WorkerHealth.Down => StatusWords.WorkerDown,
+        _ => StatusWords.WorkerRetired,
     };
 
     /// <summary>The display name of a replica's health.</summary>
     public static string Of(ReplicaHealth health) => health switch
     {
-        ReplicaHealth.Live => "live",
-        ReplicaHealth.CatchingUp => "catching up",
-        ReplicaHealth.Hung => "hung",
-        ReplicaHealth.Stopped => "stopped",
-        ReplicaHealth.Silent => "silent",
-        _ => "dead",
+        ReplicaHealth.Live => StatusWords.ReplicaLive,
+        ReplicaHealth.CatchingUp => StatusWords.ReplicaCatchingUp,
+        ReplicaHealth.Hung => StatusWords.ReplicaHung,
+        ReplicaHealth.Stopped => StatusWords.ReplicaStopped,
+        ReplicaHealth.Silent => StatusWords.ReplicaSilent,
+        _ => StatusWords.ReplicaDead,
     };
 
     /// <summary>The display name of a replica's status: its health, or "behind" for a live one that lags.</summary>
     public static string OfReplica(in Replica replica) =>
-        replica is { Health: ReplicaHealth.Live, IsBehind: true } ? "behind" : Of(replica.Health);
+        replica is { Health: ReplicaHealth.Live, IsBehind: true } ? StatusWords.ReplicaBehind : Of(replica.Health);
 
     /// <summary>The display name of a copy's health.</summary>
     public static string Of(CopyHealth health) => health switch
     {
-        CopyHealth.Complete => "complete",
-        CopyHealth.Unverified => "unverified",
-        _ => "incomplete",
+        CopyHealth.Complete => StatusWords.CopyComplete,
+        CopyHealth.Unverified => StatusWords.CopyUnverified,
+        _ => StatusWords.CopyIncomplete,
     };
 
     /// <summary>The display name of a copy's reason; empty for none.</summary>
     public static string Of(CopyReason reason) => reason switch
     {
-        CopyReason.Doubt => "doubt",
-        CopyReason.Late => "late",
-        CopyReason.Gap => "gap",
-        CopyReason.Stale => "stale",
-        CopyReason.Lacking => "lacking",
+        CopyReason.Doubt => StatusWords.ReasonDoubt,
+        CopyReason.Late => StatusWords.ReasonLate,
+        CopyReason.Gap => StatusWords.ReasonGap,
+        CopyReason.Stale => StatusWords.ReasonStale,
+        CopyReason.Lacking => StatusWords.ReasonLacking,
         _ => "",
     };
 
     /// <summary>The display name of a shard's health.</summary>
     public static string Of(ShardHealth health) => health switch
     {
-        ShardHealth.Full => "full",
-        ShardHealth.Reduced => "reduced",
-        ShardHealth.NoMajority => "no majority",
-        _ => "none",
+        ShardHealth.Full => StatusWords.ShardFull,
+        ShardHealth.Reduced => StatusWords.ShardReduced,
+        ShardHealth.NoMajority => StatusWords.ShardNoMajority,
+        _ => StatusWords.ShardNone,
     };
 
     /// <summary>The display name of a severity.</summary>

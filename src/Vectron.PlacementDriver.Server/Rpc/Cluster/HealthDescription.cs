@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -53,8 +54,8 @@ internal static class HealthDescription
     /// </summary>
     public static string GetStatusName(ShardTally tally) => tally.Shard switch
     {
-        { Retiring: true } => "retiring",
-        { IsForming: true } => "forming",
+        { Retiring: true } => StatusWords.ShardRetiring,
+        { IsForming: true } => StatusWords.ShardForming,
         _ => HealthNames.Of(tally.Health),
     };
 

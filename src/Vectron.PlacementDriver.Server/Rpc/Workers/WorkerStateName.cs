@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
@@ -13,11 +14,11 @@ internal static class WorkerStateName
     /// </summary>
     public static string Of(Worker worker) => worker switch
     {
-        { IsRetired: true } => "retired",
-        { IsDown: true } => "down",
-        { IsInMaintenance: true } => "in maintenance",
-        { IsDraining: true } => "draining",
-        { State: WorkerState.Joining } => "joining",
-        _ => "ready",
+        { IsRetired: true } => StatusWords.StateRetired,
+        { IsDown: true } => StatusWords.StateDown,
+        { IsInMaintenance: true } => StatusWords.StateInMaintenance,
+        { IsDraining: true } => StatusWords.StateDraining,
+        { State: WorkerState.Joining } => StatusWords.StateJoining,
+        _ => StatusWords.StateReady,
     };
 }
