@@ -60,8 +60,7 @@ internal sealed class ConnectionProgress : Interceptor
     }
 
     /// <summary>Records a connection that is ready for calls. It is a handler's filter for plaintext streams.</summary>
-    public ValueTask<Stream> RecordConnectionAsync(
-        SocketsHttpPlaintextStreamFilterContext context, CancellationToken cancellationToken)
+    public ValueTask<Stream> RecordConnectionAsync(SocketsHttpPlaintextStreamFilterContext context, CancellationToken _)
     {
         lock (sync)
         {
