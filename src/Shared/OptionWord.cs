@@ -1,9 +1,14 @@
+using System.Globalization;
+
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>Recognizes the words of a command line that are meant as options, and so must not become values.</summary>
 internal static class OptionWord
 {
-    /// <summary>Whether a word is two dashes and a letter, or a known option with one dash, and has no spaces.</summary>
+    /// <summary>
+    /// Whether a word without spaces is two dashes and a letter, or a known option with wrong dashes, such as
+    /// <c>-dry-run</c> or <c>-dryrun</c>.
+    /// </summary>
     /// <param name="word">The word as it was typed.</param>
     /// <param name="knownNames">The names of the program's options, without dashes.</param>
     public static bool Matches(string word, IEnumerable<string> knownNames)
@@ -15,12 +20,18 @@ internal static class OptionWord
 
         return word switch
         {
-            ['-', '-', var first, ..] => char.IsLetter(first),
-            ['-', ..] => knownNames.Contains(GetName(word)[1..], StringComparer.Ordinal),
+            ['-', '-', var first, ..] when char.IsLetter(first) => true,
+            [var first, ..] when IsDash(first) =>
+                knownNames.Select(RemoveDashes).Contains(RemoveDashes(GetName(word)), StringComparer.Ordinal),
             _ => false,
         };
     }
 
     /// <summary>Returns a word without its attached value, which may be a secret.</summary>
     public static string GetName(string word) => word.Split('=', ':')[0];
+
+    /// <summary>Whether a character is any dash. Word processors turn two hyphens into one long dash.</summary>
+    public static bool IsDash(char character) => char.GetUnicodeCategory(character) == UnicodeCategory.DashPunctuation;
+
+    private static string RemoveDashes(string word) => string.Concat(word.Where(character => !IsDash(character)));
 }

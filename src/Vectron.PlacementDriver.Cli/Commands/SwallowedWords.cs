@@ -69,14 +69,16 @@ internal static class SwallowedWords
         var splitOption = words
             .Where(word => OptionWord.Matches(word, knownNames) && !values.Any(value => value.Word == word))
             .Select(OptionWord.GetName)
-            .FirstOrDefault(name => name is ['-', not '-', _, ..]);
+            .FirstOrDefault(name => name is ['-', not '-', _, ..] && knownNames.Contains(name[1..]));
         return splitOption is null ? null : $"unknown option '{splitOption}': write '-{splitOption}'";
     }
 
     private static string HideAttachedDash(string word)
     {
         var name = OptionWord.GetName(word);
-        var hasAttachedDash = name.StartsWith('-') && word[name.Length..] is [_, '-', ..];
+        var hasAttachedDash = name.StartsWith('-')
+            && word[name.Length..] is [_, var first, ..]
+            && OptionWord.IsDash(first);
         return hasAttachedDash && !word.Any(char.IsWhiteSpace) ? $"{name}=value" : word;
     }
 

@@ -34,6 +34,9 @@ public sealed class SwallowedWordsTests
 
     [Theory]
     [InlineData("placement set docs --replication-factor 1 --avoid-zone e --dryrun", "write --avoid-zone=--dryrun")]
+    [InlineData("placement set docs --avoid-zone e -dryrun", "write --avoid-zone=-dryrun")]
+    [InlineData("placement set docs --avoid-zone e ---dry-run", "write --avoid-zone=---dry-run")]
+    [InlineData("placement set docs --avoid-zone e \u2014dry-run", "--avoid-zone would take")]
     [InlineData("freeze declare --reason --dry-run", "write --reason=--dry-run")]
     [InlineData("--ca --dry-run freeze declare", "write --ca=--dry-run")]
     [InlineData("drain node --dryrun", "unknown option '--dryrun'")]
@@ -53,6 +56,7 @@ public sealed class SwallowedWordsTests
     [InlineData("freeze", "declare", "--reason=--x")]
     [InlineData("freeze", "declare", "--reason=--dry-run", "--dry-run")]
     [InlineData("freeze", "declare", "--reason", "--force was needed")]
+    [InlineData("freeze", "declare", "--reason=\u2014force")]
     [InlineData("freeze", "declare", "--reason", "-5")]
     [InlineData("freeze", "declare", "--reason", "-old")]
     [InlineData("freeze", "declare", "--dry-run=")]
