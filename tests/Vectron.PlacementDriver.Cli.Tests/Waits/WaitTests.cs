@@ -146,6 +146,7 @@ public sealed class WaitTests
 
         run.ExitCode.Should().Be(0, run.ToString());
         run.Output.Should().ContainAll("other moves cannot start", left).And.NotContain("have finished");
+        run.Output.Should().Contain(left, Exactly.Once());
     }
 
     private static async Task<LiveWorkersFixture> StartAsync()

@@ -158,12 +158,15 @@ internal static class PlacementCommand
                 : ". No surplus replica is left, but other moves cannot start";
         }
 
+        // The driver's own warning may already name what cannot move.
+        var newWarnings = waitWarnings.Where(
+            warning => !response.Warnings.Any(known => known.Contains(warning, StringComparison.Ordinal)));
         return PlacementReport.Of(request.Collection, summary, request.Rules) with
         {
             ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
-            Warnings = [.. response.Warnings, .. removalScrub.Warnings, .. waitWarnings],
+            Warnings = [.. response.Warnings, .. removalScrub.Warnings, .. newWarnings],
         };
     }
 

@@ -143,8 +143,8 @@ internal static class MaintenanceCommand
 
     private static async Task<string?> DescribeReplacedEndAsync(Session session, CancellationToken cancellationToken)
     {
-        var endUnixMs = ComputeEndUnixMs(session);
-        if (endUnixMs == EndNowUnixMs)
+        var duration = session.GetRequired(Duration);
+        if (duration == EndNowText)
         {
             // Ending a maintenance surprises nobody.
             return null;
@@ -152,7 +152,7 @@ internal static class MaintenanceCommand
 
         var worker = await WorkerDetails.FindAsync(session.Admin, session.GetRequired(Worker), cancellationToken);
         return worker is { MaintenanceUntilUnixMs: > 0 and var oldEndUnixMs }
-            ? $"end of the maintenance: {Display.FormatTime(oldEndUnixMs)} -> {Display.FormatTime(endUnixMs)}"
+            ? $"end of the maintenance: {Display.FormatTime(oldEndUnixMs)} -> {duration} from now"
             : null;
     }
 
