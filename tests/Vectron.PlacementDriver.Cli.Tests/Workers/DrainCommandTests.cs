@@ -49,8 +49,13 @@ public sealed class DrainCommandTests
         detectUndrain(PictureWithDownWorker(draining: true)).Should().BeNull();
         detectUndrain(PictureWithDownWorker(draining: false)).Should().Contain("worker 1 is no longer draining");
 
-        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.WithChanges(
-            new StateView { Workers = { new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining, Replicas = 3 } } });
+        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.WithChanges(new StateView
+        {
+            Workers =
+            {
+                new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining, Replicas = 3 },
+            },
+        });
     }
 
     private static ClusterPicture CreatePicture(ShardView shard, int heldReplicas) => ClusterPicture.Empty.WithChanges(

@@ -52,13 +52,13 @@ internal static class PlanCommand
     private static async Task<ChangeCommand.Result> ApplyAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        IReadOnlyList<PlannedMove> moves = [];
+        List<PlannedMove> moves = [];
         if (session.Get(ChangeWaiter.WaitOption))
         {
             // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
             // guarantees that the fetched plan is the plan being applied.
             var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), call: null, cancellationToken);
-            moves = plan.Value.Moves;
+            moves = [.. plan.Value.Moves];
         }
 
         var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, call: null, cancellationToken);
