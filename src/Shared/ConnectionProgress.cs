@@ -25,6 +25,7 @@ internal sealed class ConnectionProgress : Interceptor
     {
         Lookup,
         Connection,
+        ConnectionToLastKnownAddress,
         Handshake,
         Answer,
     }
@@ -79,10 +80,12 @@ internal sealed class ConnectionProgress : Interceptor
     public SocketException DescribeTimeout()
     {
         var (step, host) = GetCurrent();
+        var lookupTimeout = $"no name server answered the lookup of {host} in time";
         var message = step switch
         {
-            Step.Lookup => $"no name server answered the lookup of {host} in time",
+            Step.Lookup => lookupTimeout,
             Step.Connection => ConnectionTimeout,
+            Step.ConnectionToLastKnownAddress => $"{ConnectionTimeout} at its last known address, and {lookupTimeout}",
             Step.Handshake => "the TLS handshake timed out",
             _ => "it accepted the connection, but the answer timed out",
         };

@@ -31,7 +31,7 @@ internal static class Dialer
         progress.Record(resolver.HasAddresses(host) ? Step.Connection : Step.Lookup, host);
         var addresses = await resolver.ResolveAsync(host, cancellationToken).ConfigureAwait(false);
 
-        progress.Record(Step.Connection, host);
+        progress.Record(resolver.LacksAnswer(host) ? Step.ConnectionToLastKnownAddress : Step.Connection, host);
         var connection = await DialAsync(addresses, server.Port, cancellationToken).ConfigureAwait(false);
         progress.Record(Step.Handshake, host);
         return connection;

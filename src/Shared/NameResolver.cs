@@ -69,6 +69,15 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
         }
     }
 
+    /// <summary>Whether the latest lookup of a host is still running, or has failed.</summary>
+    public bool LacksAnswer(string host)
+    {
+        lock (sync)
+        {
+            return entries.GetValueOrDefault(host)?.Lookup is { IsCompletedSuccessfully: false };
+        }
+    }
+
     /// <summary>Returns a host's addresses. Cancellation ends the wait, but not the lookup.</summary>
     /// <exception cref="SocketException">The name does not exist, or no name server answered.</exception>
     public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)

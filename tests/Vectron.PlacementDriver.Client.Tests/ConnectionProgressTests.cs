@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
@@ -70,6 +71,29 @@ public sealed class ConnectionProgressTests : IDisposable
         await Assert.ThrowsAsync<RpcException>(() => call);
         await Eventually.TrueAsync(() => !progress.IsConnected);
         progress.DescribeTimeout().Message.Should().Be("the attempt to connect timed out");
+    }
+
+    [Fact]
+    public async Task Connection_ToALastKnownAddress_NamesTheUnansweredLookupToo()
+    {
+        var time = new FakeTimeProvider();
+        var answer = Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
+        var resolver = new NameResolver(TimeSpan.MaxValue, _ => answer, time);
+        using var closedPort = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closedPort.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var server = new DnsEndPoint("pd1.test", ((IPEndPoint)closedPort.LocalEndPoint!).Port);
+
+        // The refused attempts leave the step at which a timeout would have found them.
+        await Assert.ThrowsAsync<SocketException>(() => Dialer.DialAsync(server, resolver, progress, default).AsTask());
+        progress.DescribeTimeout().Message.Should().Be("the attempt to connect timed out");
+
+        time.Advance(NameResolver.MinInterval);
+        answer = Task.FromException<IPAddress[]>(new SocketException((int)SocketError.TryAgain));
+        await Assert.ThrowsAsync<SocketException>(() => Dialer.DialAsync(server, resolver, progress, default).AsTask());
+
+        progress.DescribeTimeout().Message.Should()
+            .Be($"the attempt to connect timed out at its last known address, and {LookupTimeout}");
+        progress.DescribeTimeout().SocketErrorCode.Should().Be(SocketError.TimedOut);
     }
 
     [Fact]
