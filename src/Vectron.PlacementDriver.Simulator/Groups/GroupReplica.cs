@@ -56,6 +56,16 @@ internal sealed class GroupReplica
     /// <summary>The ranges of writes that the replica will never receive.</summary>
     public ImmutableArray<WriteRange> Gaps { get; set; } = [];
 
+    /// <summary>The gaps that came with the last store that the replica got from another one.</summary>
+    public ImmutableArray<WriteRange> InheritedGaps { get; private set; } = [];
+
     /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>
     public ulong? HungAtIndex { get; set; }
+
+    /// <summary>Gives the replica a new store, which has these gaps.</summary>
+    public void ReplaceStore(ImmutableArray<WriteRange> gaps)
+    {
+        Gaps = gaps;
+        InheritedGaps = gaps;
+    }
 }

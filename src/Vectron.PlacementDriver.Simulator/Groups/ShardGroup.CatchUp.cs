@@ -63,7 +63,7 @@ internal sealed partial class ShardGroup
         else if (leader.SendsVectors)
         {
             // The replica gets the leader's store, so it lacks exactly what the leader lacks.
-            replica.Gaps = leader.Gaps;
+            replica.ReplaceStore(leader.Gaps);
             replica.StaleIndex = GetStaleIndexOfSnapshot(leader);
         }
         else

@@ -49,7 +49,7 @@ internal sealed partial class ShardGroup
 
     private void FinishInstall(GroupReplica replica, SnapshotInstall install)
     {
-        replica.Gaps = install.Gaps;
+        replica.ReplaceStore(install.Gaps);
         replica.StaleIndex = install.StaleIndex;
         replica.RaftLogStart = install.Index;
         replica.RaftLogEndAtStop = Math.Min(lastRaftIndex, install.LastAcceptedIndex);

@@ -49,7 +49,7 @@ internal sealed partial class ShardGroup
     {
         var replica = GetOrAddReplica(workerId);
         var donor = replicas.GetValueOrDefault(donorId) ?? new GroupReplica();
-        replica.Gaps = donor.Gaps;
+        replica.ReplaceStore(donor.Gaps);
         if (donor.AppliedWritesAtStop < replica.AppliedWritesAtStop)
         {
             // Say the donor has applied 5 writes and the replica 8. The replica loses the last 3 for good, because its

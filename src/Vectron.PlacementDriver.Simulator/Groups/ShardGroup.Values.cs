@@ -12,6 +12,11 @@ internal sealed partial class ShardGroup
     /// <summary>The value of each key that a replica holds.</summary>
     public Dictionary<ulong, int> GetValues(ulong workerId) => GetValuesExcluding(GetGapsAndUnappliedWrites(workerId));
 
+    /// <summary>Whether a replica got its store from another one that lacked a key's latest write.</summary>
+    public bool HasInheritedLoss(ulong workerId, ulong key) =>
+        replicas.TryGetValue(workerId, out var replica)
+        && IsInAnyRange([.. replica.InheritedGaps], GetLatestPosition(key));
+
     private Dictionary<ulong, int> GetValuesExcluding(WriteRange[] missing)
     {
         var values = new Dictionary<ulong, int>();

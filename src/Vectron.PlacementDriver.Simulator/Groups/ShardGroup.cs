@@ -163,7 +163,7 @@ internal sealed partial class ShardGroup(
             replica.AppliedWritesAtStop = 0;
             replica.RaftLogStart = 0;
             replica.RaftLogEndAtStop = 0;
-            replica.Gaps = [];
+            replica.ReplaceStore(gaps: []);
             replica.StaleIndex = null;
             redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
             Reevaluate(now);

@@ -49,6 +49,10 @@ internal sealed partial class ShardGroups
     public bool HasMissedWrites(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.HasMissedWrites(workerId));
 
+    /// <inheritdoc cref="ShardGroup.HasInheritedLoss"/>
+    public bool HasInheritedLoss(ulong shardId, ulong workerId, ulong key) =>
+        WithGroup(shardId, (group, _) => group.HasInheritedLoss(workerId, key));
+
     /// <inheritdoc cref="ShardGroup.HasHadVectors"/>
     public bool HasHadVectors(ulong shardId) => WithGroup(shardId, (group, _) => group.HasHadVectors);
 

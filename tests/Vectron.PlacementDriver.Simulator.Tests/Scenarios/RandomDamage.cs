@@ -30,15 +30,23 @@ internal sealed class RandomDamage
         workerCount = random.GetItems<int>([3, 3, 3, 4, 5], length: 1)[0];
     }
 
-    public static Scenario Of(int seed) => new RandomDamage(seed).Create(seed);
+    public static Scenario Of(int seed) => new RandomDamage(seed).Create(seed, beginsWithMove: false);
 
-    private Scenario Create(int seed)
+    /// <summary>The same, but a copy is replaced before any misses writes.</summary>
+    public static Scenario AfterMove(int seed) => new RandomDamage(seed).Create(seed, beginsWithMove: true);
+
+    private Scenario Create(int seed, bool beginsWithMove)
     {
         var shardCount = random.Next(1, 3);
         Add(new() { At = now, Do = StepKind.Set, Setting = "shards_per_collection", Value = shardCount });
         Add(new() { At = now, Do = StepKind.Set, Setting = "down_after_ms", Value = 150_000 });
         Add(new() { At = now, Do = StepKind.Create, Collection = "docs" });
         Wait(15, 40);
+        if (beginsWithMove)
+        {
+            ReplaceDisk();
+        }
+
         for (var outages = random.Next(1, 3); outages > 0; outages--)
         {
             MissWrites();
@@ -82,6 +90,15 @@ internal sealed class RandomDamage
             Steps = [.. steps],
             End = new ScenarioEndState { Within = TimeSpan.FromHours(3), Spread = int.MaxValue, Refusals = null },
         };
+    }
+
+    // The new replica gets an empty snapshot if the log has been compacted by then, and holds only the later writes.
+    private void ReplaceDisk()
+    {
+        var worker = PickWorker();
+        damagedWorkers.Add(worker);
+        Add(StepKind.Wipe, worker, PickSeconds(1, 10));
+        Wait(120, 240);
     }
 
     // A restart leaves evidence against the copy, but a network fault does not.

@@ -30,36 +30,47 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(WorkerKinds))]
-    public void Play_RandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind) => Play(1, QuickTestSeedCount, kind);
+    public void Play_RandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind) =>
+        Play(1, QuickTestSeedCount, seed => RandomScenario.Of(seed, kind));
 
     [Theory]
     [MemberData(nameof(WorkerKinds))]
     [Trait("Category", "Long")]
-    public void Play_ManyRandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind)
-    {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 10);
-
-        Play(firstSeed, lastSeed, kind);
-    }
+    public void Play_ManyRandomFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind) =>
+        PlayMany($"faults, {kind}", fixedSeedCount: 10, seed => RandomScenario.Of(seed, kind));
 
     [Theory]
     [InlineData(WorkerKind.FullSnapshots)]
     [InlineData(WorkerKind.ForgetsIndex)]
     [Trait("Category", "Long")]
-    public void Play_ManyIncidents_AnOperatorWhoFollowsTheAdviceEndsEveryWait(WorkerKind kind)
-    {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 10);
-
-        Play(firstSeed, lastSeed, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
-    }
+    public void Play_ManyIncidents_AnOperatorWhoFollowsTheAdviceEndsEveryWait(WorkerKind kind) =>
+        PlayMany($"incidents, {kind}", fixedSeedCount: 10, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Play_ManyDamagedCopies_ScrubsAndTheirAdviceDoNoHarm()
-    {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 30);
+    public void Play_ManyDamagedCopies_ScrubsAndTheirAdviceDoNoHarm() =>
+        PlayMany("damage", fixedSeedCount: 30, RandomDamage.Of, PlayWithRepairs);
 
-        Play(firstSeed, lastSeed, RandomDamage.Of, PlayWithRepairs);
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyCopiesDamagedAfterAMove_ScrubsMarkThemAndDoNoHarm() =>
+        PlayMany("damage after a move", fixedSeedCount: 20, RandomDamage.AfterMove, PlayWithRepairs);
+
+    // The vote of version 1.11.0 marked none of these. A complete copy has missed updates in seed 17, and inserts in
+    // seed 20, beside a replaced disk. In seed 10, two right copies stand against a wrong one and a move's target.
+    [Theory]
+    [InlineData(17, 3)]
+    [InlineData(20, 1)]
+    [InlineData(10, 2)]
+    [Trait("Category", "Long")]
+    public void Play_WrongCopyBesideANewcomer_IsMarked(int seed, int workerId)
+    {
+        var verdict = PlayWithRepairs(RandomDamage.AfterMove(seed));
+
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
+        verdict.Report.Moves.Should().BePositive();
+        verdict.State.History.Entries.Select(entry => entry.Text.ToString())
+            .Should().ContainMatch($"a scrub found that worker {workerId} *: routes avoid these copies");
     }
 
     // In seed 110, the right copy is complete. In seed 216, it has a gap.
@@ -132,12 +143,8 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers()
-    {
-        var (firstSeed, lastSeed) = GetSeedRange(defaultCount: 2);
-
-        Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed).WithHeartbeatEverySecond());
-    }
+    public void Play_HeartbeatEverySecond_InvariantsHoldAndClusterRecovers() =>
+        PlayMany("fast heartbeats", fixedSeedCount: 2, seed => RandomScenario.Of(seed).WithHeartbeatEverySecond());
 
     [Fact]
     [Trait("Category", "Long")]
@@ -151,10 +158,23 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         play.Should().Throw<Exception>().WithMessage("*seed 7: *FormatException*seed 8: *FormatException*");
     }
 
-    private void Play(int firstSeed, int lastSeed, WorkerKind kind) =>
-        Play(firstSeed, lastSeed, seed => RandomScenario.Of(seed, kind));
+    private void PlayMany(
+        string series,
+        int fixedSeedCount,
+        Func<int, Scenario> createScenario,
+        Func<Scenario, ScenarioVerdict>? play = null)
+    {
+        var (firstSeed, lastSeed) = GetSeedRange(fixedSeedCount);
+        var counts = GoldenExemptions.Describe(series, Play(firstSeed, lastSeed, createScenario, play));
+        Array.ForEach(counts, output.WriteLine);
+        if (firstSeed == 1 && lastSeed == fixedSeedCount)
+        {
+            GoldenExemptions.ShouldEqual(series, counts);
+        }
+    }
 
-    private void Play(
+    // Returns the exemptions that each seed needed.
+    private IReadOnlySet<Exemption>[] Play(
         int firstSeed, int lastSeed, Func<int, Scenario> createScenario, Func<Scenario, ScenarioVerdict>? play = null)
     {
         var failureMessages = new List<string>();
@@ -169,13 +189,8 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"refills: {verdicts.Sum(verdict => verdict.RefillCount)}");
-        var exemptions = verdicts.SelectMany(verdict => verdict.Exemptions).Order();
-        foreach (var (exemption, count) in exemptions.CountBy(exemption => exemption))
-        {
-            output.WriteLine($"{count} of {lastSeed - firstSeed + 1} seeds needed the exemption {exemption}");
-        }
-
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
+        return [.. verdicts.Select(verdict => verdict.Exemptions)];
 
         ScenarioVerdict PlayAndCount(Scenario scenario)
         {

@@ -33,8 +33,14 @@ internal enum Exemption
     /// <summary>A search missed vectors in a scenario that damages copies. Its reads are judged instead.</summary>
     SearchOfDamagedCopy,
 
-    /// <summary>A read went to a copy that has missed writes without the driver having evidence of it.</summary>
+    /// <summary>A read went to a complete copy that has missed a write, and no scrub has seen that yet.</summary>
     ReadOfUnnoticedLoss,
+
+    /// <summary>
+    /// A read went to a complete copy whose loss a scrub saw, but could not prove. No complete copy could serve it
+    /// rightly, or this copy holds something that another one lacks.
+    /// </summary>
+    ReadAfterTiedVote,
 
     /// <summary>A read went to a wrong copy by a cached route. The driver's present route leads elsewhere.</summary>
     ReadByCachedRoute,
@@ -45,17 +51,20 @@ internal enum Exemption
     /// <summary>A read found a deleted vector, because routes prefer the holder among copies that differ.</summary>
     ReadOfMissedDelete,
 
-    /// <summary>Most voters were wrong even without the newcomers, so one had got its store from another.</summary>
+    /// <summary>A copy got its store from one that had missed a write, and the driver cannot tell that.</summary>
     OutvotedByUnknownClone,
 
-    /// <summary>A complete copy that had missed a write, and a newcomer, outvoted a distrusted copy.</summary>
-    OutvotedByUnnoticedLoss,
-
-    /// <summary>A distrusted copy that had missed a delete, and a newcomer, outvoted another such copy.</summary>
-    OutvotedByMissedDelete,
-
-    /// <summary>The likely donor had missed writes unnoticed. The advice says to check the source for that.</summary>
+    /// <summary>The likely donor was complete, and no scrub could prove that it had missed writes.</summary>
     LikelyDonorWithUnnoticedLoss,
+
+    /// <summary>A copy that missed a delete stayed unmarked, because the others might have lost the insert.</summary>
+    UnmarkedMissedDelete,
+
+    /// <summary>A wrong copy stayed unmarked, because one right copy might only have repeated another.</summary>
+    UnmarkedBesidePossibleClone,
+
+    /// <summary>A copy with an old value stayed unmarked, because the right ones lacked most of its vectors.</summary>
+    UnmarkedFullestCopy,
 
     /// <summary>A route named a distrusted copy that lacked nothing in a scrub, while the complete ones did.</summary>
     RouteToHolder,

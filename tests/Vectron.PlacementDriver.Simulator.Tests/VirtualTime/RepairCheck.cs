@@ -22,7 +22,7 @@ internal sealed class RepairCheck(VirtualScenario run)
             }
 
             var keys = copy.MissingIds.Concat(copy.StaleIds).Select(SimulatedScrubber.ParseKey);
-            FailUnlessExempt(outcome.Shard, truth, copy.WorkerId, keys, $"a right copy is marked: {copy.Describe()}");
+            FailUnlessExempt(outcome.Shard, truth, keys, $"a right copy is marked: {copy.Describe()}");
         }
     }
 
@@ -43,7 +43,7 @@ internal sealed class RepairCheck(VirtualScenario run)
                     continue;
                 }
 
-                FailUnlessExempt(shard, truth, other.WorkerId, keys, harm);
+                FailUnlessExempt(shard, truth, keys, harm);
             }
         }
     }
@@ -61,20 +61,20 @@ internal sealed class RepairCheck(VirtualScenario run)
             var keys = FindEndangeredKeys(truth, targetId, donorId);
             var harm = $"the advice to refill worker {targetId} from worker {donorId} destroys writes "
                 + $"of shard {shard.ShardId}";
-            FailUnlessExempt(shard, truth, targetId, keys, harm);
+            FailUnlessExempt(shard, truth, keys, harm);
             isHarmless &= keys.Length == 0;
         }
 
         return isHarmless;
     }
 
-    /// <summary>Checks that a likely donor takes no right value from its target, unless it seems complete.</summary>
+    /// <summary>Checks that a likely donor takes no right value from its target, unless it may be right.</summary>
     public void CheckLikelyDonor(ulong targetId, ulong donorId, IEnumerable<ShardCopies> shardsOfTarget)
     {
         foreach (var shard in shardsOfTarget)
         {
             var seemsComplete = shard.Copies.Any(copy => copy.WorkerId == donorId && copy.Proven);
-            if (!seemsComplete)
+            if (!seemsComplete || new WrongCopyCheck(run, shard).IsProvablyWrong(donorId))
             {
                 CheckRefill(targetId, donorId, [shard]);
             }
@@ -88,51 +88,32 @@ internal sealed class RepairCheck(VirtualScenario run)
     private static ulong[] FindEndangeredKeys(ShardTruth truth, ulong targetId, ulong donorId) =>
         [.. truth.FindWrongKeys(donorId).Where(key => truth.IsRight(targetId, key))];
 
-    private void FailUnlessExempt(
-        ShardCopies shard, ShardTruth truth, ulong rightId, IEnumerable<ulong> keys, string harm)
+    private void FailUnlessExempt(ShardCopies shard, ShardTruth truth, IEnumerable<ulong> keys, string harm)
     {
         foreach (var key in keys)
         {
-            if (FindExemption(shard, truth, rightId, key) is not { } exemption)
+            if (!IsOutvotedByUnknownClone(shard, truth, key))
             {
-                run.Fail($"{harm}. About id {key}, {DescribeCopies(shard, truth, key)}");
+                run.Fail($"{harm}. {truth.Describe(shard, key)}");
                 return;
             }
 
-            run.Exemptions.Add(exemption);
+            run.Exemptions.Add(Exemption.OutvotedByUnknownClone);
         }
     }
 
-    private Exemption? FindExemption(ShardCopies shard, ShardTruth truth, ulong rightId, ulong key)
+    // A write reaches a majority. So the wrong copies are one only if some of them repeat another copy's loss.
+    private bool IsOutvotedByUnknownClone(ShardCopies shard, ShardTruth truth, ulong key)
     {
-        // A write reaches a majority. So a majority without it has a copy that got its store from another.
-        var voters = shard.Copies.Where(ShardComparison.HasVote).ToArray();
-        var wrongVoters = Array.FindAll(voters, copy => Answers(shard, copy) && !truth.IsRight(copy.WorkerId, key));
-        if (2 * wrongVoters.Count(copy => !copy.Newcomer) > voters.Length)
-        {
-            return Exemption.OutvotedByUnknownClone;
-        }
+        var readableCopies = new WrongCopyCheck(run, shard).ReadableCopies;
+        CopyDescription[] wrongCopies = [.. readableCopies.Where(copy => !truth.IsRight(copy.WorkerId, key))];
+        return wrongCopies.Count(SeemsIndependent) > 1
+            && wrongCopies.Any(copy => SeemsIndependent(copy) && IsClone(copy));
 
-        var isRightCopyComplete = shard.Copies.Single(copy => copy.WorkerId == rightId).Proven;
-        if (isRightCopyComplete || 2 * wrongVoters.Length <= voters.Length)
-        {
-            return null;
-        }
+        bool IsClone(CopyDescription copy) => run.Cluster.Groups.HasInheritedLoss(shard.ShardId, copy.WorkerId, key);
 
-        if (wrongVoters.Any(copy => copy.Proven))
-        {
-            return Exemption.OutvotedByUnnoticedLoss;
-        }
-
-        return truth.Exists(key) ? null : Exemption.OutvotedByMissedDelete;
+        // The driver can tell that a newcomer may repeat its sender, and a copy with evidence another's absence.
+        bool SeemsIndependent(CopyDescription copy) =>
+            !(copy.Newcomer && copy.FullSnapshots) && (copy.Proven || truth.FindValue(copy.WorkerId, key) is not null);
     }
-
-    private bool Answers(ShardCopies shard, CopyDescription copy) =>
-        copy.Obstacle.Length == 0 && run.Cluster.Groups.CanServe(shard.ShardId, copy.WorkerId);
-
-    private static string DescribeCopies(ShardCopies shard, ShardTruth truth, ulong key) => string.Join(
-        ", ",
-        shard.Copies.Select(copy => $"worker {copy.WorkerId} ({(copy.Proven ? "complete" : copy.Reason)}"
-            + $"{(copy.Newcomer ? ", newcomer" : "")}) holds '{truth.FindValue(copy.WorkerId, key)}' "
-            + (truth.IsRight(copy.WorkerId, key) ? "rightly" : "wrongly")));
 }

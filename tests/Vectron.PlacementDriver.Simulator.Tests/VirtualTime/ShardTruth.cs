@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
@@ -29,6 +30,16 @@ internal sealed class ShardTruth(ShardGroups groups, ulong shardId)
     /// <summary>The keys for which a copy lacks the latest value or deletion.</summary>
     public IEnumerable<ulong> FindWrongKeys(ulong workerId) =>
         latestValues.Keys.Union(GetKeys(workerId)).Where(key => !IsRight(workerId, key));
+
+    /// <summary>Names the latest write of a key, for a copy that lacks it.</summary>
+    public Loss GetLoss(ulong workerId, ulong key) => new(shardId, workerId, key, Find(latestValues, key));
+
+    /// <summary>Says what each copy holds of a key, and what the driver knows of that copy.</summary>
+    public string Describe(ShardCopies shard, ulong key) => $"About id {key}, " + string.Join(
+        ", ",
+        shard.Copies.Select(copy => $"worker {copy.WorkerId} ({(copy.Proven ? "complete" : copy.Reason)}"
+            + $"{(copy.Newcomer ? ", newcomer" : "")}{(copy.FullSnapshots ? ", full snapshots" : "")}) "
+            + $"holds '{FindValue(copy.WorkerId, key)}' {(IsRight(copy.WorkerId, key) ? "rightly" : "wrongly")}"));
 
     private static int? Find(Dictionary<ulong, int> values, ulong key) =>
         values.TryGetValue(key, out var value) ? value : null;

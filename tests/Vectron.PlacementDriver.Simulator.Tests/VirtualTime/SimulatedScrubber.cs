@@ -62,6 +62,11 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
             FindRefusal(request).Should().BeNull();
         }
 
+        foreach (var shard in shards)
+        {
+            new WrongCopyCheck(run, shard).CheckMarks();
+        }
+
         return ScrubReport.Of(dryRun: false, outcomes);
     }
 

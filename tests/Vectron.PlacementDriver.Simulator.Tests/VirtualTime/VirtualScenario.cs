@@ -57,6 +57,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <summary>The exemptions that the run's checks have needed.</summary>
     public HashSet<Exemption> Exemptions { get; } = [];
 
+    /// <summary>The losses for which a scrub has read both the wrong copy and a right one.</summary>
+    public HashSet<Loss> SeenLosses { get; } = [];
+
     /// <summary>How many refills the operator has made.</summary>
     public int RefillCount { get; set; }
 

@@ -30,18 +30,30 @@ internal static class WrongReadCheck
             return Exemption.ReadByCachedRoute;
         }
 
-        if (state.GetReplica(shard, workerId).IsComplete)
+        var truth = run.GetTruth(shardId);
+        var isComplete = state.GetReplica(shard, workerId).IsComplete;
+        if (isComplete && !run.SeenLosses.Contains(truth.GetLoss(workerId, key)))
         {
             return Exemption.ReadOfUnnoticedLoss;
         }
 
         if (!shard.Replicas.Any(IsBetterChoice))
         {
-            return Exemption.ReadWithoutCompleteCopy;
+            return isComplete ? Exemption.ReadAfterTiedVote : Exemption.ReadWithoutCompleteCopy;
         }
 
         var isKnownHolder = shard.Scrub?.Differences?.Any(difference => difference.HolderId == workerId) == true;
-        return isKnownHolder && !run.GetTruth(shardId).Exists(key) ? Exemption.ReadOfMissedDelete : null;
+        if (!isKnownHolder)
+        {
+            return null;
+        }
+
+        if (!truth.Exists(key))
+        {
+            return Exemption.ReadOfMissedDelete;
+        }
+
+        return isComplete ? Exemption.ReadAfterTiedVote : null;
 
         bool IsBetterChoice(ulong id) => state.GetReplica(shard, id) is { IsComplete: true, TakesPart: true }
             && run.Cluster.Groups.ReadVectorExists(shardId, id, key) == true;
