@@ -56,6 +56,9 @@ internal sealed record ChangeCommand
     /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
+    /// <summary>A sentence for every dry run. It is not among the dangers, which scripts expect to be empty.</summary>
+    public string? DryRunReminder { get; init; }
+
     /// <summary>
     /// Whether each real request is preceded by a dry run, whose warnings are printed. They need no confirmation.
     /// </summary>
@@ -163,12 +166,9 @@ internal sealed record ChangeCommand
             return ExitCode.No;
         }
 
-        if (await AskAsync(DescribeReplacedValue, session, cancellationToken) is { } replaced)
-        {
-            report = report with { Sentences = report.Sentences.Add(replaced) };
-        }
-
-        CommandOutput.Show(report, session.IsJsonOutput);
+        var replaced = await AskAsync(DescribeReplacedValue, session, cancellationToken);
+        var sentences = report.Sentences.AddRange(new[] { replaced, DryRunReminder }.OfType<string>());
+        CommandOutput.Show(report with { Sentences = sentences }, session.IsJsonOutput);
         return ExitCode.Done;
     }
 

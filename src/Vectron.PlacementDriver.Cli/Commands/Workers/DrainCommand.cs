@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Output;
@@ -37,7 +36,7 @@ internal static class DrainCommand
             DescribeRisk = (session, cancellationToken) =>
                 DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = ExecuteAsync,
-            GetDryRunNotes = (_, _) => Task.FromResult<ImmutableArray<string>>([NoWayBack]),
+            DryRunReminder = NoWayBack,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
