@@ -24,9 +24,10 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
     public static async Task<RecentChanges> ReadAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
-        // Without a leader, the cluster's clock stands still, and only a local read is answered.
+        var nowUnixMs = GetNowUnixMs(status, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+
+        // Without a leader, only a local read is answered.
         var isUnavailable = status.Health.Status == ClusterVerdict.Unavailable;
-        var nowUnixMs = isUnavailable ? TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() : status.ClockUnixMs;
         var call = isUnavailable ? new PlacementCallOptions { Consistency = Consistency.Local } : null;
         var request = new GetHistoryRequest
         {
@@ -44,6 +45,13 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
         {
             return new RecentChanges(nowUnixMs, Entries: [], $"the history could not be read: {failure.Message}");
         }
+    }
+
+    /// <summary>Prefers the cluster's clock, but that stands still without a leader or without heartbeats.</summary>
+    public static long GetNowUnixMs(GetClusterStatusResponse status, long localUnixMs)
+    {
+        var isClockRunning = status.Health.Status != ClusterVerdict.Unavailable && status.Counts.HealthyWorkers > 0;
+        return isClockRunning ? status.ClockUnixMs : Math.Max(status.ClockUnixMs, localUnixMs);
     }
 
     /// <summary>Merges both histories.</summary>

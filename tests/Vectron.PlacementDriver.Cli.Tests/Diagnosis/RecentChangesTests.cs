@@ -75,6 +75,22 @@ public sealed class RecentChangesTests
         RecentChanges.Of(history, settings, NowUnixMs).Gap.Should().Be("the history begins 5 m ago");
     }
 
+    [Theory]
+    [InlineData("degraded", 1, 100)]
+    [InlineData("degraded", 0, 900)]
+    [InlineData("unavailable", 1, 900)]
+    public void Ages_FollowTheLocalClock_OnlyIfTheClustersStandsStill(string verdict, int healthyWorkers, long expected)
+    {
+        var status = new GetClusterStatusResponse
+        {
+            ClockUnixMs = 100,
+            Health = new() { Status = verdict },
+            Counts = new() { HealthyWorkers = healthyWorkers },
+        };
+
+        RecentChanges.GetNowUnixMs(status, localUnixMs: 900).Should().Be(expected);
+    }
+
     private static string[] Describe(GetHistoryResponse history) =>
         RecentChanges.Of(history, new(), NowUnixMs).Describe();
 
