@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Shared;
 /// own exception cannot: its deadline looks the same in every step. This class is thread-safe.
 /// </summary>
 /// <remarks>As a channel's interceptor, it explains the timeouts of all unary calls.</remarks>
-internal sealed class ConnectionProgress : Interceptor
+/// <param name="time">The clock.</param>
+internal sealed class ConnectionProgress(TimeProvider time) : Interceptor
 {
     /// <summary>Describes a timeout of the step <see cref="Step.Connection"/>.</summary>
     public const string ConnectionTimeout = "the attempt to connect timed out";
@@ -19,6 +20,14 @@ internal sealed class ConnectionProgress : Interceptor
     private readonly List<Stream> connections = [];
     private Step latestStep = Step.Connection;
     private string latestHost = "";
+    private Step stepBeforeLookup;
+    private long lookupStartedAt;
+
+    /// <summary>Creates a tracker that uses the system's clock.</summary>
+    public ConnectionProgress()
+        : this(TimeProvider.System)
+    {
+    }
 
     /// <summary>What a call waits for.</summary>
     public enum Step
@@ -55,6 +64,13 @@ internal sealed class ConnectionProgress : Interceptor
     {
         lock (sync)
         {
+            if (step == Step.Lookup && latestStep != Step.Lookup)
+            {
+                var followsFailedAttempt = latestHost.Length > 0 && latestStep != Step.Answer;
+                stepBeforeLookup = followsFailedAttempt ? latestStep : Step.Lookup;
+                lookupStartedAt = time.GetTimestamp();
+            }
+
             latestStep = step;
             latestHost = host;
         }
@@ -128,7 +144,15 @@ internal sealed class ConnectionProgress : Interceptor
     {
         lock (sync)
         {
-            return (connections.Exists(connection => connection.CanRead) ? Step.Answer : latestStep, latestHost);
+            if (connections.Exists(connection => connection.CanRead))
+            {
+                return (Step.Answer, latestHost);
+            }
+
+            // A waiting call starts a new attempt just as the last one times out. That is no fault of the new lookup.
+            var isLookupNew = latestStep == Step.Lookup
+                && time.GetElapsedTime(lookupStartedAt) < NameResolver.SlowLookup;
+            return (isLookupNew ? stepBeforeLookup : latestStep, latestHost);
         }
     }
 }

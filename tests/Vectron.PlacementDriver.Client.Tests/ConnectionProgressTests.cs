@@ -23,6 +23,21 @@ public sealed class ConnectionProgressTests : IDisposable
 
     public ConnectionProgressTests() => listener.Start();
 
+    [Fact]
+    public void LookupOfTheNextAttempt_IsBlamed_OnlyOnceItIsSlow()
+    {
+        var time = new FakeTimeProvider();
+        var attempts = new ConnectionProgress(time);
+        attempts.Record(Step.Connection, "w2.test");
+
+        attempts.Record(Step.Lookup, "w2.test");
+        attempts.DescribeTimeout().Message.Should().Be(ConnectionProgress.ConnectionTimeout);
+
+        time.Advance(NameResolver.SlowLookup);
+        attempts.Record(Step.Lookup, "w2.test");
+        attempts.DescribeTimeout().Message.Should().Contain("the lookup of w2.test");
+    }
+
     public void Dispose() => listener.Dispose();
 
     [Fact]
