@@ -67,9 +67,10 @@ internal static class DoctorCommand
             throw;
         }
 
-        if (!result.Failures.IsEmpty || !result.Recovered.IsEmpty || !result.Unconfirmed.IsEmpty)
+        var hasFailedRead = !result.Failures.IsEmpty || !result.Recovered.IsEmpty || !result.Unconfirmed.IsEmpty;
+        if (hasFailedRead || !result.MissingIds.IsEmpty)
         {
-            // The driver may have noticed the outage only during the probe.
+            // During the probe, the driver may have noticed an outage, or a suspect worker may have returned.
             status = await reader.ReadAsync(cancellationToken);
         }
 
