@@ -65,7 +65,9 @@ internal static class TrustAdvice
     private static string DescribeEvidence(CopyDescription copy) => copy switch
     {
         { Marked: true } => $"Worker {copy.WorkerId} was marked by an earlier scrub.",
-        { Newcomer: true } => $"Worker {copy.WorkerId} joined later, and may only repeat the copy that filled it.",
+        { Newcomer: true, FullSnapshots: true } =>
+            $"Worker {copy.WorkerId} joined later, and may only repeat the copy that filled it.",
+        { Newcomer: true } => $"Worker {copy.WorkerId} joined later, and started empty.",
         _ => $"Worker {copy.WorkerId} may have missed writes.",
     };
 

@@ -36,6 +36,27 @@ public sealed class ScrubDifferencesTests
         fixture.RouteTargets.Should().Equal(1);
     }
 
+    [Fact]
+    public void NewcomersThatStartedEmpty_RankBelowAMarkedCopyThatHoldsOlderVectors()
+    {
+        fixture.Cluster.SetShard(fixture.Shard with { Newcomers = [2, 3] });
+        CopyDifference[] missedOldVectors = [new(2, 1, "old"), new(3, 1, "old")];
+
+        fixture.Scrub([new(1, CopyVerdict.Lacking, HeldPercent: 78)], [.. MissedWrite, .. missedOldVectors]);
+
+        fixture.RouteTargets.Should().Equal(1);
+    }
+
+    [Fact]
+    public void Newcomers_DoNotRankBelowAMarkedCopyThatHoldsNothingMore()
+    {
+        fixture.Cluster.SetShard(fixture.Shard with { Newcomers = [2, 3] });
+
+        fixture.Scrub([new(1, CopyVerdict.Lacking, HeldPercent: 0)], [.. MissedWrite, new(2, 3, "a"), new(3, 2, "b")]);
+
+        fixture.RouteTargets.Should().Contain([2, 3]);
+    }
+
     // An import lists the copies that the former driver added late among the initial members.
     [Fact]
     public void LateInitialMembersThatLackVectors_RankBelowANearlyCompleteMarkedCopy()

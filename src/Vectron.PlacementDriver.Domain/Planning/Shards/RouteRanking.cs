@@ -146,7 +146,12 @@ internal static class RouteRanking
             return RouteTier.NearlyComplete;
         }
 
-        return NamesNoLeader(replica) ? RouteTier.IncompleteOutside : RouteTier.Incomplete;
+        if (NamesNoLeader(replica))
+        {
+            return RouteTier.IncompleteOutside;
+        }
+
+        return ScrubDifferences.LacksWritesFromBeforeItJoined(replica) ? RouteTier.StartedEmpty : RouteTier.Incomplete;
     }
 
     private static bool NamesNoLeader(in Replica replica) => replica.LeaderView == 0;
