@@ -116,7 +116,7 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
             return $"{line} ({alike.Length} times)";
         }
 
-        var unnamed = others.Length > MaxNamed ? $" and {others.Length - MaxNamed} more" : "";
+        var unnamed = others.Length > MaxNamed ? $" and {others.Length - MaxNamed} more, which -o json lists" : "";
         return $"{line} (also {string.Join(", ", others.Take(MaxNamed))}{unnamed})";
     }
 }
