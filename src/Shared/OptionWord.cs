@@ -7,7 +7,7 @@ internal static class OptionWord
 {
     /// <summary>
     /// Whether a word without spaces is two dashes and a letter, or a known option with wrong dashes, such as
-    /// <c>-dry-run</c> or <c>-dryrun</c>.
+    /// <c>-dry-run</c> or <c>-Dryrun</c>.
     /// </summary>
     /// <param name="word">The word as it was typed.</param>
     /// <param name="knownNames">The names of the program's options, without dashes.</param>
@@ -21,8 +21,7 @@ internal static class OptionWord
         return word switch
         {
             ['-', '-', var first, ..] when char.IsLetter(first) => true,
-            [var first, ..] when IsDash(first) =>
-                knownNames.Select(RemoveDashes).Contains(RemoveDashes(GetName(word)), StringComparer.Ordinal),
+            [var first, ..] when IsDash(first) => knownNames.Any(name => IsSpellingOf(name, GetName(word))),
             _ => false,
         };
     }
@@ -32,6 +31,10 @@ internal static class OptionWord
 
     /// <summary>Whether a character is any dash. Word processors turn two hyphens into one long dash.</summary>
     public static bool IsDash(char character) => char.GetUnicodeCategory(character) == UnicodeCategory.DashPunctuation;
+
+    // The letter case matters only in a name of one letter.
+    private static bool IsSpellingOf(string name, string word) => RemoveDashes(name).Equals(
+        RemoveDashes(word), name.Length > 1 ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
 
     private static string RemoveDashes(string word) => string.Concat(word.Where(character => !IsDash(character)));
 }
