@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Usage;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.Testing;
 
@@ -149,10 +150,88 @@ public sealed class WaitTests
         run.Output.Should().Contain(left, Exactly.Once());
     }
 
-    private static async Task<LiveWorkersFixture> StartAsync()
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_RepeatedWithoutASpareWorker_WaitsForTheShardsThatTheWorkerHasLeft()
+    {
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "settings set catch_up_wait_ms=1h");
+        await RunAsync(fixture, await PrepareAsync(fixture, "worker disk-lost", isBlocked: true));
+        await WaitForShardsAsync(fixture, shard => !shard.Replicas.Contains(1UL), count: 1);
+        await RunAsync(fixture, "worker disk-lost 4 --yes");
+        await WaitForShardsAsync(fixture, shard => shard is { Move: null, Replicas.Length: 2 }, count: 1);
+
+        var repeated = await RunAsync(fixture, "worker disk-lost 1 --yes --wait --wait-timeout 3s");
+
+        repeated.ExitCode.Should().Be(8, repeated.ToString());
+        repeated.Output.Should().Contain("2 left").And.NotContain("are replaced");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_RepeatedWhileUnrelatedShardsAreShort_Succeeds()
+    {
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "worker disk-lost 4 --yes");
+        await RunAsync(fixture, "placement set docs --replication-factor 4 --force");
+
+        var run = await RunAsync(fixture, "worker disk-lost 4 --yes --wait --wait-timeout 30s");
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.Output.Should().Contain("its replicas are replaced");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_RepeatedAfterAnotherMemberHasLeft_SucceedsAndSaysWhatIsShort()
+    {
+        await using var fixture = await StartAsync();
+        (await RunAsync(fixture, "worker drain 1 --wait")).ExitCode.Should().Be(0);
+        await RunAsync(fixture, "worker disk-lost 1 --yes");
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
+        await fixture.Workers[4].StopSilentlyAsync();
+        await fixture.Workers[1].StopAsync();
+        await RunAsync(fixture, "worker disk-lost 2 --yes");
+        await WaitForShardsAsync(fixture, shard => !shard.Replicas.Contains(2UL), count: 1);
+        await RunAsync(fixture, "worker disk-lost 5 --yes");
+        await WaitForShardsAsync(fixture, shard => shard.Move is null, count: 2);
+
+        var run = await RunAsync(fixture, "worker disk-lost 1 --yes --wait --wait-timeout 30s");
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.Output.Should().ContainAll("Replicas are still missing", "No eligible").And.NotContain("are replaced");
+    }
+
+    [Theory]
+    [InlineData("scheduling pause rebalance", CancelMoves)]
+    [InlineData("placement set docs --clear require")]
+    [InlineData("collections delete docs --yes")]
+    [Trait("Category", "Long")]
+    public async Task PlacementSet_RepeatedDuringItsMoves_NoticesACancellation(params string[] cancellation)
+    {
+        const string Line = "placement set docs --require full_snapshots --force";
+        await using var fixture = await StartAsync(kindOfHosts: WorkerKind.Today);
+        await RunAsync(fixture, "settings set catch_up_wait_ms=1h");
+        await RunAsync(fixture, Line);
+        await RunAsync(fixture, "scheduling resume rebalance");
+        await WaitForShardsAsync(fixture, shard => shard.Replicas.Length == 4, count: 1);
+
+        var waiting = await StartWaitingAsync(fixture, $"{Line} --wait --wait-timeout 30s");
+        await CancelAsync(fixture, cancellation);
+
+        var run = await waiting;
+        run.ExitCode.Should().Be(5, run.ToString());
+        run.Output.Should().NotContainAny("surplus", "scrub");
+    }
+
+    private static Task<int> WaitForShardsAsync(LiveWorkersFixture fixture, Func<Shard, bool> isWanted, int count) =>
+        Eventually.ResultAsync(
+            () => Task.FromResult(fixture.Replication.Current.Shards.Values.Count(isWanted)), found => found >= count);
+
+    private static async Task<LiveWorkersFixture> StartAsync(WorkerKind kindOfHosts = WorkerKind.FullSnapshots)
     {
         var time = new SkippingClock();
-        var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots, time: time);
+        var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kindOfHosts, time: time);
         await RunAsync(fixture, "scheduling pause rebalance");
         await RunAsync(fixture, "settings set catch_up_wait_ms=1s catch_up_idle_ms=1s newcomer_wait_ms=0");
         await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);

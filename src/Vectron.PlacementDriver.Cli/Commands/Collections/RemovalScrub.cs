@@ -154,7 +154,10 @@ internal sealed class RemovalScrub(
 
     private async Task RunFirstScrubAsync(CancellationToken cancellationToken)
     {
-        var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsFirstScrub).ToImmutableArray();
+        var shards = (await ListOverfullAsync(cancellationToken))
+            .Where(shard => (shard.HasSurplus || shard.MayAwaitProof) && NeedsFirstScrub(shard.Copies))
+            .Select(shard => shard.Copies)
+            .ToImmutableArray();
         if (shards.IsEmpty)
         {
             return;
@@ -250,12 +253,30 @@ internal sealed class RemovalScrub(
         return isFrozen || scheduling.Value.Pauses.Any(pause => pause.Kind == "repair");
     }
 
+    private async Task<ImmutableArray<ShardCopies>> ListSurplusAsync(CancellationToken cancellationToken) =>
+    [
+        .. (await ListOverfullAsync(cancellationToken)).Where(shard => shard.HasSurplus).Select(shard => shard.Copies),
+    ];
+
     // Reads the factor each time, because another operator may change it.
-    private async Task<ImmutableArray<ShardCopies>> ListSurplusAsync(CancellationToken cancellationToken)
+    private async Task<OverfullShard[]> ListOverfullAsync(CancellationToken cancellationToken)
     {
         var rules = await client.Admin.GetPlacementAsync(new() { Collection = collection }, null, cancellationToken);
+        var factor = rules.Value.ReplicationFactor;
         var listing = await CopyListing.ReadAsync(client.Admin, new() { Collection = collection }, cancellationToken);
-        return [.. listing.Shards.Where(shard => CountReplicas(shard) > rules.Value.ReplicationFactor)];
+        var shards = listing.Shards.Where(shard => CountReplicas(shard) > factor).ToArray();
+        if (shards.Length == 0)
+        {
+            return [];
+        }
+
+        // The listing does not show moves.
+        var picture = await client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
+        return
+        [
+            .. shards.Where(shard => picture.Shards.ContainsKey(shard.ShardId))
+                .Select(shard => new OverfullShard(shard, picture.Shards[shard.ShardId], factor)),
+        ];
     }
 
     private static int CountReplicas(ShardCopies shard) => shard.Copies.Count(copy => !copy.SearchOnly);

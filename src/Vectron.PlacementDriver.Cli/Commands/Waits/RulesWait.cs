@@ -1,3 +1,5 @@
+using Grpc.Core;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -54,9 +56,12 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
             return null;
         }
 
-        var rules = await session.Admin.GetPlacementAsync(
-            new() { Collection = request.Collection }, null, cancellationToken);
-        if (!StillApply(request.Rules, rules.Value))
+        if (await FetchRulesAsync(cancellationToken) is not { } rules)
+        {
+            return (ExitCode.Refused, $"{request.Collection} was deleted");
+        }
+
+        if (!StillApply(request.Rules, rules))
         {
             return (ExitCode.Refused, $"somebody else has changed the rules of {request.Collection}: "
                 + $"see 'vectron-pd placement show {request.Collection}'");
@@ -74,6 +79,20 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
         }
 
         return await HasSettledAsync(cancellationToken) ? (ExitCode.Done, "") : null;
+    }
+
+    // Null if the collection was deleted after the watch had sent its state.
+    private async Task<PlacementRules?> FetchRulesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var question = new GetPlacementRequest { Collection = request.Collection };
+            return (await session.Admin.GetPlacementAsync(question, null, cancellationToken)).Value;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
+        {
+            return null;
+        }
     }
 
     private static bool HasMoveToStart(ShardView[] shards, UpcomingMoves upcoming)
