@@ -1,4 +1,3 @@
-using System.Globalization;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -38,9 +37,9 @@ internal static class ShortShards
             {
                 var request = new ExplainShardRequest { ShardId = shard.ShardId };
                 var explanation = (await session.Admin.ExplainShardAsync(request, null, cancellationToken)).Value;
-                if (ReadFormerMembers(explanation.Sentences) is { } ids)
+                if (explanation.FormerMembers is { } formerMembers)
                 {
-                    idsByShardId[shard.ShardId] = ids;
+                    idsByShardId[shard.ShardId] = [.. formerMembers.WorkerIds];
                 }
             }
         }
@@ -50,21 +49,5 @@ internal static class ShortShards
         }
 
         return idsByShardId;
-    }
-
-    // Only a sentence shows former members: "It used to be on workers 1, 2 and 5." Null if it gives just their number.
-    private static ulong[]? ReadFormerMembers(IEnumerable<string> sentences)
-    {
-        const string Start = "It used to be on ";
-        if (sentences.FirstOrDefault(text => text.StartsWith(Start, StringComparison.Ordinal)) is not { } sentence)
-        {
-            return [];
-        }
-
-        var words = sentence[Start.Length..].Split('.')[0].Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
-        var numbers = words.Where(word => word.All(char.IsAsciiDigit));
-        return words is ["worker" or "workers", ..]
-            ? [.. numbers.Select(number => ulong.Parse(number, CultureInfo.InvariantCulture))]
-            : null;
     }
 }

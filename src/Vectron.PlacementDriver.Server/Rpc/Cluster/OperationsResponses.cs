@@ -21,9 +21,14 @@ internal static class OperationsResponses
     // This limit is generous for a human reader, and keeps a response far below gRPC's 4 MiB limit.
     private const int MaxListedItems = 1_000;
 
-    public static ExplainShardResponse Of(ShardExplanation explanation)
+    public static ExplainShardResponse Of(ShardExplanation explanation, Shard shard)
     {
-        var response = new ExplainShardResponse { Revision = explanation.Revision };
+        var formerMemberIds = shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId);
+        var response = new ExplainShardResponse
+        {
+            Revision = explanation.Revision,
+            FormerMembers = new FormerMembers { WorkerIds = { formerMemberIds } },
+        };
         response.Sentences.AddRange(explanation.Sentences);
         response.Decisions.AddRange(explanation.Decisions.Select(decision => new Decision
         {

@@ -40,7 +40,7 @@ internal sealed class OperationsService(
         return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
         {
             var explanation = ShardExplainer.Explain(snapshot, shard, worker, token);
-            return OperationsResponses.Of(explanation);
+            return OperationsResponses.Of(explanation, shard);
         });
     }
 
