@@ -29,7 +29,9 @@ public sealed class DoctorCheckTests
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
     [InlineData("directory-text-only", "node-down", nameof(DoctorSeverity.Error),
         "its data directory is not the one that was admitted", "see its log")]
-    [InlineData("refused", "certificate", nameof(DoctorSeverity.Error), "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from", "Replace the CA certificate too")]
+    [InlineData("refused", "certificate", nameof(DoctorSeverity.Error),
+        "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from",
+        "Replace the CA certificate too")]
     [InlineData("refused-text-only", "node-down", nameof(DoctorSeverity.Error),
         "node 3 was refused: its certificate", "see its log")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
@@ -44,8 +46,10 @@ public sealed class DoctorCheckTests
     [InlineData("disk-low", "disk", nameof(DoctorSeverity.Warning), "5 GiB of 100 GiB free", "free up space")]
     [InlineData("disk-full", "disk", nameof(DoctorSeverity.Error), "of 100 GiB free", "free up space")]
     [InlineData("certificate-expires-soon", "certificate", nameof(DoctorSeverity.Warning), "the certificate of node 3 at n3:7001 expires at 2026-01-07 23:59:59Z", "without a restart")]
-    [InlineData("certificate-expires-today", "certificate", nameof(DoctorSeverity.Error), "expires at 2026-01-01 23:59:59Z", "vectron-pd certs renew")]
-    [InlineData("certificate-expired", "certificate", nameof(DoctorSeverity.Error), "expired at 2025-12-31 23:59:59Z", "vectron-pd certs renew")]
+    [InlineData("certificate-expires-today", "certificate", nameof(DoctorSeverity.Error),
+        "expires at 2026-01-01 23:59:59Z", "vectron-pd certs renew")]
+    [InlineData("certificate-expired", "certificate", nameof(DoctorSeverity.Error),
+        "expired at 2025-12-31 23:59:59Z", "vectron-pd certs renew")]
     [InlineData("lag", "lag", nameof(DoctorSeverity.Warning), "node 3 is 1001 log entries behind", "its disk or its network")]
     [InlineData("loopback", "advertised", nameof(DoctorSeverity.Error), "node 3 tells clients to dial 127.0.0.1:9190", "-advertise-grpc-addr")]
     [InlineData("same-address", "advertised", nameof(DoctorSeverity.Error), "nodes 2 and 3 advertise the same address n2:9190", "its own -advertise-grpc-addr")]

@@ -38,6 +38,7 @@ public sealed class UnansweredLookupTests
     private static void ShouldNameOnlyTheLookup(HealthFinding finding)
     {
         finding.Problem.Should().Contain(Phrase);
-        finding.Advice.Should().StartWith("check the name servers").And.NotContainAny("disk", "firewall", "port", "MTU");
+        finding.Advice.Should().StartWith("check the name servers")
+            .And.NotContainAny("disk", "firewall", "port", "MTU");
     }
 }
