@@ -22,7 +22,7 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
     /// <summary>Whether lost packets could explain the failure, unlike an error that a worker sent.</summary>
     public bool MayBePacketLoss => HasTimedOut || Problem == ProbeProblem.BrokenConnection;
 
-    /// <summary>Whether the shard has no leader or no majority, which the driver reports with the cause.</summary>
+    /// <summary>Whether the shard has no leader or no majority, and another finding names the cause.</summary>
     public bool IsKnownOutage { get; init; }
 
     /// <summary>

@@ -173,7 +173,7 @@ internal sealed class WorkerProbe(
                 : failure;
     }
 
-    // No worker can read a shard that has no leader. The driver reports such a shard together with the cause.
+    // No worker can read a shard that has no leader or no majority, so such a read says nothing about its worker.
     private async Task<ProbeFailure[]> MarkKnownOutagesAsync(
         ProbeFailure[] failures, CancellationToken cancellationToken)
     {
@@ -183,13 +183,23 @@ internal sealed class WorkerProbe(
         }
 
         var picture = await readPicture(new WatchRequest { ShardHealth = true }, cancellationToken);
+        var unreachableIds = failures.Where(failure => failure.IsUnreachable)
+            .Select(failure => failure.Read.Worker.WorkerId)
+            .ToHashSet();
         return Array.ConvertAll(
             failures, failure => failure with { IsKnownOutage = MayNeedLeader(failure) && IsOut(failure.Read.Route) });
 
         static bool MayNeedLeader(ProbeFailure failure) =>
             failure is { Problem: ProbeProblem.NoAnswer or ProbeProblem.FailedRead, Read.Worker.SearchOnly: false };
 
-        bool IsOut(ShardView route) => picture.Shards.GetValueOrDefault(route.ShardId)?.Health
-            is { HasLeader: false } or { Status: StatusWords.ShardNoMajority or StatusWords.ShardNone };
+        // The probe sees stopped workers before the driver misses their heartbeats.
+        bool IsOut(ShardView route) => picture.Shards.TryGetValue(route.ShardId, out var shard)
+            && (IsReportedOut(shard) || !CanReachMajority(shard));
+
+        static bool IsReportedOut(ShardView shard) =>
+            shard.Health is { HasLeader: false } or { Status: StatusWords.ShardNoMajority or StatusWords.ShardNone };
+
+        bool CanReachMajority(ShardView shard) =>
+            shard.Replicas.Except(unreachableIds).Count() > shard.Replicas.Count / 2;
     }
 }

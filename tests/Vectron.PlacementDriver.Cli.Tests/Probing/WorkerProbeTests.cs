@@ -295,6 +295,27 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         findings[0].Advice.Should().Contain("VECTRON_SEGMENT_ASYNC_INDEX=0").And.NotContain("not restart");
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task UnansweredRead_BlamesItsWorker_OnlyIfAMajorityWasReached(int stoppedCount, bool isBlamed)
+    {
+        await using var stuck = await FakeWorker.StartAsync(_ => FakeWorker.TimedOut);
+        var closedAddress = $"127.0.0.1:{FreePorts.Take()}";
+
+        // The workers have only just stopped, so the driver still takes the shards for sound.
+        var findings = await ProbeAsync(picture =>
+        {
+            foreach (var worker in picture.Workers.Values)
+            {
+                worker.GrpcAddress = (int)worker.WorkerId <= stoppedCount ? closedAddress : stuck.Address;
+            }
+        });
+
+        findings[0].Problem.Should().Match("worker 1 at * refuses connections*");
+        findings.Any(finding => finding.WorkerIds.Contains(3)).Should().Be(isBlamed);
+    }
+
     [Fact]
     public async Task ReadThatSucceedsAfterAnElection_IsNoFinding_ButIsRemembered()
     {
