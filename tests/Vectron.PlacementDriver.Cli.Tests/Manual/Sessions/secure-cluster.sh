@@ -315,7 +315,15 @@ on pd3 run_scrub_service members
 # node sees the worker's connection close, through the proxy.
 step 'a worker is killed'
 await prints '^3$' count_sound_workers
-await_answers ^fresh edge
+
+# A closed connection counts only after two heartbeats, and the node's restart may have made the workers reconnect.
+# The first wait ends when they have done so.
+await_answers ^fresh "${clients[@]}"
+await_answers ^fresh "${clients[@]}"
 victim=$(tail -n 1 edge.log | grep -o 'w[123]')
+
+# Nor does it count if its last heartbeat was cut off. So freeze the worker, and let that heartbeat finish.
+send STOP "$victim"
+await_answers ^fresh $(printf '%s\n' "${workers[@]}" | grep -v "$victim")
 stop "$victim" KILL
 await_answers "^fresh w[^${victim#w}]" edge
