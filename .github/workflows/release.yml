@@ -1,4 +1,4 @@
-# A tag such as v1.12.0 makes a draft release if all tests pass. Publishing that draft pushes the image.
+# A tag such as v2.0.0 makes a draft release if all tests pass. Publishing that draft pushes the image.
 # A run that is started by hand is a rehearsal: it tests and builds everything, but publishes nothing.
 name: release
 

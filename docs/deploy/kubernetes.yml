@@ -66,7 +66,7 @@ spec:
                   matchLabels: {app: vectron-pd}
       containers:
         - name: pd
-          image: registry.example.com/vectron-placementdriver:1.12.0
+          image: registry.example.com/vectron-placementdriver:2.0.0
           env:
             - name: NODE
               valueFrom:
@@ -153,7 +153,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: scrub
-          image: registry.example.com/vectron-placementdriver:1.12.0
+          image: registry.example.com/vectron-placementdriver:2.0.0
           command: [vectron-pd, scrub, --all, --follow]
           env:
             - name: VECTRON_PD_ADDRESS

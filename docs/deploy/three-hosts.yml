@@ -1,7 +1,7 @@
 # One node of three, for Docker Compose. Replace the registry and the host names, and follow docs/hosts.md.
 services:
   pd:
-    image: registry.example.com/vectron-placementdriver:1.12.0
+    image: registry.example.com/vectron-placementdriver:2.0.0
     restart: unless-stopped
     # The host's firewall does not apply to ports that Docker publishes, but it does in the host's network.
     network_mode: host
@@ -36,7 +36,7 @@ services:
 
   # Compares the copies on the workers. Run it on one host, which must reach the workers' gRPC addresses.
   scrub:
-    image: registry.example.com/vectron-placementdriver:1.12.0
+    image: registry.example.com/vectron-placementdriver:2.0.0
     profiles: [scrub]
     restart: unless-stopped
     network_mode: host

@@ -20,6 +20,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel9 = MessageCode.FreezeDeclared;
     private const MessageCode FirstCodeOfLevel10 = MessageCode.LeaderReportsNoIndex;
     private const MessageCode FirstCodeOfLevel11 = MessageCode.RemovalAwaitsUptime;
+    private const MessageCode FirstCodeOfLevel12 = MessageCode.OwnBackupAhead;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -147,6 +148,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < FeatureLevels.LostStates => FirstCodeOfLevel9,
         < FeatureLevels.IndexedSnapshots => FirstCodeOfLevel10,
         < FeatureLevels.RepeatedHeartbeats => FirstCodeOfLevel11,
+        < FeatureLevels.DistinctShardIds => FirstCodeOfLevel12,
         _ => null,
     };
 

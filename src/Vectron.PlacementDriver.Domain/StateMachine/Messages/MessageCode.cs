@@ -218,6 +218,13 @@ internal enum MessageCode
     LeaderReportsNoIndex, LeaderIndexUnknown, NewCopyAwaitsScrub,
     KnownDiskUsed, HeartbeatOfLostState,
 
-    // The remaining codes were added at feature level 11. Add new codes at the end.
+    // This code was added at feature level 11.
     RemovalAwaitsUptime,
+
+    // The remaining codes were added at feature level 12. Add new codes at the end.
+    OwnBackupAhead, BackupIdsSkipped,
+    DotNotAnnounced, TooFewWorkersPresent,
+    PlanCrowdedHost, DeciderSameHost,
+    DiskLostCostsMajority, DiskLostCostsLastCopy, RegistrationWithoutData, DiskDeclaredSound, DiskNotInQuestion,
+    RemovalAwaitsDeadWorker,
 }

@@ -272,6 +272,39 @@ public static class FeatureLevels
     /// <summary>A move adds no member while its source has only just stopped taking part.</summary>
     internal const int OpeningSources = 11;
 
+    /// <summary>A new cluster chooses its first shard id, and skips the ids of a backup that is ahead of it.</summary>
+    internal const int DistinctShardIds = 12;
+
+    /// <summary>A new <c>dot</c> collection needs workers that announce that distance.</summary>
+    internal const int AnnouncedDot = 12;
+
+    /// <summary>A collection is not created with too few replicas while enough workers are only absent.</summary>
+    internal const int FullFirstPlacement = 12;
+
+    /// <summary>The host of a worker's raft address is the lowest failure domain.</summary>
+    internal const int HostSpread = 12;
+
+    /// <summary>A change of a collection's placement can leave the rules that it does not name as they are.</summary>
+    internal const int PartialRuleChanges = 12;
+
+    /// <summary>A scrub's difference records how much of the holder's sample the lacking copy had.</summary>
+    internal const int DifferenceShares = 12;
+
+    /// <summary>A follower that was cut off from its group for too long has a gap, as after a restart.</summary>
+    internal const int CutOffFollowers = 12;
+
+    /// <summary>A search-only worker without <c>backfill</c> is in a route only after its copy was checked.</summary>
+    internal const int CheckedSearchCopies = 12;
+
+    /// <summary>A lower replication factor waits for a scrub, whatever the workers announce.</summary>
+    internal const int ScrubbedSurplus = 12;
+
+    /// <summary>The route grace outlasts the gateways' caches, and a move holds no slot while it waits for it.</summary>
+    internal const int LongRouteGrace = 12;
+
+    /// <summary>A running worker's disk is not declared lost by mistake, and an emptied one cannot register.</summary>
+    internal const int GuardedDisks = 12;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = KnownWorkersStay;
+    public const int Newest = DistinctShardIds;
 }
