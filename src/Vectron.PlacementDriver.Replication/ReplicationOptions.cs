@@ -27,6 +27,9 @@ public sealed record ReplicationOptions
     /// <summary>The parent folder of this node's own folder, which is named <c>node-&lt;id&gt;</c>.</summary>
     public required string DataDirectory { get; init; }
 
+    /// <summary>Whether the node may start on a volume whose file locks do not work.</summary>
+    public bool AllowsUnlockedDirectory { get; init; }
+
     /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
     public string GrpcAddress { get; init; } = string.Empty;
 

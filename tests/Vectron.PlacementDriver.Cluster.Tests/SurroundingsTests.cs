@@ -34,19 +34,18 @@ public sealed partial class SurroundingsTests
     }
 
     [LinuxFact("makes .NET skip its file locks")]
-    public async Task DataDirectory_WithoutWorkingLocks_GetsAWarning_AndOnlyThen()
+    public async Task DataDirectory_WithoutWorkingLocks_IsRefused_UnlessASettingAllowsIt()
     {
-        const string Warning = "refuses or ignores file locks";
-        await using var cluster = await ProcessCluster.StartAsync(1);
+        await using var cluster = ProcessCluster.Create(1);
         var node = cluster.Nodes[0];
-        node.SendSignal(Signals.Terminate);
-        await node.WaitForExitAsync();
-        node.Output.Should().NotContain(Warning);
-
         node.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+
         node.Start();
 
-        await node.WaitForOutputAsync(Warning);
+        (await node.WaitForExitAsync()).Should().Be(3, node.Output);
+        await node.WaitForOutputAsync("refuses or ignores file locks");
+        node.Environment["VECTRON_PD_ALLOW_UNLOCKED_DATA_DIR"] = "true";
+        node.Start();
         await node.WaitUntilReadyAsync();
     }
 

@@ -119,7 +119,8 @@ public static class OfflineDirectory
         string root, DirectoryIdentity identity, long? requestedIndex, bool withUncommitted,
         Action<long, CommandBatch>? onEntryApplied, CancellationToken cancellationToken)
     {
-        using var directory = DataDirectory.Open(root, identity.ClusterNumber, identity.NodeId);
+        // No other process knows this copy, so it needs no lock.
+        using var directory = DataDirectory.Open(root, identity.ClusterNumber, identity.NodeId, allowsUnlocked: true);
         using var members = new MemberListStore(directory, NullLogger.Instance);
         var snapshots = new SnapshotStore(directory.SnapshotPath, NullLogger.Instance);
         var oldestIndex = snapshots.Current?.Index ?? 0;

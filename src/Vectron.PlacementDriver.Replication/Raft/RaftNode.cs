@@ -45,13 +45,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     {
         this.options = options;
         var logger = loggerFactory.CreateLogger(ReplicationMetrics.MeterName);
-        Directory = DataDirectory.Open(options.DataDirectory, options.ClusterNumber, options.NodeId);
+        Directory = DataDirectory.Open(
+            options.DataDirectory, options.ClusterNumber, options.NodeId, options.AllowsUnlockedDirectory);
         LogUnusedSiblings(logger);
-        if (!DirectoryLock.IsDirectoryLocked(Directory.Path))
-        {
-            // .NET ignores every error of a lock except a conflict, so only a second attempt shows whether it holds.
-            StorageLog.DirectoryNotLocked(logger, Directory.Path);
-        }
 
         HistoryConflict? conflict;
         try

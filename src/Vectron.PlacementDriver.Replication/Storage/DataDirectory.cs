@@ -71,9 +71,9 @@ internal sealed partial class DataDirectory : IDisposable
 
     /// <summary>Opens a node's folder and creates it if it does not exist.</summary>
     /// <exception cref="DataDirectoryException">
-    /// The folder is in use, not writable, incomplete or damaged, or belongs to another node.
+    /// The folder is in use, cannot be locked, is not writable, incomplete or damaged, or belongs to another node.
     /// </exception>
-    public static DataDirectory Open(string root, ulong clusterNumber, ulong nodeId)
+    public static DataDirectory Open(string root, ulong clusterNumber, ulong nodeId, bool allowsUnlocked = false)
     {
         var path = GetNodePath(System.IO.Path.GetFullPath(root), nodeId);
         try
@@ -90,6 +90,11 @@ internal sealed partial class DataDirectory : IDisposable
         var directory = new DataDirectory(path, DirectoryLock.Acquire(path));
         try
         {
+            if (!allowsUnlocked)
+            {
+                directory.ThrowIfUnlocked();
+            }
+
             directory.Prepare(clusterNumber, nodeId);
             return directory;
         }
@@ -142,6 +147,18 @@ internal sealed partial class DataDirectory : IDisposable
     public static string GetNodePath(string root, ulong nodeId) => System.IO.Path.Combine(root, $"node-{nodeId}");
 
     private static string GetIdentityPath(string path) => System.IO.Path.Combine(path, "identity.json");
+
+    // .NET ignores every error of a lock except a conflict, so only a second attempt shows whether it holds.
+    private void ThrowIfUnlocked()
+    {
+        if (!DirectoryLock.IsDirectoryLocked(Path))
+        {
+            throw new DataDirectoryException(
+                $"data directory {Path} cannot be locked, because its volume refuses or ignores file locks. " +
+                "A second node could start on it, and acknowledged writes would then be lost. Use a volume with " +
+                "working locks, or give -allow-unlocked-data-dir if only one process can ever run on this one");
+        }
+    }
 
     private void Prepare(ulong clusterNumber, ulong nodeId)
     {

@@ -55,12 +55,6 @@ internal static partial class StorageLog
         "mostly because this node waited for a processor or for garbage collection")]
     public static partial void InterruptedWrite(ILogger logger, long milliseconds);
 
-    [LoggerMessage(2118, LogLevel.Warning,
-        "Data directory {Path} cannot be locked, because its volume refuses or ignores file locks. " +
-        "A second node could start on it, and acknowledged writes would then be lost. " +
-        "Use a volume with working locks, or make sure that only one process ever runs on it")]
-    public static partial void DirectoryNotLocked(ILogger logger, string path);
-
     [LoggerMessage(2112, LogLevel.Warning,
         "{Path} was missing or damaged and has been recreated. The log is intact up to entry {Index}, but later entries may have been lost")]
     public static partial void EndUnknown(ILogger logger, string path, long index);

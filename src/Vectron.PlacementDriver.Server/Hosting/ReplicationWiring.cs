@@ -40,6 +40,7 @@ internal static class ReplicationWiring
         ],
         GrpcAddress = options.GrpcAdvertised.ToString(),
         DataDirectory = options.DataDirectory,
+        AllowsUnlockedDirectory = options.AllowsUnlockedDirectory,
         Version = ProgramVersion.Text,
         MaxFeatureLevel = options.MaxFeatureLevel,
         Timings = new RaftTimings

@@ -62,7 +62,7 @@ internal static class HelpText
         (ServerExitCode.Ok, "stopped on request"),
         (ServerExitCode.Unexpected, "an unexpected error, or the healthcheck or readmit command failed"),
         (ServerExitCode.WrongSettings, "a setting is wrong"),
-        (ServerExitCode.DataDirectoryRefused, "the data directory is in use, damaged or not writable, or belongs to another node or the Go driver"),
+        (ServerExitCode.DataDirectoryRefused, "the data directory is in use, damaged, not writable or not lockable, or belongs to another node or the Go driver"),
         (ServerExitCode.AddressUnavailable, "an address to listen on is in use or does not belong to this machine"),
         (ServerExitCode.ShutdownTimedOut, "in-flight work did not finish within -shutdown-timeout"),
         (ServerExitCode.Broken, "the log or the state machine failed"),

@@ -30,6 +30,12 @@ internal static class NodeSettings
         "data-dir", "pd-data", "Directory for the log and snapshots; the node uses node-<id> inside it.",
         Kind: SettingKind.Folder);
 
+    public static readonly Setting AllowUnlockedDataDir = new(
+        "allow-unlocked-data-dir",
+        "false",
+        "Start even if file locks do not work in -data-dir. A second process there would lose acknowledged writes.",
+        IsSwitch: true);
+
     public static readonly Setting HttpAddr = new(
         "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); 'none' turns HTTP off. If the default address is in use, the node runs without HTTP.");
 
@@ -184,7 +190,8 @@ internal static class NodeSettings
 
     public static readonly ImmutableArray<Setting> All =
     [
-        GrpcAddr, RaftAddr, NodeId, ClusterId, InitialMembers, DataDir, HttpAddr, AdvertiseGrpcAddr, AdvertiseRaftAddr,
+        GrpcAddr, RaftAddr, NodeId, ClusterId, InitialMembers, DataDir, AllowUnlockedDataDir,
+        HttpAddr, AdvertiseGrpcAddr, AdvertiseRaftAddr,
         Insecure, TlsCert, TlsKey, TlsCa, AuthTokens, TokenFile, MaxFeatureLevel, LogLevel, LogFormat, OtlpEndpoint, TracePercent, ElectionTimeoutMin, ElectionTimeoutMax, HeartbeatInterval, SnapshotInterval,
         MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, StaleRoutes, FirstRoutesWait, BackupDir, BackupInterval, BackupKeep,
         ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections, MaxShards,

@@ -34,6 +34,7 @@ internal static class OptionsReader
             ClusterId = reader.ReadId(NodeSettings.ClusterId),
             InitialMembers = members,
             DataDirectory = reader.ReadPath(NodeSettings.DataDir),
+            AllowsUnlockedDirectory = reader.ReadBool(NodeSettings.AllowUnlockedDataDir),
             Tls = reader.ReadTlsFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa),
             AuthTokensFile = reader.ReadOptionalPath(NodeSettings.AuthTokens),
             MaxFeatureLevel = reader.ReadInt(NodeSettings.MaxFeatureLevel, FeatureLevels.First, FeatureLevels.Newest),

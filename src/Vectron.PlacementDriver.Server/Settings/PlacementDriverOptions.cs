@@ -43,6 +43,9 @@ internal sealed record PlacementDriverOptions
     /// <summary>The value of <c>-data-dir</c>; see also <see cref="NodeDirectory"/>.</summary>
     public required string DataDirectory { get; init; }
 
+    /// <summary>Whether the node may start on a volume whose file locks do not work.</summary>
+    public bool AllowsUnlockedDirectory { get; init; }
+
     /// <summary>
     /// This node's certificate and the CAs that it trusts; null for plain text, which turns access control off.
     /// </summary>
