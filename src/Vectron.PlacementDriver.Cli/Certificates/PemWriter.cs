@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using System.Text;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Certificates;
 
@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Cli.Certificates;
 /// Writes certificates and keys. No file gets its final name until all are complete, and a secret file is never
 /// readable by others, not even for a moment.
 /// </summary>
-internal static partial class PemWriter
+internal static class PemWriter
 {
     /// <summary>Writes new files, and creates their directories if needed.</summary>
     /// <exception cref="IOException">A file exists, or cannot be written. The message names those written.</exception>
@@ -19,7 +19,7 @@ internal static partial class PemWriter
 
     private static void Write(Content[] files, bool overwrite)
     {
-        var temporaryPaths = Array.ConvertAll(files, file => $"{file.Path}.{Path.GetRandomFileName()}.unfinished");
+        var temporaryPaths = Array.ConvertAll(files, file => DurableFile.GetUnfinishedPath(file.Path));
         List<string> written = [];
         try
         {
@@ -30,7 +30,7 @@ internal static partial class PemWriter
 
             foreach (var (file, temporaryPath) in files.Zip(temporaryPaths))
             {
-                Rename(temporaryPath, file.Path, overwrite);
+                DurableFile.Publish(temporaryPath, file.Path, overwrite);
                 written.Add(file.Path);
             }
         }
@@ -50,20 +50,8 @@ internal static partial class PemWriter
 
     private static void WriteTemporaryFile(Content file, string temporaryPath, bool overwrite)
     {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            Options = FileOptions.WriteThrough,
-            BufferSize = 0,
-        };
-        if (file.IsSecret && !OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(temporaryPath))!);
-        using var stream = new FileStream(temporaryPath, options);
+        using var stream = DurableFile.CreateNew(temporaryPath, file.IsSecret, bufferSize: 0);
         if (overwrite && OperatingSystem.IsLinux())
         {
             FilePermissions.Copy(file.Path, stream.SafeFileHandle, file.IsSecret);
@@ -71,22 +59,6 @@ internal static partial class PemWriter
 
         stream.Write(Encoding.ASCII.GetBytes($"{file.Pem}\n"));
     }
-
-    private static void Rename(string temporaryPath, string path, bool overwrite)
-    {
-        // File.Move checks for an existing file in a separate step, so it could overwrite one that has just appeared.
-        if (!overwrite && !OperatingSystem.IsWindows() && Link(temporaryPath, path) == 0)
-        {
-            return;
-        }
-
-        // After a failed link, this reports the existing file, or serves a file system that has no hard links.
-        File.Move(temporaryPath, path, overwrite);
-    }
-
-    [LibraryImport("libc", EntryPoint = "link", StringMarshalling = StringMarshalling.Utf8)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Link(string path, string name);
 
     /// <summary>A file to write. It is secret if it holds a key.</summary>
     internal sealed record Content(string Path, string Pem, bool IsSecret);

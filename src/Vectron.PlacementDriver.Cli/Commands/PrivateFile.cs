@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared;
+
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>
@@ -6,8 +8,8 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal sealed class PrivateFile(string path) : IDisposable
 {
-    /// <summary>The path until <see cref="Complete"/>. It is random, to prevent symlink attacks.</summary>
-    public string TemporaryPath { get; } = $"{path}.{Path.GetRandomFileName()}.unfinished";
+    /// <summary>The path until <see cref="Complete"/>.</summary>
+    public string TemporaryPath { get; } = DurableFile.GetUnfinishedPath(path);
 
     /// <summary>Refuses the paths of standard output, which cannot be created or renamed.</summary>
     /// <exception cref="UsageException">The path is one of them.</exception>
@@ -33,24 +35,12 @@ internal sealed class PrivateFile(string path) : IDisposable
             throw new UsageException($"{path} cannot be written: its folder does not exist");
         }
 
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            Share = FileShare.None,
-            BufferSize = 64 * 1024,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return new FileStream(TemporaryPath, options);
+        return DurableFile.CreateNew(TemporaryPath, isPrivate: true);
     }
 
-    /// <summary>Gives the file its name.</summary>
+    /// <summary>Gives the file its name. From then on it survives a power cut.</summary>
     /// <exception cref="IOException">A file of that name exists.</exception>
-    public void Complete() => File.Move(TemporaryPath, path, overwrite: false);
+    public void Complete() => DurableFile.Publish(TemporaryPath, path, overwrite: false);
 
     /// <inheritdoc/>
     public void Dispose()

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using DotNext.Net.Cluster;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Wal;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 

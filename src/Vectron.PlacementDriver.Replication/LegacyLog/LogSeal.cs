@@ -1,6 +1,7 @@
 using DotNext.Net.Cluster;
 using Microsoft.Win32.SafeHandles;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 

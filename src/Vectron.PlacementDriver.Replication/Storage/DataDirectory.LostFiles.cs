@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared;
+
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Wal;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Hashing;
 using Microsoft.Win32.SafeHandles;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 

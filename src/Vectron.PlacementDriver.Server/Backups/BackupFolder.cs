@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -13,7 +14,6 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// <param name="createFile">Creates a file for writing; null to use the file system directly.</param>
 internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Stream>? createFile = null)
 {
-    private const int BufferBytes = 1 << 20;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>The backups that <see cref="Review"/> has found to be ahead of the state.</summary>
@@ -43,7 +43,7 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         {
             WriteFile(temporaryPath, state);
             BackupContent.Verify(temporaryPath, state);
-            File.Move(temporaryPath, file, overwrite: true);
+            DurableFile.Publish(temporaryPath, file, overwrite: true);
             return file;
         }
         catch
@@ -108,27 +108,10 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
 
     private void WriteFile(string file, PlacementSnapshot state)
     {
-        using var output = createFile?.Invoke(file) ?? new FileStream(file, CreatePrivateFileOptions());
+        // A backup holds the whole state, so other users must not read it.
+        using var output = createFile?.Invoke(file) ?? DurableFile.CreateNew(file, isPrivate: true);
         SnapshotCodec.Write(state, output);
         output.Flush();
-    }
-
-    // A backup holds the whole state, so other users must not read it. A write returns only when its data is on disk.
-    private static FileStreamOptions CreatePrivateFileOptions()
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            BufferSize = BufferBytes,
-            Options = FileOptions.WriteThrough,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        return options;
     }
 
     // Lists the backups that lead up to the state.

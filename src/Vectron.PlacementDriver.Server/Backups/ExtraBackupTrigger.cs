@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -6,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Decides when to take an extra backup between two scheduled backups. An extra backup is due shortly after the set of
-/// workers or the placement of a shard has changed.
+/// workers, a shard's placement or marks, or a collection's rules or delete protection have changed.
 /// </summary>
 internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider time)
 {
@@ -99,10 +100,23 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         pauseEnd = reservedUntil < latestEnd ? reservedUntil : latestEnd;
     }
 
-    // Collections need no check, because creating or deleting a collection also changes its shards.
     private static bool HasChanged(PlacementSnapshot before, PlacementSnapshot after) =>
         after.Workers.FindChangesSince(before.Workers).Any(ChangesWorkerSet)
-        || after.Shards.FindChangesSince(before.Shards).Any(ChangesPlacement);
+        || after.Shards.FindChangesSince(before.Shards).Any(ChangesPlacementOrMarks)
+        || HasCollectionChanged(before, after);
+
+    // A collection's routes, its creation and its deletion need no check, because they also change its shards.
+    private static bool HasCollectionChanged(PlacementSnapshot before, PlacementSnapshot after)
+    {
+        if (ReferenceEquals(before.Collections, after.Collections))
+        {
+            return false;
+        }
+
+        return after.Collections.Values.Any(collection =>
+            before.FindCollection(collection.Name) is { } former
+            && former with { Routes = collection.Routes } != collection);
+    }
 
     private static bool ChangesWorkerSet(EntityChange<Worker> change)
     {
@@ -116,7 +130,7 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         return before.IsRetired != after.IsRetired;
     }
 
-    private static bool ChangesPlacement(EntityChange<Shard> change)
+    private static bool ChangesPlacementOrMarks(EntityChange<Shard> change)
     {
         var (before, after) = change;
         if (before is null || after is null)
@@ -128,6 +142,7 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         return before.Epoch != after.Epoch
             || before.Retiring != after.Retiring
             || before.IsForming != after.IsForming
-            || !before.Hosts.SequenceEqual(after.Hosts);
+            || !before.Hosts.SequenceEqual(after.Hosts)
+            || !before.GetMarkedWorkerIds().SequenceEqual(after.GetMarkedWorkerIds());
     }
 }

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -79,7 +81,10 @@ internal sealed class NewerBackups
     {
         try
         {
-            File.WriteAllText(marker, firstLostId.ToString(CultureInfo.InvariantCulture));
+            // The marker is written in place, because even an empty one protects its backup.
+            using var file = DurableFile.Create(marker, bufferSize: 0);
+            file.Write(Encoding.ASCII.GetBytes(firstLostId.ToString(CultureInfo.InvariantCulture)));
+            DurableFile.SynchronizeDirectory(Path.GetDirectoryName(Path.GetFullPath(marker))!);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -21,7 +21,6 @@ internal static class OfflineCommands
     private const string DiffCommand = "diff";
     private const string SalvageCommand = "salvage";
     private const string AcceptLossFlag = "--accept-loss";
-    private const int WriteBufferBytes = 64 * 1024;
 
     // A backup belongs to no node.
     private const ulong NodeIdOfBackup = 0;
@@ -253,26 +252,35 @@ internal static class OfflineCommands
             return ServerExitCode.WrongSettings; // The flag is missing.
         }
 
-        await WriteBackupAsync(loaded, file);
+        WriteBackup(loaded, file);
         await (isEmpty
             ? ReportEmptyNodeAsync(loaded, $"Wrote {file}, but do not restore it", error)
             : ReportSalvageAsync(loaded, $"Wrote {file}. Next, run 'vectron-pd restore {file}'.", error));
         return ServerExitCode.Ok;
     }
 
-    private static async Task WriteBackupAsync(OfflineState loaded, string file)
+    // Half a backup would later be reported as damaged, and would keep this command from running again.
+    private static void WriteBackup(OfflineState loaded, string file)
     {
-        await using var target = new FileStream(
-            file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
+        if (!Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(file))))
+        {
+            throw new IOException($"{file} cannot be written: its folder does not exist");
+        }
+
+        var unfinishedPath = DurableFile.GetUnfinishedPath(file);
+        var target = DurableFile.CreateNew(unfinishedPath, isPrivate: true);
         try
         {
-            SnapshotCodec.Write(loaded.State, target);
+            using (target)
+            {
+                SnapshotCodec.Write(loaded.State, target);
+            }
+
+            DurableFile.Publish(unfinishedPath, file, overwrite: false);
         }
-        catch
+        finally
         {
-            // Half a backup would later be reported as damaged, and would keep this command from running again.
-            File.Delete(file);
-            throw;
+            File.Delete(unfinishedPath);
         }
     }
 

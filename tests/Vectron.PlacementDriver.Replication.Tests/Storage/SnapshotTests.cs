@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -24,6 +25,11 @@ public sealed partial class BackupScheduleTests
             () => AddWorker(replication),
             () => replication.Restore(replication.Current with { Workers = replication.Current.Workers.Remove(2) }),
             () => ChangeShard(shard => shard with { Epoch = shard.Epoch + 1 }),
+            () => ChangeShard(shard => shard with { CopyRecords = [new(1, CopyReason.Lacking, Revision: 1)] }),
+            () => ChangeShard(shard => shard with { CopyRecords = null }),
+            () => ChangeDocs(docs => docs with { Placement = new([], [], AvoidZones: ["f"]) }),
+            () => ChangeDocs(docs => docs with { IsDeleteProtected = true }),
+            () => ChangeDocs(docs => docs with { IsDeleteProtected = false }),
             () => replication.Apply(new DeleteCollection("docs")).IsAccepted.Should().BeTrue(),
         ];
         foreach (var change in changes)
@@ -37,7 +43,7 @@ public sealed partial class BackupScheduleTests
             (await File.ReadAllBytesAsync(ExtraFiles[0])).Should().Equal(expected.ToArray());
         }
 
-        schedule.NewestBackupAge.Should().Be(TimeSpan.FromSeconds(150));
+        schedule.NewestBackupAge.Should().Be(TimeSpan.FromSeconds(30 * changes.Length));
         time.Advance(Hour - schedule.NewestBackupAge);
         await schedule.RunOnceAsync(CancellationToken.None);
         BackupFiles.Should().HaveCount(2);
@@ -45,12 +51,13 @@ public sealed partial class BackupScheduleTests
     }
 
     [Fact]
-    public async Task Extra_IsNotTakenForANewShardLeader()
+    public async Task Extra_IsNotTakenForANewShardLeader_ADoubt_OrTheSameRules()
     {
         CreateDocs();
         using var schedule = await StartScheduleAsync();
 
-        ChangeShard(shard => shard with { LeaderId = 1 });
+        ChangeShard(shard => shard with { LeaderId = 1, CopyRecords = [new(1, CopyReason.Doubt, Revision: 1)] });
+        ChangeDocs(docs => docs with { Placement = new([], [], []) });
         await RunForAsync(schedule, seconds: 60);
 
         ExtraFiles.Should().BeEmpty();
@@ -247,6 +254,13 @@ public sealed partial class BackupScheduleTests
     {
         var state = replication.Current;
         replication.Restore(state with { Shards = state.Shards.SetItem(1, change(state.Shards[1])) });
+    }
+
+    private void ChangeDocs(Func<Collection, Collection> change)
+    {
+        var collections = replication.Current.Collections;
+        collections = collections.SetItem("docs", change(collections["docs"]));
+        replication.Restore(replication.Current with { Collections = collections });
     }
 
     private async Task<BackupSchedule> StartScheduleAsync(string flags = "")

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace Vectron.PlacementDriver.Replication.Storage;
+namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
 /// Writes files atomically: after a crash, a file is either complete or absent. On Linux, <c>FileStream.Flush(true)</c>
