@@ -39,6 +39,12 @@ internal static class NodeSettings
     public static readonly Setting HttpAddr = new(
         "http-addr", "localhost:8001", "Address for health, metrics and diagnostics (HTTP); 'none' turns HTTP off. If the default address is in use, the node runs without HTTP.");
 
+    public static readonly Setting HttpHosts = new(
+        "http-hosts",
+        "",
+        "Comma-separated host names under which -http-addr answers without TLS, besides IP addresses, names without a "
+        + "dot and the advertised hosts.");
+
     public static readonly Setting AdvertiseGrpcAddr = new(
         "advertise-grpc-addr", "", "Address to advertise to clients (default: -grpc-addr).");
 
@@ -191,7 +197,7 @@ internal static class NodeSettings
     public static readonly ImmutableArray<Setting> All =
     [
         GrpcAddr, RaftAddr, NodeId, ClusterId, InitialMembers, DataDir, AllowUnlockedDataDir,
-        HttpAddr, AdvertiseGrpcAddr, AdvertiseRaftAddr,
+        HttpAddr, HttpHosts, AdvertiseGrpcAddr, AdvertiseRaftAddr,
         Insecure, TlsCert, TlsKey, TlsCa, AuthTokens, TokenFile, MaxFeatureLevel, LogLevel, LogFormat, OtlpEndpoint, TracePercent, ElectionTimeoutMin, ElectionTimeoutMax, HeartbeatInterval, SnapshotInterval,
         MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, StaleRoutes, FirstRoutesWait, BackupDir, BackupInterval, BackupKeep,
         ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections, MaxShards,

@@ -28,6 +28,7 @@ internal static class OptionsReader
             RaftListen = raft,
             HttpListen = reader.ReadAddressOrNone(NodeSettings.HttpAddr),
             HttpIsOptional = !values[NodeSettings.HttpAddr].IsExplicit,
+            HttpHosts = reader.ReadHostNames(NodeSettings.HttpHosts),
             GrpcAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseGrpcAddr) ?? grpc,
             RaftAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseRaftAddr) ?? defaultRaftAdvertised,
             NodeId = nodeId,

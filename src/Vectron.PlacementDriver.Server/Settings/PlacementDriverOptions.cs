@@ -25,6 +25,9 @@ internal sealed record PlacementDriverOptions
     /// </summary>
     public bool HttpIsOptional { get; init; }
 
+    /// <summary>Further names under which <see cref="HttpListen"/> answers without TLS.</summary>
+    public ImmutableArray<string> HttpHosts { get; init; } = [];
+
     /// <summary>The address that is advertised to clients.</summary>
     public required HostPort GrpcAdvertised { get; init; }
 

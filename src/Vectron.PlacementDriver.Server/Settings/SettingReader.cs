@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Shared;
 
@@ -138,6 +139,19 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
     /// <summary>Reads an address; returns null if the value is empty.</summary>
     public HostPort? ReadOptionalAddress(Setting setting) => GetText(setting).Length == 0 ? null : ReadAddress(setting);
+
+    /// <summary>Reads a comma-separated list of host names, which may be empty.</summary>
+    public ImmutableArray<string> ReadHostNames(Setting setting)
+    {
+        var names = GetText(setting).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (names.All(name => Ascii.IsValid(name) && Uri.CheckHostName(name) != UriHostNameType.Unknown))
+        {
+            return [.. names];
+        }
+
+        errors.Add(values[setting], "must be host names such as pd.example.com, without ports or wildcards");
+        return [];
+    }
 
     /// <summary>Reads an http or https URL; returns null if the value is empty.</summary>
     public Uri? ReadOptionalUrl(Setting setting)
