@@ -20,7 +20,7 @@ internal static class ConnectionErrors
     public static bool IsUnknownHost(RpcException failure) => GetCauses(failure).Any(IsFailedNameLookup);
 
     /// <summary>
-    /// If no name server answered the lookup of the server's name, returns a phrase that says so and names the host.
+    /// If the name servers were silent or reported an error, returns a phrase that says so and names the host.
     /// Otherwise returns null. <see cref="IsUnknownHost"/> holds for these failures too.
     /// </summary>
     public static string? FindUnansweredLookup(RpcException failure) => GetCauses(failure)

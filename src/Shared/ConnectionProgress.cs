@@ -96,12 +96,12 @@ internal sealed class ConnectionProgress(TimeProvider time) : Interceptor
     public SocketException DescribeTimeout()
     {
         var (step, host) = GetCurrent();
-        var lookupTimeout = $"no name server answered the lookup of {host} in time";
         var message = step switch
         {
-            Step.Lookup => lookupTimeout,
+            Step.Lookup => $"no name server answered the lookup of {host} in time",
             Step.Connection => ConnectionTimeout,
-            Step.ConnectionToLastKnownAddress => $"{ConnectionTimeout} at its last known address, and {lookupTimeout}",
+            Step.ConnectionToLastKnownAddress =>
+                $"{ConnectionTimeout} at its last known address, and the lookup of {host} fails or is slow",
             Step.Handshake => "the TLS handshake timed out",
             _ => "it accepted the connection, but the answer timed out",
         };

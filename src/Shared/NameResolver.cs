@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Shared;
 /// attempt. Its outcome is reused for <see cref="MinInterval"/>.
 /// </remarks>
 /// <param name="maxAge">
-/// How long a name's last known addresses may stand in for a lookup that is slow or gets no answer. Containers reuse
-/// addresses, so pass zero unless the server proves its identity, or soon shows that it is the wrong one.
+/// How long a name's last known addresses may stand in for a lookup that is slow or fails. Containers reuse addresses,
+/// so pass zero unless the server proves its identity.
 /// </param>
 /// <param name="lookUp">Asks the system.</param>
 /// <param name="time">The clock.</param>
@@ -38,7 +38,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     public static NameResolver WithoutFallback { get; } = new(maxAge: TimeSpan.Zero);
 
     /// <summary>Asks the system now, and shares the lookup with no other caller.</summary>
-    /// <exception cref="SocketException">The name does not exist, or no name server answered.</exception>
+    /// <exception cref="SocketException">The name does not exist, or the name servers have failed.</exception>
     public static async Task<IPAddress[]> LookUpAsync(string host)
     {
         if (IPAddress.TryParse(host, out _))
@@ -53,13 +53,17 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
             await DedicatedThread.Run(() => addresses = Dns.GetHostAddresses(host)).ConfigureAwait(false);
             return addresses;
         }
-        catch (SocketException failure) when (IsUnanswered(failure))
+        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.TryAgain)
         {
-            throw new SocketException((int)SocketError.TryAgain, $"no name server answered the lookup of {host}");
+            // The system reports silence and the answer SERVFAIL alike, so the message must be true of both.
+            throw new SocketException(
+                (int)SocketError.TryAgain,
+                $"the lookup of {host} failed: the name servers are down, or report an error, "
+                + "as Docker's may for a stopped container");
         }
     }
 
-    /// <summary>Whether a host has addresses to dial even if no name server answers.</summary>
+    /// <summary>Whether a host has addresses to dial even if its lookup fails.</summary>
     public bool HasAddresses(string host)
     {
         lock (sync)
@@ -79,7 +83,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     }
 
     /// <summary>Returns a host's addresses. Cancellation ends the wait, but not the lookup.</summary>
-    /// <exception cref="SocketException">The name does not exist, or no name server answered.</exception>
+    /// <exception cref="SocketException">The name does not exist, or the name servers have failed.</exception>
     public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         if (IPAddress.TryParse(host, out _))
@@ -92,12 +96,9 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
 
-        // A lookup that has ended has already replaced, erased or kept the last known addresses.
+        // A lookup that has ended has already replaced or kept the last known addresses.
         return GetLastKnown(entry) ?? await lookup.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
-
-    private static bool IsUnanswered(Exception failure) =>
-        failure is SocketException { SocketErrorCode: SocketError.TryAgain };
 
     private (Entry Entry, Task<IPAddress[]> Lookup, TimeSpan TimeUntilSlow) JoinOrStartLookup(string host)
     {
@@ -120,6 +121,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
         }
     }
 
+    // No failure erases the addresses. With some nsswitch.conf files, a dead name server reads as "no such name".
     private async Task<IPAddress[]> LookUpAndRecordAsync(string host, Entry entry)
     {
         try
@@ -127,12 +129,6 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
             var addresses = await lookUp(host).ConfigureAwait(false);
             RecordAnswer(entry, addresses);
             return addresses;
-        }
-        catch (Exception failure) when (!IsUnanswered(failure))
-        {
-            // The name no longer exists, so another machine may have its addresses now.
-            RecordAnswer(entry, addresses: null);
-            throw;
         }
         finally
         {
@@ -143,7 +139,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
         }
     }
 
-    private void RecordAnswer(Entry entry, IPAddress[]? addresses)
+    private void RecordAnswer(Entry entry, IPAddress[] addresses)
     {
         lock (sync)
         {

@@ -89,7 +89,7 @@ public sealed class ConnectionProgressTests : IDisposable
     }
 
     [Fact]
-    public async Task Connection_ToALastKnownAddress_NamesTheUnansweredLookupToo()
+    public async Task Connection_ToALastKnownAddress_NamesTheFailedLookupToo()
     {
         var time = new FakeTimeProvider();
         var answer = Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
@@ -107,7 +107,8 @@ public sealed class ConnectionProgressTests : IDisposable
         await Assert.ThrowsAsync<SocketException>(() => Dialer.DialAsync(server, resolver, progress, default).AsTask());
 
         progress.DescribeTimeout().Message.Should()
-            .Be($"the attempt to connect timed out at its last known address, and {LookupTimeout}");
+            .Be("the attempt to connect timed out at its last known address, "
+                + "and the lookup of pd1.test fails or is slow");
         progress.DescribeTimeout().SocketErrorCode.Should().Be(SocketError.TimedOut);
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
 
@@ -111,14 +112,26 @@ public sealed class NameResolverTests
     [Theory]
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.NoData)]
-    public async Task NameThatNoLongerExists_ErasesItsAddresses(SocketError error)
+    [InlineData(SocketError.TryAgain)]
+    public async Task FailedLookup_KeepsTheAddresses_UntilTheNextAnswer(SocketError error)
     {
         var resolver = await CreateResolverThatKnewAsync(TimeSpan.MaxValue);
-        await ShouldFailAsync(resolver, error);
-
+        (await ResolveAndFailAsync(resolver, error)).Should().Equal(Old);
+        time.Advance(TimeSpan.FromDays(30));
+        (await ResolveAndFailAsync(resolver, error)).Should().Equal(Old);
         time.Advance(NameResolver.MinInterval);
 
-        await ShouldFailAsync(resolver, SocketError.TryAgain);
+        var caller = ResolveAsync(resolver);
+        lookups[^1].SetResult(New);
+
+        (await caller).Should().Equal(New);
+    }
+
+    [Fact]
+    public void Client_UsesRememberedAddresses_OnlyWithTls()
+    {
+        DriverNode.GetResolver(usesTls: false).Should().BeSameAs(NameResolver.WithoutFallback);
+        DriverNode.GetResolver(usesTls: true).Should().NotBeSameAs(NameResolver.WithoutFallback);
     }
 
     [Fact]

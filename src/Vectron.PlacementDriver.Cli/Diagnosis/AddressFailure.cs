@@ -14,10 +14,10 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
     /// <summary>The host name cannot be resolved.</summary>
     public const string NoSuchName = "no such name";
 
-    /// <summary>No name server answered in time, so no connection was tried.</summary>
+    /// <summary>The name servers were silent or reported an error, so no connection was tried.</summary>
     public const string Lookup = "no address";
 
-    /// <summary>What to do if no name server answers in time.</summary>
+    /// <summary>What to do if the name servers fail.</summary>
     public const string LookupAdvice = "check the name servers in this machine's /etc/resolv.conf. "
         + "If the first is silent, each lookup takes 5 s, and 'options timeout:1' there shortens that";
 

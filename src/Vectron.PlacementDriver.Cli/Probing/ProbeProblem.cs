@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Cli.Probing;
 /// <summary>Why a read of <c>doctor --probe</c> failed. A problem is listed before those that it can cause.</summary>
 internal enum ProbeProblem
 {
-    /// <summary>No name server answered the lookup of the worker's host name in time.</summary>
+    /// <summary>The name servers were silent or reported an error for the worker's host name.</summary>
     UnansweredLookup,
 
     /// <summary>The worker's host name cannot be resolved.</summary>

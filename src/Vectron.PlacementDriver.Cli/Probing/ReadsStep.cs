@@ -95,7 +95,7 @@ internal static class ReadsStep
 
     private static string NameProblem(ProbeProblem problem) => problem switch
     {
-        ProbeProblem.UnansweredLookup => "the lookup of the name gets no answer",
+        ProbeProblem.UnansweredLookup => "the name servers give no address",
         ProbeProblem.UnknownHost => "no such name",
         ProbeProblem.ClosedPort => "refused",
         ProbeProblem.ConnectTimeout or ProbeProblem.NoConnection => "no connection",

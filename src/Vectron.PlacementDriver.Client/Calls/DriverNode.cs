@@ -19,8 +19,8 @@ internal sealed class DriverNode : IDisposable
     // During an outage every call is refused. Reconnecting after each one would flood the nodes with TLS handshakes.
     private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(5);
 
-    // All clients of a process share their lookups. A node without TLS proves no identity, so addresses age quickly.
-    private static readonly NameResolver Resolver = new(maxAge: TimeSpan.FromMinutes(1));
+    // All clients of a process share their lookups.
+    private static readonly NameResolver TlsResolver = new(maxAge: TimeSpan.FromMinutes(1));
 
     private readonly GrpcChannel channel;
 
@@ -82,6 +82,9 @@ internal sealed class DriverNode : IDisposable
 
     public void Dispose() => channel.Dispose();
 
+    /// <summary>Without TLS, a node proves no identity, and a remembered address may be another cluster's.</summary>
+    public static NameResolver GetResolver(bool usesTls) => usesTls ? TlsResolver : NameResolver.WithoutFallback;
+
     private static bool MayBeFromWrongServer(StatusCode status) => status switch
     {
         // The name may lead to a node that does not serve.
@@ -111,9 +114,10 @@ internal sealed class DriverNode : IDisposable
 
     private SocketsHttpHandler CreateHandler(PlacementDriverClientOptions options, ConnectionSecurity? security)
     {
+        var resolver = GetResolver(usesTls: security is not null);
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = (context, token) => Dialer.DialAsync(context.DnsEndPoint, Resolver, Progress, token),
+            ConnectCallback = (context, token) => Dialer.DialAsync(context.DnsEndPoint, resolver, Progress, token),
             PlaintextStreamFilter = Progress.RecordConnectionAsync,
             ConnectTimeout = options.ConnectTimeout,
             EnableMultipleHttp2Connections = true,

@@ -53,7 +53,7 @@ internal static class PeerCallFailure
     {
         if (ConnectionErrors.FindUnansweredLookup(failure) is { } lookup)
         {
-            return $"{lookup}: check the name servers in /etc/resolv.conf";
+            return $"{lookup}: if that node runs, check the name servers in /etc/resolv.conf";
         }
 
         if (ConnectionErrors.IsUnknownHost(failure))

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </remarks>
 internal sealed partial class PeerMember
 {
-    /// <summary>The lookup that kept the last request from this member, if no name server answered it.</summary>
+    /// <summary>The lookup that kept the last request from this member, if the name servers failed.</summary>
     public string? UnansweredLookup => status.UnansweredLookup;
 
     [MemberNotNullWhen(false, nameof(Channel))]

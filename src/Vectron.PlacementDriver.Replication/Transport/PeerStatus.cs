@@ -19,7 +19,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>The status after the last call.</summary>
     public ClusterMemberStatus Current => (ClusterMemberStatus)Volatile.Read(ref current);
 
-    /// <summary>Names the lookup if the last call failed because no name server answered; otherwise null.</summary>
+    /// <summary>Names the lookup if the last call failed because the name servers did; otherwise null.</summary>
     public string? UnansweredLookup => unansweredLookup;
 
     /// <summary>Records that the peer answered a call.</summary>
