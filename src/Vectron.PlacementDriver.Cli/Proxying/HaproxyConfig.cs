@@ -34,7 +34,7 @@ internal sealed class HaproxyConfig
     }
 
     // A node that has restarted without a majority is running, but has no stale routes.
-    private string RunningCheckPath => options.Client == ProxyClient.Gateway ? "/healthz?stale-routes" : "/healthz";
+    private string RunningCheckStart => options.Client == ProxyClient.Gateway ? "/healthz?stale-routes&" : "/healthz?";
 
     /// <summary>Returns the text of the configuration file.</summary>
     /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
@@ -56,7 +56,7 @@ internal sealed class HaproxyConfig
         listen vectron-pd
             bind {options.ListenAddress}
             balance first
-            option httpchk GET /readyz
+        {WriteCheck("/readyz?")}
             # Five failed checks outlast an election. Then the node's connections are closed, because clients would wait on them.
         {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 5 "
             + "on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions")}
@@ -80,7 +80,7 @@ internal sealed class HaproxyConfig
         # A frozen node is left within 5.5 s: 2 s until the next check, three checks of 0.5 s, and two pauses of 1 s.
         # The pauses outlast an election.
         backend ready
-            option httpchk GET /readyz
+        {WriteCheck("/readyz?")}
             timeout connect 500ms
             timeout check 500ms
         {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 3")}
@@ -140,7 +140,7 @@ internal sealed class HaproxyConfig
         {WriteServers(DescribeStaleServer)}
 
         backend ready
-            option httpchk GET /readyz
+        {WriteCheck("/readyz?")}
             # Five failed checks outlast an election.
         {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 5")}
 
@@ -249,9 +249,20 @@ internal sealed class HaproxyConfig
 
     private string WriteRunningBackend() => $"""
         backend running
-            option httpchk GET {RunningCheckPath}
+        {WriteCheck(RunningCheckStart)}
         {WriteServers(server => $"{server.Name} {server.Address} {server.HealthCheck} fall 3")}
         """;
+
+    // All servers of a backend share one request, so it derives the address from a name such as pd1 or pd1-fixed.
+    private string WriteCheck(string uriStart)
+    {
+        var addresses = targets.Select(target => $"regsub(^pd{target.NodeId}$,{target.Host}:{target.GrpcPort})");
+        return $"""
+                # A check names the node's advertised address, so it fails if another node gets the IP address.
+                option httpchk
+                http-check send meth GET uri-lf {uriStart}node=%[srv_name,field(1,-),{string.Join(',', addresses)}]
+            """;
+    }
 
     private string WriteServers(Func<HaproxyServer, string> describe) =>
         string.Join('\n', servers.Select(server => $"    server {describe(server)}"));

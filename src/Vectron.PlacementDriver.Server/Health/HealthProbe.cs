@@ -19,6 +19,7 @@ internal static class HealthProbe
         var errors = new SettingErrors();
         var reader = new SettingReader(values, errors);
         var httpAddress = reader.ReadAddressOrNone(NodeSettings.HttpAddr);
+        var query = BuildQuery(reader, values);
         var clusterId = reader.ReadId(NodeSettings.ClusterId);
         var caFile = reader.ReadOptionalPath(NodeSettings.TlsCa);
         reader.CheckFiles(NodeSettings.TlsCa);
@@ -46,7 +47,7 @@ internal static class HealthProbe
             var usesTls = caFile is not null;
             var certificate = usesTls ? TryLoadCertificate(reader) : null;
             using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate, progress);
-            var url = new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz"));
+            var url = new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz{query}"));
             return await CallReadyzAsync(url, handler, output, error);
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
@@ -60,6 +61,20 @@ internal static class HealthProbe
             await error.WriteLineAsync($"healthcheck: {exception.Message}");
             return ServerExitCode.WrongSettings;
         }
+    }
+
+    // Settings that give no advertised address mean whichever node is at -http-addr.
+    private static string BuildQuery(SettingReader reader, SettingValues values)
+    {
+        var advertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseGrpcAddr);
+        if (advertised is null && values[NodeSettings.GrpcAddr].IsExplicit)
+        {
+            advertised = reader.ReadAddress(NodeSettings.GrpcAddr);
+        }
+
+        return advertised is { IsWildcard: false }
+            ? $"?{IntendedNode.Parameter}={Uri.EscapeDataString(advertised.ToString())}"
+            : "";
     }
 
     private static async Task<ServerExitCode> CallReadyzAsync(Uri url, SocketsHttpHandler handler, TextWriter output, TextWriter error)

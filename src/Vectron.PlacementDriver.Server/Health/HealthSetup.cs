@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Settings;
 using Contract = Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Health;
@@ -54,9 +55,24 @@ internal static class HealthSetup
     {
         var readiness = endpoints.ServiceProvider.GetRequiredService<ReadinessChecker>();
         var staleReads = endpoints.ServiceProvider.GetRequiredService<StaleReads>();
-        endpoints.MapMethods("/healthz", ProbeMethods, context => ServeHealthAsync(context, staleReads));
-        endpoints.MapMethods("/readyz", ProbeMethods, context => ServeReadinessAsync(context, readiness));
+        var advertised = endpoints.ServiceProvider.GetRequiredService<PlacementDriverOptions>().GrpcAdvertised;
+        MapCheck("/healthz", context => ServeHealthAsync(context, staleReads));
+        MapCheck("/readyz", context => ServeReadinessAsync(context, readiness));
         return endpoints;
+
+        void MapCheck(string path, RequestDelegate serve) =>
+            endpoints.MapMethods(path, ProbeMethods, context => ServeIfIntendedAsync(context, advertised, serve));
+    }
+
+    private static Task ServeIfIntendedAsync(HttpContext context, HostPort advertised, RequestDelegate serve)
+    {
+        if (!IntendedNode.IsOther(context.Request.Query[IntendedNode.Parameter], advertised))
+        {
+            return serve(context);
+        }
+
+        context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        return context.Response.WriteAsync(IntendedNode.RefusalText + "\n");
     }
 
     private static Task ServeHealthAsync(HttpContext context, StaleReads staleReads)

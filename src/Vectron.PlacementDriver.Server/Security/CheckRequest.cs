@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Primitives;
 using Vectron.PlacementDriver.Server.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -16,6 +17,9 @@ internal readonly record struct CheckRequest(bool AsksForReadiness, bool WantsBo
 
     /// <summary>Whether the request is for <c>/healthz?stale-routes</c>.</summary>
     public bool AsksForStaleRoutes { get; private init; }
+
+    /// <summary>The values of <see cref="IntendedNode.Parameter"/>.</summary>
+    public StringValues NamedNodes { get; private init; }
 
     /// <summary>Reads a request; null if it asks for anything else, is too large or ends early.</summary>
     public static async ValueTask<CheckRequest?> ReadAsync(PipeReader input, CancellationToken cancellationToken)
@@ -49,14 +53,19 @@ internal readonly record struct CheckRequest(bool AsksForReadiness, bool WantsBo
 
         // As in the routes that serve TLS, letter case and a final slash make no difference.
         var path = target.Split('?')[0];
-        var query = target[path.Length..];
+        var query = QueryHelpers.ParseQuery(target[path.Length..]);
+        var namedNodes = query.GetValueOrDefault(IntendedNode.Parameter);
         return path.ToUpperInvariant() switch
         {
             "/HEALTHZ" or "/HEALTHZ/" => new CheckRequest(AsksForReadiness: false, WantsBody: method == "GET")
             {
-                AsksForStaleRoutes = QueryHelpers.ParseQuery(query).ContainsKey(HealthSetup.StaleRoutesParameter),
+                AsksForStaleRoutes = query.ContainsKey(HealthSetup.StaleRoutesParameter),
+                NamedNodes = namedNodes,
             },
-            "/READYZ" or "/READYZ/" => new CheckRequest(AsksForReadiness: true, WantsBody: method == "GET"),
+            "/READYZ" or "/READYZ/" => new CheckRequest(AsksForReadiness: true, WantsBody: method == "GET")
+            {
+                NamedNodes = namedNodes,
+            },
             _ => null,
         };
     }

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -18,7 +19,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </remarks>
 internal sealed class PlainTextChecks(
     ReadinessChecker readiness, StaleReads staleReads, CallerRateLimiter rateLimits, SecurityMetrics metrics,
-    LimitRefusalTracker refusals)
+    LimitRefusalTracker refusals, PlacementDriverOptions options)
 {
     /// <summary>Reads one HTTP/1 request and returns the response; null if the request is not a health check.</summary>
     public async ValueTask<byte[]?> FindResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
@@ -34,6 +35,11 @@ internal sealed class PlainTextChecks(
             metrics.RecordRefusal(StatusCode.ResourceExhausted);
             refusals.Record(CallerRateLimiter.GetLimit(identity: null), caller: null, address);
             return FormatResponse(request, "429 Too Many Requests", CallerRateLimiter.DescribeRefusal(identity: null));
+        }
+
+        if (IntendedNode.IsOther(request.NamedNodes, options.GrpcAdvertised))
+        {
+            return FormatResponse(request, "503 Service Unavailable", IntendedNode.RefusalText);
         }
 
         if (request.AsksForStaleRoutes && staleReads.IsUnavailable)

@@ -131,6 +131,40 @@ public sealed class HaproxyConfigTests
         proxy.Output.Should().Contain("hard-stop");
     }
 
+    [SkippableTheory]
+    [InlineData(ProxyClient.Any, "/readyz? /healthz?")]
+    [InlineData(ProxyClient.Gateway, "/readyz? /healthz?stale-routes&")]
+    [InlineData(ProxyClient.Worker, "/readyz?")]
+    [Trait("Category", "Long")]
+    internal async Task Haproxy_NamesTheNodeInEachCheck(ProxyClient client, string uriStarts)
+    {
+        Skip.If(HaproxyProcess.SkipReason is not null, HaproxyProcess.SkipReason);
+        var (httpPort, address) = (FreePorts.Take(), $"127.0.0.1:{FreePorts.Take()}");
+        using var nodes = new TcpListener(IPAddress.Loopback, httpPort);
+        nodes.Start();
+        ProxyTarget[] targets =
+            [new(1, "localhost", 6001, httpPort) { IsUnknownToDns = true }, new(11, "127.0.0.1", 6011, httpPort)];
+        var config = HaproxyConfig.Write(targets, new(address) { Client = client })
+            .Replace(" localhost:", " 127.0.0.1:", StringComparison.Ordinal);
+        await using var proxy = new HaproxyProcess(config, address);
+        var expected = uriStarts.Split(' ')
+            .SelectMany(start => new[] { $"{start}node=localhost:6001", $"{start}node=127.0.0.1:6011" })
+            .Select(uri => $"GET {uri} HTTP/1.0")
+            .ToHashSet();
+
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        for (var seen = new HashSet<string>(); !seen.SetEquals(expected);)
+        {
+            using var check = await nodes.AcceptTcpClientAsync(timeout.Token);
+            using var reader = new StreamReader(check.GetStream());
+            if (await reader.ReadLineAsync(timeout.Token) is { } request)
+            {
+                expected.Should().Contain(request);
+                seen.Add(request);
+            }
+        }
+    }
+
     private static GetClusterStatusResponse CreateStatus(params string[] addresses) =>
         new() { Nodes = { addresses.Select((address, i) => new NodeStatus { NodeId = (ulong)i + 1, GrpcAddress = address, Member = true }) } };
 

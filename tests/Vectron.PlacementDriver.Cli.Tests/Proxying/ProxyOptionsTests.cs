@@ -44,7 +44,7 @@ public sealed class ProxyOptionsTests
         var (forGateway, forBoth) = (await RunAsync("--for GATEWAY"), await RunAsync("--listen 127.0.0.1:6000"));
 
         forGateway.Output.Should().Contain("mode tcp")
-            .And.Be(forBoth.Output.Replace("/healthz", "/healthz?stale-routes", StringComparison.Ordinal));
+            .And.Be(forBoth.Output.Replace("/healthz?", "/healthz?stale-routes&", StringComparison.Ordinal));
     }
 
     [Theory]

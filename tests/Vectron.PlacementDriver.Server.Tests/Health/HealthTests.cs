@@ -5,6 +5,7 @@ using Grpc.Health.V1;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using HealthService = Grpc.Health.V1.Health;
@@ -106,6 +107,44 @@ public sealed class HealthTests : ServiceFixture, IDisposable
         (await EntryPoint.RunAsync(args, output, Stream.Null, error)).Should().Be(ServerExitCode.Unexpected);
 
         (output.ToString(), error.ToString()).Should().Be(("ready\n", "no leader is known\n"));
+    }
+
+    [Theory]
+    [InlineData("/readyz?node=node-1.test:6001", HttpStatusCode.OK)]
+    [InlineData("/healthz?stale-routes&node=NODE-1.test%3A6001", HttpStatusCode.OK)]
+    [InlineData("/readyz?node=node-2.test:6001", HttpStatusCode.ServiceUnavailable)]
+    [InlineData("/readyz?node=node-1.test:6002", HttpStatusCode.ServiceUnavailable)]
+    [InlineData("/readyz?node=", HttpStatusCode.ServiceUnavailable)]
+    [InlineData("/healthz?node=node-2.test:6001", HttpStatusCode.ServiceUnavailable)]
+    public async Task Check_ThatNamesANode_PassesOnlyAtThatNode(string path, HttpStatusCode expected)
+    {
+        using var response = await http.GetAsync(new Uri(Server.Http, path));
+
+        response.StatusCode.Should().Be(expected);
+    }
+
+    [Theory]
+    [InlineData("[fd00::1]:6001", false)]
+    [InlineData("fd00::1:6001", false)]
+    [InlineData("fd00::2:6001", true)]
+    public void Check_MayNameAnIPv6Address_WithoutBrackets(string named, bool isOther) =>
+        IntendedNode.IsOther(named, new("fd00::1", 6001)).Should().Be(isOther);
+
+    [Theory]
+    [InlineData("-grpc-addr node-1.test:6001", true)]
+    [InlineData("-grpc-addr :6001 -advertise-grpc-addr Node-1.test:6001", true)]
+    [InlineData("-grpc-addr 0.0.0.0:6002", true)]
+    [InlineData("-grpc-addr node-1.test:6002", false)]
+    [InlineData("-grpc-addr node-1.test:6001 -advertise-grpc-addr node-2.test:6001", false)]
+    public async Task HealthCheckCommand_WithAnotherNodesSettings_Fails(string flags, bool passes)
+    {
+        using var text = new StringWriter { NewLine = "\n" };
+        string[] args = ["healthcheck", "-http-addr", Server.Http.Authority, .. flags.Split(' ')];
+
+        var exitCode = await EntryPoint.RunAsync(args, text, Stream.Null, text);
+
+        exitCode.Should().Be(passes ? ServerExitCode.Ok : ServerExitCode.Unexpected);
+        text.ToString().Should().StartWith(passes ? "ready" : "not ready: another node");
     }
 
     private async Task<(HttpStatusCode Status, string Text)> GetReadinessAsync()

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Testing;
 
@@ -20,12 +21,23 @@ public sealed class PlainTextCheckTests(SecureServer secure) : IClassFixture<Sec
     [InlineData("GET /healthz HTTP/1.0\r\n\r\n", "ok\n")]
     [InlineData("GET /healthz?stale-routes HTTP/1.0\r\n\r\n", "ok\n")]
     [InlineData("GET /readyz HTTP/1.0\r\n\r\n", "ready\n")]
+    [InlineData("GET /readyz?node=node-1.test:6001 HTTP/1.0\r\n\r\n", "ready\n")]
     [InlineData("GET /readyz HTTP/1.1\nHost: node\n\n", "ready\n")]
     [InlineData("GET /ReadyZ/?from=/metrics HTTP/1.1\r\nHost: node\r\n\r\n", "ready\n")]
     [InlineData("HEAD /readyz HTTP/1.1\r\nHost: node\r\n\r\n", "")]
     public async Task Check_IsAnsweredAndItsConnectionClosed(string request, string body)
     {
         (await ExchangeAsync(secure.Server.Http, request)).Should().Be(("HTTP/1.1 200 OK", body));
+    }
+
+    [Theory]
+    [InlineData("/readyz?node=node-2.test:6001")]
+    [InlineData("/healthz?stale-routes&node=node-2.test:6001")]
+    public async Task Check_ThatNamesAnotherNode_Fails(string path)
+    {
+        var response = await ExchangeAsync(secure.Server.Http, $"GET {path} HTTP/1.0\r\n\r\n");
+
+        response.Should().Be(("HTTP/1.1 503 Service Unavailable", IntendedNode.RefusalText + "\n"));
     }
 
     [Theory]
