@@ -30,21 +30,23 @@ on() {
 
 ssh() { on "${1%.example.com}" "${@:2}"; }
 
-# The session has only one user and one group, so it only records which groups exist.
+# The session has only one user and one group, so it only records which others exist.
 sudo() {
   local words
   case $1 in
     groupadd) touch "${*: -1}.group" ;;
+    useradd) touch "${*: -1}.user" ;;
     *)
       [[ ! $* =~ -g\ ([a-z-]+) ]] || test -f "${BASH_REMATCH[1]}.group"
-      read -ra words < <(sed -E 's/ (-g [a-z-]+|-o 10001)//; s, /(etc|opt|var)/, \1/,g' <<<"$*")
+      [[ ! $* =~ -o\ ([a-z-]+) ]] || test -f "${BASH_REMATCH[1]}.user"
+      read -ra words < <(sed -E 's/ (-[go] [a-z-]+|-o 10001)//; s, /(etc|mnt|opt|var)/, \1/,g' <<<"$*")
       "${words[@]}"
       ;;
   esac
 }
 
 # Turns the paths and the wildcard address of settings into those of the host.
-localize() { sed -E "s/0\.0\.0\.0/$host.example.com/; s,([= ])/(etc|var)/,\1$machine/$host/\2/,g"; }
+localize() { sed -E "s/0\.0\.0\.0/$host.example.com/; s,([= ])/(etc|mnt|var)/,\1$machine/$host/\2/,g"; }
 
 # unit_value UNIT KEY
 unit_value() { cat "$machine/$host/etc/systemd/system/$1.service"{,.d/*} | sed -n "s/^$2=-\?//p"; }
@@ -64,6 +66,8 @@ systemctl() {
   case $* in
     'enable --now vectron-placementdriver') start_unit "$3" "$host" ;;
     'enable --now vectron-pd-scrub') start_unit "$3" scrubber ;;
+    daemon-reload) ;;
+    'restart vectron-placementdriver') stop "$machine/$host" && start_unit "$2" "$host" ;;
     'reload-or-restart haproxy') (cd "$machine" && reload_proxy) ;;
     *) echo "no stand-in for: systemctl $*" >&2; return 1 ;;
   esac
@@ -300,6 +304,12 @@ await_reloads
 await_nodes
 await_answers ^fresh "${clients[@]}"
 await prints ^pd vectron-pd leader
+
+step 'backups on another disk'
+on pd2 example secure-cluster.md 'ReadWritePaths' >/dev/null
+await_nodes
+await prints 'node-2-index.*jsonl$' ls "pd2$(host=pd2 unit_value vectron-placementdriver ReadWritePaths)"
+test -f "pd2/$(host=pd2 unit_value vectron-placementdriver User).user"
 
 step 'a node moves to Compose'
 stop pd3
