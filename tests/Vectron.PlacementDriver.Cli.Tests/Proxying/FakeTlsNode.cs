@@ -80,10 +80,10 @@ internal sealed class FakeTlsNode : IAsyncDisposable
 
     private async Task AnswerAsync(HttpContext context)
     {
-        var succeeds = $"{context.Request.Path}{context.Request.QueryString}" switch
+        var succeeds = context.Request.Path.Value switch
         {
             "/readyz" => IsReady,
-            "/healthz?stale-routes" => HasStaleRoutes,
+            "/healthz" when context.Request.Query.ContainsKey("stale-routes") => HasStaleRoutes,
             _ => true,
         };
         await context.Request.Body.CopyToAsync(Stream.Null);

@@ -19,7 +19,6 @@ public sealed class DnsRebindingGuardTests : IAsyncLifetime
         mapPeerEndpoints: null,
         options => options with
         {
-            HttpListen = new HostPort("0.0.0.0", 0),
             RaftAdvertised = new HostPort("raft-1.test", 7001),
             HttpHosts = TestSettingsReader.Read("-http-hosts Page.test,xn--bcher-kva.test").Options.HttpHosts,
         });
