@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Shared;
@@ -57,6 +58,49 @@ internal static class ConnectionErrors
         return GetCauses(failure)
             .Any(cause => IsReset(cause) || IsUnfinishedHandshake(cause) || IsMissingResponse(cause));
     }
+
+    /// <summary>
+    /// Returns a failure's detail for a user. If the gRPC library has made the detail up from its exceptions, this says
+    /// in plain words what happened instead.
+    /// </summary>
+    public static string GetPlainDetail(RpcException failure)
+    {
+        var causes = GetCauses(failure).ToArray();
+        if (causes.Length == 0 || !failure.Status.Detail.StartsWith("Error ", StringComparison.Ordinal))
+        {
+            return failure.Status.Detail;
+        }
+
+        // .NET gives these two failures no error code, so only their messages identify them.
+        if (causes.Any(cause => cause.Message.Contains("KeepAlivePing", StringComparison.Ordinal)))
+        {
+            return "it stopped answering, even to pings";
+        }
+
+        if (causes.Any(cause => cause.Message.Contains("unspecified addresses", StringComparison.Ordinal)))
+        {
+            return "that is an address to listen on: to connect, name the host, such as localhost";
+        }
+
+        if (WasClosedWithoutResponse(failure))
+        {
+            return "it closed the connection without an answer";
+        }
+
+        return causes[^1] switch
+        {
+            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "nothing is listening there",
+            SocketException or CryptographicException or AuthenticationException => DescribeSystemError(causes[^1]),
+            TimeoutException or OperationCanceledException => "it did not answer in time",
+            HttpProtocolException => "it ended the call with an HTTP/2 error",
+            FileNotFoundException or UnauthorizedAccessException => causes[^1].Message.TrimEnd('.'),
+            _ => "the connection broke",
+        };
+    }
+
+    // OpenSSL puts its error code and the name of its library before the reason.
+    private static string DescribeSystemError(Exception cause) =>
+        $"the connection failed: {cause.Message.Split("::")[^1].TrimEnd('.')}";
 
     // SslStream gives this failure no error code, so only the message identifies it.
     private static bool IsInvalidTlsFrame(Exception cause) =>
