@@ -58,13 +58,14 @@ internal static class LowerFactorWarning
             return DiscardAdvice.FindWarningForIncompleteCopies(shards);
         }
 
-        if (shards.All(shard => shard.KnownComplete))
+        // Even a copy that counts as complete may have lost vectors before its worker gained full snapshots.
+        if (acceptsLoss && !shards.All(shard => shard.NeverWritten))
         {
-            return null;
+            return $"With --accept-loss nothing is checked, so {DiscardAdvice.Consequence}";
         }
 
-        return acceptsLoss
-            ? $"With --accept-loss nothing is checked, so {DiscardAdvice.Consequence}"
+        return shards.All(shard => shard.KnownComplete)
+            ? null
             : "They are deleted only after a scrub has found that the others lack nothing that they hold";
     }
 }

@@ -20,7 +20,7 @@ internal interface IDriver
     /// <summary>
     /// Changes a collection's replication factor. If the driver is a real process, the user is asked to make the change.
     /// </summary>
-    void SetReplicationFactor(string collection, int replicationFactor);
+    void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss);
 
     /// <summary>
     /// Applies a fault to the driver. If the driver is a real process, the user is asked to cause the fault.

@@ -44,8 +44,8 @@ internal sealed class Network(
     public void ChangeSetting(string setting, long value) => driver.ChangeSetting(setting, value);
 
     /// <summary>Changes a collection's replication factor.</summary>
-    public void SetReplicationFactor(string collection, int replicationFactor) =>
-        driver.SetReplicationFactor(collection, replicationFactor);
+    public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss) =>
+        driver.SetReplicationFactor(collection, replicationFactor, acceptsLoss);
 
     // Carries one message in one direction.
     private void Transmit(Func<bool> isCutOff, Action onArrival, Action<DriverCallResult> onTimeout)

@@ -43,8 +43,12 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         promptUser(FormattableString.Invariant($"now run 'vectron-pd settings set {setting}={value}'"));
 
     /// <inheritdoc/>
-    public void SetReplicationFactor(string collection, int replicationFactor) =>
-        promptUser(FormattableString.Invariant($"now run 'vectron-pd placement set {collection} --replication-factor {replicationFactor}'"));
+    public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss)
+    {
+        var option = acceptsLoss ? "--accept-loss" : "--wait";
+        promptUser(FormattableString.Invariant(
+            $"now run 'vectron-pd placement set {collection} --replication-factor {replicationFactor} {option}'"));
+    }
 
     private async Task SendAsync(IMessage request, Action<DriverCallResult> onCompleted)
     {

@@ -121,6 +121,11 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: wait is allowed only for restart_in_turn steps");
         }
 
+        if (step.AcceptLoss && step.Do != StepKind.SetFactor)
+        {
+            throw new FormatException($"{step}: accept_loss is allowed only for set_factor steps");
+        }
+
         var changesWrites = step.Do is StepKind.UpdateVectors or StepKind.DeleteVectors;
         if (changesWrites && step.Value is < 1 or > 100)
         {

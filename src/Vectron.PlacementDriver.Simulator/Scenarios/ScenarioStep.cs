@@ -47,6 +47,9 @@ internal sealed record ScenarioStep
     /// <summary>Whether a <c>restart_in_turn</c> step waits for each worker to serve again.</summary>
     public bool Wait { get; init; }
 
+    /// <summary>Whether a <c>set_factor</c> step lets surplus replicas go without a scrub.</summary>
+    public bool AcceptLoss { get; init; }
+
     /// <summary>The kind of false report, for a <c>lie</c> step.</summary>
     public WorkerLie Lie { get; init; }
 

@@ -42,7 +42,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 cluster.Network.ChangeSetting(step.Setting, step.Value);
                 break;
             case StepKind.SetFactor:
-                SetReplicationFactor(step.Collection, (int)step.Value);
+                SetReplicationFactor(step.Collection, (int)step.Value, step.AcceptLoss);
                 break;
             case StepKind.RestartInTurn:
                 var restart = new RollingRestart(cluster, step, SendUntilOk, GetStartDelay);
@@ -139,11 +139,11 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         });
     }
 
-    private void SetReplicationFactor(string collection, int factor)
+    private void SetReplicationFactor(string collection, int factor, bool acceptsLoss)
     {
         var name = cluster.GetFullName(collection);
         cluster.Groups.RecordFactorChange(name, factor);
-        cluster.Network.SetReplicationFactor(name, factor);
+        cluster.Network.SetReplicationFactor(name, factor, acceptsLoss);
     }
 
     private void PlayOnWorker(ScenarioStep step, WorkerProcess process)

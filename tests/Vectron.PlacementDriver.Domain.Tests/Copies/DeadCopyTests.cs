@@ -20,6 +20,7 @@ public sealed class DeadCopyTests
     public void SurplusReplica_StaysIfTooFewOthersAreLiveAndProven(string fault)
     {
         fixture.Cluster.SetShard(fixture.Shard with { ReplicationFactor = 2 });
+        fixture.Scrub();
         DecideOnWorker1(Replacement.None).Should().Be(RemovalVerdict.AllowedByProvenOthers);
 
         HarmWorker3(fault);

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 
@@ -115,7 +116,7 @@ public sealed class LowerFactorTests
     {
         SetFactor(1);
         fixture.Scrub();
-        Cluster.UnixMs += 25_000;
+        Cluster.UnixMs += 55_000;
         WriteUnseen(100);
 
         ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BeLessThanOrEqualTo(fixture.Shard.Scrub!.VisitRevision);
@@ -222,15 +223,54 @@ public sealed class LowerFactorTests
 
     [Theory]
     [InlineData(true, false, FeatureLevels.Newest)]
-    [InlineData(false, true, FeatureLevels.Newest)]
+    [InlineData(false, true, FeatureLevels.ScrubbedSurplus - 1)]
     [InlineData(false, false, FeatureLevels.ProvenRemovals)]
-    public void TrustOrFullSnapshotsOrLevel4_NeedNoScrub(bool trustsReplicas, bool hasFullSnapshots, int featureLevel)
+    public void TrustOrOlderLevels_NeedNoScrub(bool trustsReplicas, bool hasFullSnapshots, int featureLevel)
     {
         fixture = new(trustsReplicas, hasFullSnapshots, featureLevel);
 
         SetFactor(1);
 
         RunMoves().Should().ContainSingle();
+    }
+
+    [Fact]
+    public void WorkersWithFullSnapshots_WaitForAScrub_AndGiveUpTheCopyThatWasDamagedBefore()
+    {
+        fixture = new(hasFullSnapshots: true);
+        SetFactor(1);
+        RunMoves().Should().HaveCount(3);
+
+        fixture.Scrub([new(2, CopyVerdict.Lacking, 40)], [new(2, 1), new(2, 3)]);
+
+        RunMoves().Should().ContainSingle().And.NotContain(2);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void DeadWorker_HoldsUpTheRemovalUntilItsDiskIsLostOrALossIsAccepted(bool acceptsLoss)
+    {
+        fixture = new(hasFullSnapshots: true);
+        Cluster.MarkDown(3);
+        SetFactor(1);
+
+        RunMoves(deadId: 3).Should().HaveCount(3);
+        WaitsFor.Should().Be(MessageCode.RemovalAwaitsDeadWorker);
+        fixture.State.GetFindingsText("shards-over-replicated").Should().ContainAll("disk-lost 3", "--accept-loss");
+
+        if (acceptsLoss)
+        {
+            SetFactor(1, acceptsLoss);
+        }
+        else
+        {
+            Cluster.Apply(new DeclareDiskLost(3)).IsAccepted.Should().BeTrue();
+            RunMoves(deadId: 3).Should().HaveCount(2);
+            fixture.Scrub();
+        }
+
+        RunMoves(deadId: 3).Should().ContainSingle().And.NotContain(3);
     }
 
     private void SetFactor(int factor, bool? acceptsLoss = null) =>
@@ -240,7 +280,7 @@ public sealed class LowerFactorTests
     private void WriteUnseen(ulong count) => fixture.ReportAppliedIndex(index += count, 1, 2, 3);
 
     // Plays the scheduler and obedient workers for several minutes. Returns the remaining replicas.
-    private ulong[] RunMoves(ulong writesPerRound = 0, int roundsPerMembership = 1)
+    private ulong[] RunMoves(ulong writesPerRound = 0, int roundsPerMembership = 1, ulong deadId = 0)
     {
         for (var round = 0; round < 100; round++)
         {
@@ -256,7 +296,7 @@ public sealed class LowerFactorTests
                 Cluster.Apply(new StartMoves(moves));
             }
 
-            foreach (var id in fixture.Shard.Hosts)
+            foreach (var id in fixture.Shard.Hosts.Where(id => id != deadId))
             {
                 var shard = fixture.Shard;
                 var leaderId = shard.Replicas.Contains(shard.LeaderId) ? shard.LeaderId : shard.Replicas[0];

@@ -54,6 +54,7 @@ public sealed class MoveWaitTests
     public void KeptReplica_CountsAsSurplusOnlyIfItsMoveHasNoTarget()
     {
         var fixture = new SingleShardFixture(hasFullSnapshots: true);
+        fixture.Scrub();
         var shard = fixture.Shard with { ReplicationFactor = 1, Move = Removal };
 
         fixture.State.CopyRules.ExplainWhyKept(fixture.State, shard, 1)

@@ -118,7 +118,8 @@ public sealed class CachedRoutesTests
 
         public void ChangeSetting(string setting, long value) => throw new NotSupportedException();
 
-        public void SetReplicationFactor(string collection, int replicationFactor) => throw new NotSupportedException();
+        public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss) =>
+            throw new NotSupportedException();
 
         public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException();
     }

@@ -55,7 +55,11 @@ public sealed class ParticipationTests
     [Fact]
     public void Play_LowerFactorBesideIsolatedMembers_KeepsTheMembersThatTakePart()
     {
-        var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers);
+        // No scrub can read the isolated members.
+        var steps = LowerFactorBesideIsolatedMembers.Steps
+            .Select(step => step with { AcceptLoss = step.Do == StepKind.SetFactor });
+
+        var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers with { Steps = [.. steps] });
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }

@@ -73,7 +73,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     public void ChangeSetting(string setting, long value) =>
         (haveGatewaysSwitched ? newDriver : oldDriver).Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
-    public void SetReplicationFactor(string collection, int replicationFactor) =>
+    public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss) =>
         throw new NotSupportedException("takeover scenarios do not change replication factors");
 
     public void InjectFault(DriverFault fault, TimeSpan duration) => throw new NotSupportedException("takeover scenarios do not support driver faults");

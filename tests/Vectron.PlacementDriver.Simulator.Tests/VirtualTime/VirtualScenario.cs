@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
@@ -152,10 +153,36 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     public void ChangeSetting(string setting, long value) => driver.Apply(new UpdateSettings([new SettingValue(setting, value)], "scenario"));
 
-    public void SetReplicationFactor(string collection, int replicationFactor) =>
-        driver.Apply(new SetCollectionPlacement(collection, replicationFactor, CollectionPlacement.Anywhere, Forced: false));
+    public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss)
+    {
+        var change = new SetCollectionPlacement(
+            collection, replicationFactor, CollectionPlacement.Anywhere, Forced: false);
+        driver.Apply(acceptsLoss ? change with { AcceptsLoss = true } : change);
+        ScrubUntilRemoved(collection, replicationFactor);
+    }
 
     public void Dispose() => driver.Dispose();
+
+    // As 'placement set --wait' does.
+    private void ScrubUntilRemoved(string collection, int replicationFactor)
+    {
+        var state = driver.Current;
+        Shard[] overfull = [.. state.Shards.Values.Where(HasSurplus)];
+        if (overfull.Length == 0)
+        {
+            return;
+        }
+
+        if (driver.IsServing && overfull.Any(shard => ScrubNeeds.GetSurplusCheck(state, shard) == SurplusCheck.Due))
+        {
+            new SimulatedScrubber(this).Scrub(new Protocol.Admin.V1.DescribeCopiesRequest { Collection = collection });
+        }
+
+        timeline.Schedule(RetryDelay, () => ScrubUntilRemoved(collection, replicationFactor));
+
+        bool HasSurplus(Shard shard) =>
+            shard.Collection == collection && !shard.Retiring && shard.Replicas.Length > replicationFactor;
+    }
 
     private void Restore()
     {

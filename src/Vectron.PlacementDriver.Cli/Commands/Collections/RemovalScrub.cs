@@ -188,8 +188,8 @@ internal sealed class RemovalScrub(
             return false;
         }
 
-        // Copies that are known to hold every vector need no scrub, unless the driver still blocks the removal.
-        return !shard.KnownComplete || IsRemovalBlocked(shard);
+        // Copies that count as complete need no scrub, unless the driver asks for one or blocks the removal.
+        return !shard.KnownComplete || shard.SurplusCheck == SurplusCheck.Due || IsRemovalBlocked(shard);
     }
 
     private async Task RepeatDueScrubsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)

@@ -172,7 +172,8 @@ internal static class WaitExplainer
     {
         var reason = snapshot.CopyRules.ExplainWhyKept(snapshot, shard, workerId);
         var explanation = InvariantText.Of($"The replica on worker {workerId} stays: {reason}.");
-        if (snapshot.IsLive(shard, workerId))
+        var hasAdvice = reason.Code == MessageCode.RemovalAwaitsDeadWorker;
+        if (hasAdvice || snapshot.IsLive(shard, workerId))
         {
             return explanation;
         }

@@ -34,7 +34,8 @@ public static class ScrubNeeds
         }
 
         // A comparison expires as writes and time pass.
-        var awaitsNewerScrub = ExplainWaitingRemoval(state, shard) is { Code: MessageCode.RemovalAwaitsScrub };
+        var awaitsNewerScrub = ExplainWaitingRemoval(state, shard)
+            is { Code: MessageCode.RemovalAwaitsScrub or MessageCode.RemovalAwaitsDeadWorker };
         return awaitsNewerScrub ? SurplusCheck.Due : SurplusCheck.Done;
     }
 

@@ -37,7 +37,33 @@ internal static class SurplusRule
             return loss;
         }
 
-        return HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
+        if (HasFreshScrub(state, shard))
+        {
+            return null;
+        }
+
+        return FindAwaitedWorkerId(state, shard) is { } workerId
+            ? MessageCode.RemovalAwaitsDeadWorker.With(shard.Id, shard.Collection, workerId)
+            : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
+    }
+
+    /// <summary>A worker whose copy a scrub must read, but that is silent or down; null for none.</summary>
+    public static ulong? FindAwaitedWorkerId(IPlacementState state, Shard shard)
+    {
+        if (state.FeatureLevel < FeatureLevels.ScrubbedSurplus)
+        {
+            return null;
+        }
+
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            if (replica is { IsDiskLost: false, Worker.Healthy: false })
+            {
+                return replica.WorkerId;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
@@ -54,8 +80,14 @@ internal static class SurplusRule
             return false;
         }
 
-        var areCopiesSafe = CopyProof.HaveAllFullSnapshots(state, shard) || CopyProof.WasNeverWrittenTo(state, shard);
-        return !areCopiesSafe;
+        // Full snapshots say nothing about a copy, because its worker may have gained them after the damage.
+        var trustsFullSnapshots = state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
+        if (trustsFullSnapshots && CopyProof.HaveAllFullSnapshots(state, shard))
+        {
+            return false;
+        }
+
+        return !CopyProof.WasNeverWrittenTo(state, shard);
     }
 
     // A replica that the current move has added does not count, because that move is about to remove a replica too.

@@ -42,7 +42,8 @@ internal sealed class SurplusChecker : ShardChecker
             .ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
         if (shardsByCheck[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
         {
-            return new(Severity.Warning, problem + ", and the removal waits for a scrub", AdviseScrub(unscrubbed));
+            var advice = AdviseScrub(snapshot, unscrubbed);
+            return new(Severity.Warning, problem + ", and the removal waits for a scrub", advice);
         }
 
         // A finished scrub may have found, for example, that only the leaving replica holds some vectors.
@@ -93,9 +94,17 @@ internal sealed class SurplusChecker : ShardChecker
 
     private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
 
-    private static string AdviseScrub(Shard shard)
+    private static string AdviseScrub(PlacementSnapshot snapshot, Shard shard)
     {
         var collection = QuotedText.Of(shard.Collection);
+        if (SurplusRule.FindAwaitedWorkerId(snapshot, shard) is { } workerId)
+        {
+            var id = InvariantText.Of($"{workerId}");
+            return $"bring worker {id} back, or run 'vectron-pd worker disk-lost {id}' if its disk is gone. "
+                + $"Then run 'vectron-pd scrub' for collection {collection}. "
+                + "Or repeat 'vectron-pd placement set' with --accept-loss";
+        }
+
         var hint = shard.Scrub is { WasEmpty: true }
             ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
             : "Under writes each removal needs a new scrub, so keep 'vectron-pd scrub --all --follow' running";
