@@ -38,17 +38,28 @@ internal sealed class ShardComparison(ShardCopies shard, IReadOnlyList<CopyCheck
     /// <summary>Creates the outcome from the vote, and from what the checks have learned since.</summary>
     public ShardOutcome CreateOutcome(SampleTally tally)
     {
-        // The tally names replicas by their positions, and the outcome names them by their workers.
-        var differences = tally.ExampleIdByPair.Select(difference => new CopyDifference
-        {
-            WorkerId = Voters[difference.Key.Other].Copy.WorkerId,
-            HolderId = Voters[difference.Key.Holder].Copy.WorkerId,
-            VectorId = difference.Value,
-        });
+        var differences = tally.ExampleIdByPair.Keys.Select(pair => CreateDifference(tally, pair.Other, pair.Holder));
         return new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], [.. differences])
         {
             Disputes = tally.GetDisputes(shard.ShardId),
         };
+    }
+
+    // The tally names replicas by their positions, and the outcome names them by their workers.
+    private CopyDifference CreateDifference(SampleTally tally, int other, int holder)
+    {
+        var difference = new CopyDifference
+        {
+            WorkerId = Voters[other].Copy.WorkerId,
+            HolderId = Voters[holder].Copy.WorkerId,
+            VectorId = tally.ExampleIdByPair[(other, holder)],
+        };
+        if (tally.FindHeldPercent(other, holder) is { } heldPercent)
+        {
+            difference.HeldPercent = heldPercent;
+        }
+
+        return difference;
     }
 
     // A replica that failed halfway was compared with only a part of the sample, so none of its answers count.

@@ -99,6 +99,7 @@ public sealed class PlacementWorker
     {
         var heartbeat = callbacks.Report();
         heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
+        heartbeat.Timestamp = client.Time.GetUtcNow().ToUnixTimeSeconds();
         HeartbeatResponse response;
         try
         {

@@ -10,7 +10,8 @@ public sealed record WorkerCallbacks
     public required Func<RegisterWorkerRequest> Describe { get; init; }
 
     /// <summary>
-    /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id.
+    /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id and
+    /// the timestamp.
     /// </summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 

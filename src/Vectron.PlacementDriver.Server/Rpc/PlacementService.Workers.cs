@@ -33,7 +33,8 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
     {
-        var command = WorkerRequests.ToCommand(request);
+        var command = WorkerRequests.ToCommand(request)
+            .WithTimestamp(request.Timestamp, replication.Current.FeatureLevel);
         await levelRaiser.LeaveFirstLevelAsync(context);
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
         var lostShardRefusal = RefuseLostShard(command, snapshot);

@@ -95,6 +95,21 @@ public sealed class ShardVoteTests
         vote.Findings.Select(findings => (findings.Sampled, findings.HeldPercent)).Should().Equal((4, 100), (4, 100), (4, 60));
     }
 
+    [Fact]
+    public void HeldPercent_CountsOnlyTheHoldersOwnSample()
+    {
+        VectorReading[] readings = [.. Parse(["1--", "1--", "111", "-11", "-11", "-11", "-11"])];
+        HashSet<string>[] found = [["0", "1", "2"], ["2", "3", "4", "5"], []];
+
+        var vote = new SampleTally(
+            [.. found.Select((ids, i) => new Voter(i, CopyKind.Describe('e', i), readings, ids))], readings);
+
+        vote.FindHeldPercent(other: 1, holder: 0).Should().Be(33);
+        vote.FindHeldPercent(other: 0, holder: 1).Should().Be(25);
+        vote.FindHeldPercent(other: 2, holder: 1).Should().Be(100);
+        vote.FindHeldPercent(other: 0, holder: 2).Should().BeNull();
+    }
+
     internal static SampleTally Vote(string voters, string[] readings)
     {
         var parsed = Parse(readings).ToArray();

@@ -123,6 +123,7 @@ public sealed class ConfirmCopiesTests
     {
         fixture.AddSearchOnlyWorker();
         fixture.MarkIncomplete(6);
+        fixture.ScrubSearchOnlyWorker();
 
         fixture.Cluster.Apply(fixture.CreateConfirmation(6)).Should().Be(CommandOutcome.Accepted(1));
 

@@ -61,7 +61,7 @@ public sealed class CopyReasonTests
     [InlineData("silent")]
     [InlineData("no leader")]
     [InlineData("hung")]
-    public void AnyOtherLag_IsADoubtThatIsRoutedAndNamedUntilACleanScrub(string cause)
+    public void AnyOtherLag_IsADoubtThatRanksLastAndIsNamedUntilACleanScrub(string cause)
     {
         _ = cause switch
         {
@@ -81,7 +81,7 @@ public sealed class CopyReasonTests
         Cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [])]));
 
         fixture.Reasons.Should().Equal(None, None, Doubt);
-        fixture.RouteTargets.Should().Equal(1, 2, 3);
+        fixture.RouteTargets.Should().Equal(1, 2);
         fixture.State.GetFinding("copies-unproven")!.Problem.Should().Contain("in doubt on worker 3");
         WorkerCopies.IsProvenComplete(fixture.State, fixture.Shard, Cluster.Worker(3)).Should().BeTrue("a copy without evidence votes");
         ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BePositive();
@@ -241,7 +241,7 @@ public sealed class CopyReasonTests
     public void Confirm_ClearsEveryReason(CopyReason reason)
     {
         Cluster.SetReasons(1, reason, 3);
-        fixture.RouteTargets.Contains(3UL).Should().Be(reason == Doubt);
+        fixture.RouteTargets.Should().Equal(1, 2);
 
         Cluster.Apply(fixture.CreateConfirmation(3)).IsAccepted.Should().BeTrue();
 

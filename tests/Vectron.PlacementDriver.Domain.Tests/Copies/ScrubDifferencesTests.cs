@@ -37,17 +37,6 @@ public sealed class ScrubDifferencesTests
     }
 
     [Fact]
-    public void NewcomersThatStartedEmpty_RankBelowAMarkedCopyThatHoldsOlderVectors()
-    {
-        fixture.Cluster.SetShard(fixture.Shard with { Newcomers = [2, 3] });
-        CopyDifference[] missedOldVectors = [new(2, 1, "old"), new(3, 1, "old")];
-
-        fixture.Scrub([new(1, CopyVerdict.Lacking, HeldPercent: 78)], [.. MissedWrite, .. missedOldVectors]);
-
-        fixture.RouteTargets.Should().Equal(1);
-    }
-
-    [Fact]
     public void Newcomers_DoNotRankBelowAMarkedCopyThatHoldsNothingMore()
     {
         fixture.Cluster.SetShard(fixture.Shard with { Newcomers = [2, 3] });

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.Domain.Tests.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -15,6 +16,10 @@ public sealed class SearchCopiesTests
 
     private bool IsRouted => ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Any(worker => worker.Id == 4);
 
+    private IEnumerable<ulong> RoutedShardIds => cluster.Current.Shards.Values
+        .Where(shard => ShardRouter.GetRoute(cluster.Current, shard).Targets.Any(worker => worker.Id == 4))
+        .Select(shard => shard.Id);
+
     private string? Problem => HealthReport.Of(cluster.Current).Findings.SingleOrDefault(finding => finding.CheckName == "search-only")?.Problem;
 
     [Fact]
@@ -23,6 +28,7 @@ public sealed class SearchCopiesTests
         cluster.CreateCollection("docs");
         Report(index: 0);
         Start();
+        Scrub();
         IsRouted.Should().BeFalse("a write may not have been reported yet");
 
         Report(index: 0);
@@ -38,6 +44,7 @@ public sealed class SearchCopiesTests
         Report(index: 150);
         Start();
         Report(index: 160);
+        Scrub();
         IsRouted.Should().BeFalse();
         Problem.Should().Contain("may have missed writes to shard 1");
 
@@ -60,11 +67,13 @@ public sealed class SearchCopiesTests
             cluster.Apply(CreateConfirmation());
         }
 
+        Scrub();
         IsRouted.Should().BeTrue();
         var confirmation = CreateConfirmation();
 
         Restart(restartedId);
         Report(index: 0);
+        Scrub();
 
         IsRouted.Should().BeFalse();
         cluster.Apply(confirmation).Reason.Should().Be(RejectionReason.Outdated);
@@ -83,6 +92,7 @@ public sealed class SearchCopiesTests
         Report(index: 0);
         Report(index: 150);
         SendSearchOnlyHeartbeat();
+        Scrub();
 
         IsRouted.Should().BeTrue();
     }
@@ -116,6 +126,7 @@ public sealed class SearchCopiesTests
         cluster.Apply(new RemoveWorker(4)).IsAccepted.Should().BeTrue();
 
         Start();
+        Scrub();
 
         IsRouted.Should().BeFalse();
     }
@@ -135,15 +146,98 @@ public sealed class SearchCopiesTests
     }
 
     [Fact]
-    public void Doctor_NamesTheWorker_UntilAScrubHasCheckedIt()
+    public void Worker_IsInNoRoute_UntilOneShardHasPassedAScrubSinceItsStart()
     {
         StartBeforeFirstWrite();
-        Problem.Should().StartWith("no scrub has checked search-only worker 4");
+        cluster.CreateCollection("unwritten");
+        SendSearchOnlyHeartbeat();
+        RoutedShardIds.Should().BeEmpty();
+        Problem.Should().EndWith("is in no route until a scrub has found a sample complete on it");
 
-        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3, 4], [])]));
-
+        Scrub();
+        RoutedShardIds.Should().Equal(1, 2);
         Problem.Should().BeNull();
+
+        Start();
+        cluster.CreateCollection("later");
+        SendSearchOnlyHeartbeat();
+        RoutedShardIds.Should().BeEmpty();
     }
+
+    [Fact]
+    public void Scrub_ThatFindsVectorsMissing_OpensNoOtherRoute()
+    {
+        StartBeforeFirstWrite();
+        cluster.CreateCollection("unwritten");
+        SendSearchOnlyHeartbeat();
+
+        Scrub(new CopyFinding(4, CopyVerdict.Lacking, HeldPercent: 0));
+        Scrub(new CopyFinding(4, CopyVerdict.None, HeldPercent: 99));
+        RoutedShardIds.Should().BeEmpty();
+
+        Scrub(new CopyFinding(4, CopyVerdict.None, HeldPercent: 100));
+        RoutedShardIds.Should().Equal(2);
+    }
+
+    [Fact]
+    public void EmptySampleOrScrubWithoutAResultOrConfirmationAlone_OpensNoRoute()
+    {
+        StartBeforeFirstWrite();
+
+        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3], [], CreateResult())]));
+        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3, 4], [])]));
+        cluster.Apply(CreateConfirmation()).IsAccepted.Should().BeTrue();
+
+        IsRouted.Should().BeFalse();
+    }
+
+    [Fact]
+    public void Scrub_ThatBeganBeforeTheWorkersStart_OpensNoRoute()
+    {
+        StartBeforeFirstWrite();
+        var result = CreateResult();
+        Start();
+        cluster.CreateCollection("later");
+        SendSearchOnlyHeartbeat();
+
+        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3, 4], [], result)]));
+
+        RoutedShardIds.Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Upgrade_ForgetsAScrubThatMayHaveFailed()
+    {
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.CheckedSearchCopies - 1);
+        StartBeforeFirstWrite();
+        cluster.CreateCollection("unwritten");
+        SendSearchOnlyHeartbeat();
+        RoutedShardIds.Should().Equal(1, 2);
+        Scrub(new CopyFinding(4, CopyVerdict.Lacking, HeldPercent: 0));
+        cluster.Worker(4).WasScrubbed.Should().BeTrue();
+
+        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CheckedSearchCopies));
+
+        RoutedShardIds.Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Restore_ForgetsTheScrub_BecauseTheWorkerMayHaveRestarted()
+    {
+        StartBeforeFirstWrite();
+        Scrub();
+        var restored = RestoreSteps.CreateCluster();
+
+        restored.Restore(cluster.Current with { Identity = RestoreSteps.NewIdentity }).IsAccepted.Should().BeTrue();
+
+        restored.Worker(4).WasScrubbed.Should().BeNull();
+    }
+
+    private ScrubResult CreateResult(params CopyFinding[] findings) =>
+        new(cluster.Current.Revision, AppliedIndex: 150, [.. findings], []);
+
+    private void Scrub(params CopyFinding[] findings) =>
+        cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3, 4], [], CreateResult(findings))]));
 
     private void StartBeforeFirstWrite()
     {

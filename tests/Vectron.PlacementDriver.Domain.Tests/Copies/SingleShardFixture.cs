@@ -98,6 +98,10 @@ internal sealed class SingleShardFixture
     /// <summary>Creates the command that a successful scrub of the worker would send if it started now.</summary>
     public ConfirmCopies CreateConfirmation(ulong worker) => new(worker, State.Revision, [new CheckedShard(1, Shard.Epoch)]);
 
+    /// <summary>Records a scrub that finds its sample complete on search-only worker 6.</summary>
+    public void ScrubSearchOnlyWorker() => Cluster.Apply(
+        new RecordScrub([new ScrubbedShard(1, Shard.Epoch, [6], [], new ScrubResult(State.Revision, 0, [], []))]));
+
     public void AddSearchOnlyWorker()
     {
         Cluster.Register(6, "", WorkerCapability.SearchOnly);

@@ -28,6 +28,7 @@ public sealed class HeartbeatBatchReaderTests
     {
         ShardLoads = [new(21, 22, 23)],
         Origins = [new(24, 25, true, 26), new(27, 28, false, 0)],
+        SentUnixSeconds = 40,
     };
 
     private static readonly RecordSteadyBeats SteadyBeats = new(

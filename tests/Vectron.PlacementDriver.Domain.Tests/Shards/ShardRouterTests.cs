@@ -95,6 +95,7 @@ public sealed class ShardRouterTests
     public void Route_IncludesServingSearchOnlyWorkersUnlessMarkedOrInMaintenance()
     {
         fixture.AddSearchOnlyWorker();
+        fixture.ScrubSearchOnlyWorker();
         fixture.Cluster.Apply(fixture.CreateConfirmation(6));
         fixture.RouteTargets.Should().Equal(1, 2, 3, 6);
 

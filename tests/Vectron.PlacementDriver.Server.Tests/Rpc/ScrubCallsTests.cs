@@ -51,6 +51,19 @@ public sealed class ScrubCallsTests : ServiceFixture
         command.GetRequiredFeatureLevel().Should().Be(level);
     }
 
+    [Theory]
+    [InlineData(11, null)]
+    [InlineData(12, 0)]
+    public void ShareOfADifference_EntersTheCommandFromLevel12On(int level, int? share)
+    {
+        Admin.CopyDifference[] differences = [new() { HeldPercent = 0 }, new()];
+        var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Differences = { differences } } };
+
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, level);
+
+        command.Shards[0].Result!.Differences.Select(each => each.HeldPercent).Should().Equal(share, null);
+    }
+
     [Fact]
     public async Task Page_ShowsTheCleanScrub_AndResendsAWorkerWhoseCopyWasMarked()
     {

@@ -123,6 +123,7 @@ public static class RouteChanges
 
             // Routes do not use these.
             LastShard = current.LastShard,
+            LeaderlessReportUnixSeconds = current.LeaderlessReportUnixSeconds,
             LeftFolders = current.LeftFolders,
             OutdatedEpoch = current.OutdatedEpoch,
             UnreportedIndexes = current.UnreportedIndexes,

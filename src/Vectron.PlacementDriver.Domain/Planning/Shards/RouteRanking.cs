@@ -1,28 +1,30 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Rank = (
     Vectron.PlacementDriver.Domain.Shards.RouteTier Tier,
     bool IsBehind,
     bool IsSuspect,
     bool IsLeaving,
-    bool MayBeStopped);
+    bool MayBeStopped,
+    bool IsDoubted);
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
 /// Ranks a shard's replicas for routing. The lowest rank is the best. The <see cref="RouteTier"/> decides first. The
 /// flags then break ties in order, and false beats true. For example, if two replicas are both lagging, the one whose
-/// worker is not suspect wins.
+/// worker is not suspect wins. The last tie-break compares copies in pairs, so it is no part of the rank.
 /// </summary>
 internal static class RouteRanking
 {
     private static readonly Rank BestPossibleRank =
-        (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false);
+        (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false, IsDoubted: false);
 
     private static readonly Rank WorstPossibleRank =
-        (RouteTier.Removed, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true);
+        (RouteTier.Removed, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true, IsDoubted: true);
 
     /// <summary>Returns the shard's leader if it has the best possible rank; otherwise null.</summary>
     public static Worker? FindLeaderIfBestRanked(PlacementSnapshot snapshot, Shard shard)
@@ -37,7 +39,7 @@ internal static class RouteRanking
         return isBestRanked ? leader : null;
     }
 
-    /// <summary>Returns the workers of all replicas that share the shard's best rank.</summary>
+    /// <summary>Returns the workers of all replicas that share the shard's best rank, and win its tie-break.</summary>
     public static ImmutableArray<Worker> FindBestReplicas(PlacementSnapshot snapshot, Shard shard)
     {
         var bestReplicas = ImmutableArray.CreateBuilder<Worker>(shard.Replicas.Length);
@@ -62,14 +64,42 @@ internal static class RouteRanking
             }
         }
 
-        return bestReplicas.DrainToImmutable();
+        var tied = bestReplicas.DrainToImmutable();
+        return shard.Scrub?.Differences is null ? tied : KeepFullestCopies(snapshot, shard, tied);
+    }
+
+    private static ImmutableArray<Worker> KeepFullestCopies(
+        PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> tied)
+    {
+        Replica[] distrusted =
+            [.. tied.Select(worker => snapshot.GetReplica(shard, worker)).Where(replica => replica.HasEvidence)];
+        var outdone = distrusted.Where(copy => distrusted.Any(other => ScrubDifferences.IsOutdoneBy(copy, other)));
+        var fullest = tied.RemoveRange(outdone.Select(copy => copy.Worker!), ReferenceEqualityComparer.Instance);
+
+        // Samples can make copies outdo each other in a circle.
+        return fullest.IsEmpty ? tied : fullest;
     }
 
     private static Rank GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var replica = snapshot.GetReplica(shard, worker);
         var tier = GetTier(replica);
-        return (tier, replica.IsBehind, worker.IsSuspect, replica.IsLeaving, worker.MayBeStoppedForMaintenance);
+        var mayBeStopped = worker.MayBeStoppedForMaintenance;
+        return (tier, replica.IsBehind, worker.IsSuspect, replica.IsLeaving, mayBeStopped, DoesDoubtCount(replica));
+    }
+
+    // One election can give all sound copies a doubt, and spare the damaged one. So a doubt counts only beside a proven
+    // majority.
+    private static bool DoesDoubtCount(in Replica replica)
+    {
+        if (replica is not { Reason: CopyReason.Doubt, IsProven: false }
+            || replica.State.FeatureLevel < FeatureLevels.CutOffFollowers)
+        {
+            return false;
+        }
+
+        var provenCount = replica.State.GetReplicas(replica.Shard).Count(static other => other.IsProven);
+        return provenCount > replica.Shard.Replicas.Length / 2;
     }
 
     private static RouteTier GetTier(in Replica replica)
@@ -146,12 +176,7 @@ internal static class RouteRanking
             return RouteTier.NearlyComplete;
         }
 
-        if (NamesNoLeader(replica))
-        {
-            return RouteTier.IncompleteOutside;
-        }
-
-        return ScrubDifferences.LacksWritesFromBeforeItJoined(replica) ? RouteTier.StartedEmpty : RouteTier.Incomplete;
+        return NamesNoLeader(replica) ? RouteTier.IncompleteOutside : RouteTier.Incomplete;
     }
 
     private static bool NamesNoLeader(in Replica replica) => replica.LeaderView == 0;

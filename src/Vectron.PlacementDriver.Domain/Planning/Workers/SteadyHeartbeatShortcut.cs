@@ -25,8 +25,14 @@ internal static class SteadyHeartbeatShortcut
     public static Worker? TryEvaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker before, long unixMs)
     {
         var isOrdinaryCluster = state.CopyRules.RecordsReasons && state.Reshapes.IsEmpty;
-        var isOrdinarySender =
-            before is { Protocol: WorkerProtocol.Extended, IsSearchOnly: false, LastShard: null, OutdatedEpoch: null };
+        var isOrdinarySender = before is
+        {
+            Protocol: WorkerProtocol.Extended,
+            IsSearchOnly: false,
+            LastShard: null,
+            OutdatedEpoch: null,
+            LeaderlessReportUnixSeconds: null,
+        };
         if (!isOrdinaryCluster || !isOrdinarySender)
         {
             return null;

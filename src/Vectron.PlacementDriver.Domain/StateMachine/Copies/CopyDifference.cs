@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -10,4 +11,22 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="HolderId">The worker that holds the vector or value.</param>
 /// <param name="VectorId">One such vector, which later scrubs read again; null if its id is too long to store.</param>
 [method: JsonConstructor]
-public readonly record struct CopyDifference(ulong WorkerId, ulong HolderId, string? VectorId = null);
+public readonly record struct CopyDifference(ulong WorkerId, ulong HolderId, string? VectorId = null)
+{
+    /// <summary>
+    /// How much of the holder's own sample the lacking copy had, from 0 to 100, rounded down; null if it is unknown.
+    /// </summary>
+    [SinceLevel(FeatureLevels.DifferenceShares)]
+    public int? HeldPercent { get; init; }
+
+    /// <summary>
+    /// The revision up to which <see cref="HeldPercent"/> allows for the reasons against the holder. The state sets it
+    /// for each difference with a share. Otherwise it is null.
+    /// </summary>
+    [SinceLevel(FeatureLevels.DifferenceShares)]
+    public long? Revision { get; init; }
+
+    /// <summary>Returns the difference with its share, if the feature level stores shares.</summary>
+    public CopyDifference WithShare(int heldPercent, int featureLevel) =>
+        featureLevel >= FeatureLevels.DifferenceShares ? this with { HeldPercent = heldPercent } : this;
+}

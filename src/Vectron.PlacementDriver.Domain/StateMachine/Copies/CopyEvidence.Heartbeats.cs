@@ -16,7 +16,7 @@ internal static partial class CopyEvidence
     public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBefore, RecordHeartbeat heartbeat)
     {
         var worker = draft.FindWorker(workerBefore.Id)!;
-        JudgeLags(draft, worker, workerBefore, out var shardIdsWithOutdatedIndex);
+        JudgeLags(draft, worker, workerBefore, heartbeat, out var shardIdsWithOutdatedIndex);
 
         // Say a replica names a leader but reports no index. Its stored index stays at 10 while the others are at 200,
         // so every heartbeat would find the same lag again. To judge that lag only once, its index is raised to 200.
@@ -27,9 +27,14 @@ internal static partial class CopyEvidence
     }
 
     private static void JudgeLags(
-        PlacementDraft draft, Worker worker, Worker workerBefore, out List<ulong>? shardIdsWithOutdatedIndex)
+        PlacementDraft draft,
+        Worker worker,
+        Worker workerBefore,
+        RecordHeartbeat heartbeat,
+        out List<ulong>? shardIdsWithOutdatedIndex)
     {
         shardIdsWithOutdatedIndex = null;
+        List<ShardLeaderReport>? views = null;
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
             // A move's target keeps its reason while it catches up, because it is expected to be behind.
@@ -40,7 +45,9 @@ internal static partial class CopyEvidence
 
             // This view shows the previous heartbeat, because the shard still has the leaders that were named then.
             var replicaBefore = draft.GetReplica(replica.Shard, workerBefore);
-            UpdateReasons(draft, replica, replicaBefore);
+            var isCutOff = CutOffReplicas.HasStoodStill(replica, replicaBefore, heartbeat)
+                && !LeaderViews.NamesLeader(views ??= LeaderViews.Of(heartbeat), replica.Shard.Id);
+            UpdateReasons(draft, replica, replicaBefore, isCutOff);
             if (MayLagComeFromOutdatedIndex(replica, replicaBefore))
             {
                 shardIdsWithOutdatedIndex ??= [];
@@ -49,9 +56,9 @@ internal static partial class CopyEvidence
         }
     }
 
-    private static void UpdateReasons(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
+    private static void UpdateReasons(PlacementDraft draft, in Replica replica, in Replica replicaBefore, bool isCutOff)
     {
-        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore);
+        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore, isCutOff);
 
         // A running replica's report may also prove copies, which clears their reasons.
         var isAnyCopyDistrusted = shard.CopyRecords is not null;
@@ -63,18 +70,15 @@ internal static partial class CopyEvidence
         PutIfChanged(draft, replica.Shard, shard);
     }
 
-    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
+    private static Shard WithReasonFromHeartbeat(
+        PlacementDraft draft, in Replica replica, in Replica replicaBefore, bool isCutOff)
     {
         // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
         // if the replica has caught up through a snapshot.
         var wasAway = WasAway(replicaBefore);
         var index = wasAway ? replicaBefore.AppliedIndex : replica.AppliedIndex;
 
-        // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any
-        // other lag is only a doubt, because the replica's report may just be old.
-        var isStoppedWithoutWrites = replica is { IsStopped: true, AppliedIndex: 0 };
-        var proposedReason = isStoppedWithoutWrites ? CopyReason.Late : CopyReason.Doubt;
-        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, proposedReason);
+        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, ProposeReason(replica, isCutOff));
 
         // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
         // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
@@ -85,6 +89,19 @@ internal static partial class CopyEvidence
         }
 
         return shard;
+    }
+
+    private static CopyReason ProposeReason(in Replica replica, bool isCutOff)
+    {
+        if (isCutOff)
+        {
+            return CopyReason.Gap;
+        }
+
+        // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any
+        // other lag is only a doubt, because the replica's report may just be old.
+        var isStoppedWithoutWrites = replica is { IsStopped: true, AppliedIndex: 0 };
+        return isStoppedWithoutWrites ? CopyReason.Late : CopyReason.Doubt;
     }
 
     private static bool WasAway(in Replica replicaBefore)

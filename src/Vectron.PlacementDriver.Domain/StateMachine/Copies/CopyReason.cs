@@ -10,8 +10,8 @@ public enum CopyReason
     None,
 
     /// <summary>
-    /// The replica seemed far behind, but its report may just have been old. The copy stays in the routes until a scrub
-    /// has checked it.
+    /// The replica seemed far behind, but its report may just have been old. The copy still counts as complete,
+    /// and a clean scrub ends the doubt.
     /// </summary>
     Doubt,
 
@@ -19,8 +19,8 @@ public enum CopyReason
     Late,
 
     /// <summary>
-    /// The replica was too far behind to catch up from the log when its worker restarted, or it lacked writes under a
-    /// leader that reported no applied index.
+    /// The replica was too far behind to catch up from the log when its worker restarted, or while it was cut off from
+    /// its group. Or it lacked writes under a leader that reported no applied index.
     /// </summary>
     Gap,
 

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// If a loss of vectors is <em>possible</em>, the first case that fits gives the reason:
 /// <list type="number">
 /// <item>The copy is already Late and has applied writes: Gap.</item>
-/// <item>The replica is known not to have run, and a loss is <em>likely</em>: the caller's Late or Gap.</item>
-/// <item>Otherwise: Doubt, which keeps the copy in the routes.</item>
+/// <item>The replica is known to have been away, and a loss is <em>likely</em>: the caller's Late or Gap.</item>
+/// <item>Otherwise: Doubt, which leaves the copy complete.</item>
 /// </list>
 /// </remarks>
 internal static class LaggingCopy
@@ -19,7 +19,8 @@ internal static class LaggingCopy
     /// <param name="replica">The replica.</param>
     /// <param name="index">The applied index by which the replica is judged.</param>
     /// <param name="proposedReason">
-    /// The reason to record if a loss is likely: Late or Gap if the replica is known not to have run, otherwise Doubt.
+    /// The reason to record if a loss is likely: Late or Gap if the replica is known to have been stopped or cut off,
+    /// otherwise Doubt.
     /// </param>
     public static Shard DistrustIfFarBehind(
         PlacementDraft draft, in Replica replica, ulong index, CopyReason proposedReason)
@@ -50,8 +51,8 @@ internal static class LaggingCopy
             return CopyReason.Gap;
         }
 
-        var isKnownNotToHaveRun = proposedReason > CopyReason.Doubt;
-        return isKnownNotToHaveRun && IsLossLikely(replica, index) ? proposedReason : CopyReason.Doubt;
+        var isKnownToHaveBeenAway = proposedReason > CopyReason.Doubt;
+        return isKnownToHaveBeenAway && IsLossLikely(replica, index) ? proposedReason : CopyReason.Doubt;
     }
 
     private static bool IsLossLikely(in Replica replica, ulong index)

@@ -48,6 +48,11 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             return FeatureLevels.ScrubRecords;
         }
 
+        if (Shards.Any(HasShares))
+        {
+            return FeatureLevels.DifferenceShares;
+        }
+
         var reportsEmptiness = Shards.Any(shard => shard?.Result?.IsEmpty is not null);
         return reportsEmptiness ? FeatureLevels.EmptiedShards : FeatureLevels.ContinuousScrubs;
     }
@@ -64,6 +69,10 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         var confirmations = history.Entries.Where(entry => entry.Text.Code == MessageCode.CopiesConfirmed).ToArray();
         return new RecordScrub([.. Shards.Select(shard => WithoutWorkersConfirmedSince(shard, confirmations))]);
     }
+
+    private static bool HasShares(ScrubbedShard? shard) =>
+        shard?.Result is { Differences.IsDefault: false } result
+        && result.Differences.Any(difference => difference is not { HeldPercent: null, Revision: null });
 
     private static ScrubbedShard WithoutWorkersConfirmedSince(ScrubbedShard scrubbed, HistoryEntry[] confirmations)
     {
@@ -94,7 +103,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
             {
                 UpdateShard(draft, shard, scrubbed, events);
-                UpdateSearchOnlyWorkers(draft, scrubbed);
+                SearchOnlyChecks.Record(draft, scrubbed);
             }
         }
 
@@ -169,17 +178,6 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         }
 
         return shard;
-    }
-
-    private static void UpdateSearchOnlyWorkers(PlacementDraft draft, ScrubbedShard scrubbed)
-    {
-        foreach (var id in scrubbed.CheckedWorkerIds)
-        {
-            if (draft.FindWorker(id) is { IsSearchOnly: true, WasScrubbed: null } worker)
-            {
-                draft.Put(worker with { WasScrubbed = true });
-            }
-        }
     }
 
     // Adds one entry for each worker and kind of event. The entry counts the shards, and names the first of them.

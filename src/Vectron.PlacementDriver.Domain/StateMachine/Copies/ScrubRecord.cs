@@ -72,6 +72,19 @@ public sealed record ScrubRecord
     }
 
     /// <summary>Whether one replica lacks something that another one holds.</summary>
-    public bool Lacks(ulong workerId, ulong holderId) =>
-        Differences?.Any(difference => difference.WorkerId == workerId && difference.HolderId == holderId) == true;
+    public bool Lacks(ulong workerId, ulong holderId) => FindDifference(workerId, holderId) is not null;
+
+    /// <summary>The record that one replica lacks something that another one holds; null if there is none.</summary>
+    internal CopyDifference? FindDifference(ulong workerId, ulong holderId)
+    {
+        foreach (var difference in Differences ?? [])
+        {
+            if (difference.WorkerId == workerId && difference.HolderId == holderId)
+            {
+                return difference;
+            }
+        }
+
+        return null;
+    }
 }

@@ -28,7 +28,8 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
             return "a list of results is missing";
         }
 
-        if (Findings.Any(finding => finding.HeldPercent is < 0 or > 100))
+        if (Findings.Any(finding => finding.HeldPercent is < 0 or > 100)
+            || Differences.Any(difference => difference.HeldPercent is < 0 or > 100))
         {
             return "held_percent must be from 0 to 100";
         }
@@ -51,6 +52,10 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
         return null;
     }
 
+    /// <summary>Whether the scrub marks a worker's copy.</summary>
+    internal bool Marks(ulong workerId) =>
+        Findings.Any(finding => finding.WorkerId == workerId && finding.Verdict != CopyVerdict.None);
+
     /// <summary>Returns the result without the findings and differences that involve a worker.</summary>
     internal ScrubResult Without(ulong workerId) => this with
     {
@@ -61,10 +66,11 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
     /// <summary>Estimates the result's size in a log entry. Assumes that JSON escapes every character.</summary>
     internal int EstimateBytes()
     {
-        const int FixedBytes = 128, BytesPerItem = 128, BytesPerCharacter = 6;
+        const int FixedBytes = 128, BytesPerItem = 128, BytesPerShare = 64, BytesPerCharacter = 6;
         var itemBytes = BytesPerItem * (Findings.Length + Differences.Length);
+        var shareBytes = BytesPerShare * Differences.Count(difference => difference.HeldPercent is not null);
         var vectorIdBytes = BytesPerCharacter * GetVectorIds().Sum(id => id.Length);
-        return FixedBytes + itemBytes + vectorIdBytes;
+        return FixedBytes + itemBytes + shareBytes + vectorIdBytes;
     }
 
     private IEnumerable<string> GetVectorIds()

@@ -24,6 +24,7 @@ internal static class SearchCopies
     /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
     public static bool IsRoutable(IPlacementState state, Shard shard, Worker worker) =>
         worker is { IsServing: true, IsDraining: false, MayBeStoppedForMaintenance: false }
+        && !SearchOnlyChecks.IsAwaited(state, worker)
         && !state.GetReplica(shard, worker).IsMarked
         && state.CopyRules.CanSearchCopyBeComplete(state, shard, worker);
 

@@ -29,6 +29,7 @@ internal static class UnresolvedDifferences
 
         var notRechecked = GetNotRechecked(stored, scrubStartRevision: result.Revision, checkedWorkerIds);
         var differences = result.Differences
+            .Select(difference => WithRevisionOfShare(draft, difference, result))
             .Concat(notRechecked)
             .Where(difference => HasDisk(difference.WorkerId) && HasDisk(difference.HolderId))
             .DistinctBy(difference => (difference.WorkerId, difference.HolderId))
@@ -41,6 +42,19 @@ internal static class UnresolvedDifferences
         var hasFoundDifferences = !result.Differences.IsEmpty;
         var knownFromRevision = hasFoundDifferences ? draft.NextRevision : stored.DifferencesRevision;
         return stored with { Differences = differences, DifferencesRevision = knownFromRevision };
+    }
+
+    // The holder may have missed writes for any reason that arose after the scrub began. The scrub's own mark is newer
+    // than that too, but rests on the same sample as the share.
+    private static CopyDifference WithRevisionOfShare(
+        PlacementDraft draft, CopyDifference difference, ScrubResult result)
+    {
+        if (difference.HeldPercent is null)
+        {
+            return difference with { Revision = null };
+        }
+
+        return difference with { Revision = result.Marks(difference.HolderId) ? draft.NextRevision : result.Revision };
     }
 
     private static ImmutableArray<CopyDifference> GetNotRechecked(

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Legacy;
@@ -89,6 +90,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         collidingRerankers.ForEach(draft.RemoveReranker);
 
         Level4Upgrade.ConvertRestoredCopies(draft, backup.FeatureLevel, clusterLevel);
+        SearchOnlyChecks.ForgetAll(draft);
         draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, operatorReason));
         draft.AddHistoryEntry(
             HistorySubject.Cluster,

@@ -91,6 +91,7 @@ internal static class HeartbeatBatchReader
         {
             ShardLoads = scanner.ReadObjects(",\"shardLoads\":"u8, ReadShardLoad),
             Origins = scanner.ReadObjects(",\"origins\":"u8, ReadOrigin),
+            SentUnixSeconds = scanner.TrySkip(",\"sentUnixSeconds\":"u8) ? scanner.ReadInt64() : null,
         };
         scanner.Expect("}"u8);
         return heartbeat;

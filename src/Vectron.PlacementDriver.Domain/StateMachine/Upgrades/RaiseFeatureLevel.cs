@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -27,7 +28,13 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     {
         if (Level > draft.FeatureLevel)
         {
+            var hadWeakerChecks = draft.FeatureLevel < FeatureLevels.CheckedSearchCopies;
             RaiseLevelAndConvertState(draft);
+            if (hadWeakerChecks)
+            {
+                SearchOnlyChecks.ForgetAll(draft);
+            }
+
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 

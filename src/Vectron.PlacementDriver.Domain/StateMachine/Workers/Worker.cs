@@ -218,9 +218,19 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public bool? Suspected { get; init; }
 
-    /// <summary>True if a scrub has checked this search-only worker since it last started; otherwise null.</summary>
+    /// <summary>
+    /// True if a scrub has found a sample complete on this search-only worker since it last started; otherwise null.
+    /// Below <see cref="FeatureLevels.CheckedSearchCopies"/>, the result of the scrub does not matter.
+    /// </summary>
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public bool? WasScrubbed { get; init; }
+
+    /// <summary>
+    /// The worker's own timestamp of its last heartbeat, if that showed a replica with an index but without a leader;
+    /// otherwise null.
+    /// </summary>
+    [SinceLevel(FeatureLevels.CutOffFollowers)]
+    public long? LeaderlessReportUnixSeconds { get; init; }
 
     /// <summary>The folders that deleted shards may have left on the worker's disk; null for none.</summary>
     [SinceLevel(FeatureLevels.PromptDeletion)]

@@ -25,7 +25,7 @@ internal static class ScrubRequests
             start.Revision,
             start.AppliedIndex,
             [.. message.Findings.Select(ToFinding)],
-            [.. message.Differences.Select(ToDifference)]);
+            [.. message.Differences.Select(difference => ToDifference(difference, featureLevel))]);
         var isRecordedAsEmpty = message.Empty && featureLevel >= FeatureLevels.EmptiedShards;
         return isRecordedAsEmpty ? result with { IsEmpty = true } : result;
     }
@@ -33,8 +33,11 @@ internal static class ScrubRequests
     private static CopyFinding ToFinding(Wire.CopyFinding finding) =>
         new(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId));
 
-    private static CopyDifference ToDifference(Wire.CopyDifference difference) =>
-        new(difference.WorkerId, difference.HolderId, KeepIfStorable(difference.VectorId));
+    private static CopyDifference ToDifference(Wire.CopyDifference message, int featureLevel)
+    {
+        var difference = new CopyDifference(message.WorkerId, message.HolderId, KeepIfStorable(message.VectorId));
+        return message.HasHeldPercent ? difference.WithShare(message.HeldPercent, featureLevel) : difference;
+    }
 
     private static string? KeepIfStorable(string vectorId)
     {

@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports search-only workers that may have missed writes, or that no scrub has checked. Heartbeats do not show what
+/// Reports search-only workers that may have missed writes, or that have passed no scrub. Heartbeats do not show what
 /// such a worker holds, and with default settings it holds nothing.
 /// </summary>
 internal sealed class SearchOnlyChecker : WorkerChecker
@@ -48,9 +48,12 @@ internal sealed class SearchOnlyChecker : WorkerChecker
             return null;
         }
 
+        var problem = SearchOnlyChecks.IsAwaited(snapshot, worker)
+            ? $"search-only {DescribeWorker(worker)} is in no route until a scrub has found a sample complete on it"
+            : $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors";
         return new Violation(
             Severity.Warning,
-            $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors",
+            problem,
             "run 'vectron-pd scrub' for a collection that holds vectors" + Level4Wording.DescribeScrubLimit(snapshot));
     }
 }

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports copies in doubt: the replica once seemed so far behind that it may have missed vectors. Such a copy serves
-/// requests, but the driver does not rely on it when it removes another replica.
+/// Reports copies in doubt: the replica once seemed so far behind that it may have missed vectors. Routes prefer a
+/// proven majority to such a copy, and the driver does not rely on it when it removes another replica.
 /// </summary>
 internal sealed class UnprovenCopyChecker : ShardChecker
 {

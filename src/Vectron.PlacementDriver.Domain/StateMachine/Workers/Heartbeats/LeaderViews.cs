@@ -16,7 +16,7 @@ internal static class LeaderViews
         var explicitCount = views.Count;
         foreach (var membership in heartbeat.Memberships)
         {
-            if (!ContainsShard(views, explicitCount, membership.ShardId))
+            if (FindPosition(views, explicitCount, membership.ShardId) < 0)
             {
                 views.Add(new ShardLeaderReport(membership.ShardId, heartbeat.WorkerId));
             }
@@ -32,14 +32,21 @@ internal static class LeaderViews
         return views;
     }
 
+    /// <summary>Whether the views that <see cref="Of"/> returned name a leader for a shard.</summary>
+    public static bool NamesLeader(List<ShardLeaderReport> views, ulong shardId)
+    {
+        var position = FindPosition(views, views.Count, shardId);
+        return position >= 0 && views[position].LeaderId != 0;
+    }
+
     private static int CompareByShardThenLeader(ShardLeaderReport left, ShardLeaderReport right)
     {
         var order = left.ShardId.CompareTo(right.ShardId);
         return order != 0 ? order : left.LeaderId.CompareTo(right.LeaderId);
     }
 
-    // Binary search for the shard in the first sortedCount views.
-    private static bool ContainsShard(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
+    // Binary search for the shard in the first sortedCount views. Returns -1 if it is not among them.
+    private static int FindPosition(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
     {
         var low = 0;
         var end = sortedCount;
@@ -48,7 +55,7 @@ internal static class LeaderViews
             var middle = (low + end) / 2;
             if (views[middle].ShardId == shardId)
             {
-                return true;
+                return middle;
             }
 
             if (views[middle].ShardId < shardId)
@@ -61,7 +68,7 @@ internal static class LeaderViews
             }
         }
 
-        return false;
+        return -1;
     }
 
     private static void KeepLastOfEachShard(List<ShardLeaderReport> views)

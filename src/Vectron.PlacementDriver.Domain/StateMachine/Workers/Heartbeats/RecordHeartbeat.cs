@@ -34,6 +34,22 @@ public sealed record RecordHeartbeat(
     /// <summary>How far the worker's successor shards have got with copying data from their origin shards.</summary>
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
+    /// <summary>
+    /// When the worker created the heartbeat, by its own clock; null if it does not say. It is only compared with the
+    /// same worker's previous value, to tell a new heartbeat from a repeated one.
+    /// </summary>
+    public long? SentUnixSeconds { get; init; }
+
+    /// <summary>Returns the heartbeat with the worker's timestamp, if there is one and the level knows it.</summary>
+    public RecordHeartbeat WithTimestamp(long unixSeconds, int featureLevel) =>
+        unixSeconds > 0 && featureLevel >= FeatureLevels.CutOffFollowers
+            ? this with { SentUnixSeconds = unixSeconds }
+            : this;
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() =>
+        SentUnixSeconds is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CutOffFollowers;
+
     /// <inheritdoc/>
     public override string? Validate()
     {
@@ -58,7 +74,8 @@ public sealed record RecordHeartbeat(
         const int NumbersPerOrigin = 4;
         const int NumbersBesidesMembers = 2;
 
-        var numberCount = RunningShards.Length
+        var numberCount = (SentUnixSeconds is null ? 0 : 1)
+            + RunningShards.Length
             + (NumbersPerLeader * Leaders.Length)
             + (NumbersPerProgress * Progress.Length)
             + (NumbersPerLoad * ShardLoads.Length)
@@ -135,13 +152,19 @@ public sealed record RecordHeartbeat(
             after = after with { OutdatedEpoch = outdatedEpoch };
         }
 
+        var views = LeaderViews.Of(this);
+        var timestampToKeep = CutOffReplicas.GetTimestampToKeep(after, this, views);
+        if (timestampToKeep != after.LeaderlessReportUnixSeconds)
+        {
+            after = after with { LeaderlessReportUnixSeconds = timestampToKeep };
+        }
+
         RecordReturnFromSilence(draft, before);
         draft.Put(after);
 
         // The first three rules compare the old worker with the new one, which they read from the draft. They also need
         // the old leaders, so they must run ahead of RecordLeaderViews. Their order matters, because each may raise
         // outdated indexes, which hides a lag from the rules after it.
-        var views = LeaderViews.Of(this);
         IgnoredSnapshots.ApplyHeartbeat(draft, before, views);
         LagTracking.ApplyHeartbeat(draft, before, this);
         draft.CopyRules.ApplyHeartbeat(draft, before, this);
