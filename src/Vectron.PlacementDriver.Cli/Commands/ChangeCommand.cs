@@ -37,8 +37,8 @@ internal sealed record ChangeCommand
     public Func<Session, CancellationToken, Task<string?>>? DescribeIrreversibleEffects { get; init; }
 
     /// <summary>
-    /// Describes what may go wrong, or returns null for nothing. On a terminal, the operator must confirm the risk. In
-    /// a script or a dry run, it is only printed.
+    /// Describes what may go wrong, or returns null for nothing. The operator must confirm the risk. It is also
+    /// printed after <c>--yes</c>, and in a dry run.
     /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeRisk { get; init; }
 

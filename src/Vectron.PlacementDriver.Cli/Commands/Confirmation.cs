@@ -51,16 +51,14 @@ internal static class Confirmation
         }
     }
 
-    /// <summary>
-    /// Warns about a risk. On a terminal, this asks for confirmation. In a script, it only prints the warning.
-    /// </summary>
+    /// <summary>Asks to confirm a risk. After <c>--yes</c>, the risk is still printed as a warning.</summary>
     /// <param name="session">The session. Its command must have the option <see cref="Yes"/>.</param>
     /// <param name="risk">What can go wrong.</param>
-    /// <param name="shouldPrompt">False to print the warning without asking.</param>
+    /// <param name="shouldPrompt">False for a dry run, which only prints the warning.</param>
     /// <exception cref="NotConfirmedException">The operator did not agree.</exception>
     public static void Warn(Session session, string risk, bool shouldPrompt)
     {
-        if (shouldPrompt && Terminal.IsInteractive && !session.Get(Yes))
+        if (shouldPrompt && !session.Get(Yes))
         {
             Require(session, risk);
         }

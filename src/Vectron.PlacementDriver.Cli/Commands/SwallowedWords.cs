@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Completions;
 using System.CommandLine.Parsing;
 using Vectron.PlacementDriver.Cli.Commands.Collections;
 using Vectron.PlacementDriver.Shared;
@@ -25,7 +26,8 @@ internal static class SwallowedWords
         // Everything after "--" is meant as a value.
         string[] words = [.. args.TakeWhile(word => word != "--")];
         return FindSwitchWithValue(words, parsed.CommandResult.Command)
-            ?? FindMisreadOption(words, parsed.RootCommandResult.Command);
+            ?? FindMisreadOption(words, parsed.RootCommandResult.Command)
+            ?? FindNameAmongValues(CommandTree.Parse(parsed.RootCommandResult.Command, words));
     }
 
     private static string? FindSwitchWithValue(string[] words, Command command)
@@ -72,6 +74,44 @@ internal static class SwallowedWords
             .FirstOrDefault(name => name is ['-', not '-', _, ..] && knownNames.Contains(name[1..]));
         return splitOption is null ? null : $"unknown option '{splitOption}': write '-{splitOption}'";
     }
+
+    // A list takes every word that follows it, even an option whose dashes were forgotten.
+    private static string? FindNameAmongValues(ParseResult parsed)
+    {
+        var command = parsed.CommandResult;
+        foreach (var owner in command.Children)
+        {
+            var furtherValues = parsed.Tokens.Zip(parsed.Tokens.Skip(1))
+                .Where(pair => IsValueOf(owner, pair.First) && IsValueOf(owner, pair.Second))
+                .Select(pair => pair.Second.Value);
+            foreach (var word in furtherValues.Where(word => !IsChoiceOf(owner, word)))
+            {
+                if (FindOptionWithoutDashes(command.Command, word) is { } name)
+                {
+                    var way = owner is OptionResult result ? $"{result.Option.Name}={word}" : "it after '--'";
+                    return $"'{word}' looks like the option {name}. If it is a value, write {way}";
+                }
+            }
+        }
+
+        return null;
+    }
+
+    // Equal words make equal tokens, so only the reference tells where a token stands.
+    private static bool IsValueOf(SymbolResult owner, Token token) =>
+        owner.Tokens.Any(value => ReferenceEquals(value, token));
+
+    // The values of --clear are the names of other options.
+    private static bool IsChoiceOf(SymbolResult owner, string word) =>
+        owner is OptionResult result
+        && result.Option.GetCompletions(CompletionContext.Empty).Any(choice => choice.Label == word);
+
+    // An operator may also expect a dry run of a command that has none.
+    private static string? FindOptionWithoutDashes(Command command, string word) => command.Options
+        .Concat(GlobalOptions.All)
+        .Select(option => option.Name)
+        .Concat([ChangeCommand.DryRun.Name, "--help"])
+        .FirstOrDefault(name => OptionWord.Matches($"-{word}", [name[2..]]));
 
     private static string HideAttachedDash(string word)
     {

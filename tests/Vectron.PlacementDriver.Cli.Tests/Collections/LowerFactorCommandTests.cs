@@ -181,5 +181,6 @@ public sealed class LowerFactorCommandTests
     }
 
     private static Task<CliRun> LowerAsync(LiveWorkersFixture fixture, params string[] arguments) =>
-        fixture.RunAsync(["placement", "set", "docs", "--replication-factor", "1", "--rate", "100000", .. arguments]);
+        fixture.RunAsync(
+            ["placement", "set", "docs", "--replication-factor", "1", "--rate", "100000", "--yes", .. arguments]);
 }

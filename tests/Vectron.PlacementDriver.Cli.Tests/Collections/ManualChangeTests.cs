@@ -57,7 +57,8 @@ public sealed class ManualChangeTests
         await fixture.RunAsync("settings", "set", "catch_up_wait_ms=1h");
         (await fixture.RunAsync("moves", "start", "1", "--from", "1", "--to", "5", "--wait", "--wait-timeout", "10ms")).ExitCode.Should().Be(8);
         await Eventually.ResultAsync(fixture.GetCopiesAsync, copies => copies.Any(copy => copy.WorkerId == 5));
-        var cancelled = await fixture.RunAsync("moves", "cancel", "1");
+        (await fixture.RunAsync("moves", "cancel", "1")).ExitCode.Should().Be(9);
+        var cancelled = await fixture.RunAsync("moves", "cancel", "1", "--yes");
         cancelled.Errors.Should().Contain("warning: Worker 5 has already joined shard 1. Once removed, it can never hold that shard again");
         cancelled.Output.Should().StartWith("the move of shard 1 is being rolled back");
     }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 public sealed partial class ShrinkingTests
 {
     private static readonly string[] Lower =
-        ["placement", "set", "docs", "--replication-factor", "1", "--rate", "100000"];
+        ["placement", "set", "docs", "--replication-factor", "1", "--rate", "100000", "--yes"];
 
     private readonly SkippingClock time = new();
 
@@ -34,7 +34,7 @@ public sealed partial class ShrinkingTests
         await PassHeartbeatsAsync(fixture, 20);
         foreach (var id in leavingIds)
         {
-            await RunAsync(fixture, steps[1].Replace("ID", id, StringComparison.Ordinal).Split(' '));
+            await RunAsync(fixture, [.. steps[1].Replace("ID", id, StringComparison.Ordinal).Split(' '), "-y"]);
         }
 
         await RunAsync(fixture, steps[2].Split(' '));

@@ -83,7 +83,7 @@ public sealed class ScrubCommandTests
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await using var cache = new RouteCache(fixture.Client);
-        var setTrustReplicas = await fixture.RunAsync("settings", "set", "trust_replicas=1");
+        var setTrustReplicas = await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
         (setTrustReplicas.ExitCode, setTrustReplicas.Errors.Contains("warning: trust_replicas=1 can lose data", StringComparison.Ordinal)).Should().Be((0, true));
         var lostId = fixture.Docs.Write(20)[0];
         fixture.Workers[0].LoseVector(lostId);

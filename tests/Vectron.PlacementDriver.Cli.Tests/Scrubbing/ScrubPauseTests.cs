@@ -34,7 +34,7 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     [InlineData("scrub docs")]
     [InlineData("scrub --all --dry-run -o json")]
     [InlineData("worker confirm 1 --yes")]
-    [InlineData("placement set docs --replication-factor 1")]
+    [InlineData("placement set docs --replication-factor 1 --yes")]
     [Trait("Category", "Long")]
     public async Task SingleRun_AfterABreak_StopsAndSaysWhy(string command)
     {

@@ -185,10 +185,10 @@ public sealed class ScrubVerdictTests
     [InlineData(WorkerKind.Today, true)]
     [InlineData(WorkerKind.FullSnapshots, false)]
     [Trait("Category", "Long")]
-    public async Task CommandsThatGiveUpCopies_InAScript_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
+    public async Task CommandsThatGiveUpCopies_WithYes_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4, kind: kind);
-        await fixture.RunAsync("settings", "set", "trust_replicas=1");
+        await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
         fixture.Docs.Write(20);
         await fixture.Workers.AddAsync(1, kind);
         await fixture.ReportWritesAsync();
@@ -196,8 +196,8 @@ public sealed class ScrubVerdictTests
         CliRun[] runs =
         [
             await fixture.RunAsync("moves", "start", "1", "--from", "1", "--to", "4", "--dry-run"),
-            await fixture.RunAsync("worker", "drain", "1"),
-            await fixture.RunAsync("placement", "set", "docs", "--replication-factor", "1"),
+            await fixture.RunAsync("worker", "drain", "1", "--yes"),
+            await fixture.RunAsync("placement", "set", "docs", "--replication-factor", "1", "--yes"),
         ];
 
         runs.Should().AllSatisfy(run =>

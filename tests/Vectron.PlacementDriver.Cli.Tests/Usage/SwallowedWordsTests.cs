@@ -45,6 +45,12 @@ public sealed class SwallowedWordsTests
     [InlineData("collections delete -yes", "write '--yes'")]
     [InlineData("collections delete docs --yes=", "--yes=true or --yes=false")]
     [InlineData("certs create-node 1 pd1 --overwrite=no", "--overwrite is a switch")]
+    [InlineData("placement set docs --avoid-zone f dry-run", "option --dry-run. If it is a value, write --avoid-zone=")]
+    [InlineData("placement set docs --avoid-zone=f g Dryrun", "looks like the option --dry-run")]
+    [InlineData("placement set docs --avoid-zone f require gpu", "looks like the option --require")]
+    [InlineData("collections create docs --dimension 4 --use-zone a output json", "looks like the option --output")]
+    [InlineData("certs create-gateway one dry-run", "If it is a value, write it after '--'")]
+    [InlineData("can-stop 1 zone a", "looks like the option --zone")]
     public async Task Slip_IsNamed(string line, string message)
     {
         var run = await CheckAsync(line.Split(' '));
@@ -64,6 +70,10 @@ public sealed class SwallowedWordsTests
     [InlineData("freeze", "declare", "--dry-run=")]
     [InlineData("collections", "delete", "--yes=TRUE", "--wait=False", "--", "--docs")]
     [InlineData("collections", "delete", "docs", "-y", "-ojson")]
+    [InlineData("placement", "set", "docs", "--avoid-zone", "f", "a", "y", "o")]
+    [InlineData("placement", "set", "docs", "--avoid-zone", "f", "--avoid-zone=wait")]
+    [InlineData("placement", "set", "docs", "--clear", "require", "use-zone", "avoid-zone")]
+    [InlineData("certs", "create-gateway", "one", "--", "dry-run")]
     [InlineData("backup", "-")]
     [InlineData("backup", "--unknown", "--help")]
     [InlineData("status", "-help")]

@@ -26,7 +26,7 @@ public sealed class WaitTests
             "1 --yes", state => IsSettled(state, [2, 3, 4]), "scheduling pause repair", "worker disk-lost 4 --yes"),
         ["worker maintenance"] = new("1 10m", state => state.Workers[1].IsInMaintenance, "worker maintenance 1 0"),
         ["moves start"] = new("1 --from 1 --to 4", HasMoved, CancelMoves),
-        ["moves cancel"] = new("1", state => IsSettled(state, [1, 2, 3])),
+        ["moves cancel"] = new("1 --yes", state => IsSettled(state, [1, 2, 3])),
         ["plan apply"] = new("HASH", HasMoved, CancelMoves),
         ["rebalance"] = new("", HasMoved, "scheduling pause rebalance", CancelMoves),
         ["placement set"] = new(
@@ -105,7 +105,7 @@ public sealed class WaitTests
         await using var fixture = await StartAsync();
         await fixture.Workers[3].StopSilentlyAsync();
         var waiting = RunAsync(fixture, "worker drain 1 --wait");
-        await Eventually.ResultAsync(() => RunAsync(fixture, "moves cancel 1"), run => run.ExitCode == 0);
+        await Eventually.ResultAsync(() => RunAsync(fixture, "moves cancel 1 --yes"), run => run.ExitCode == 0);
 
         await fixture.Workers[3].StartAsync();
         await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
@@ -310,7 +310,7 @@ public sealed class WaitTests
         foreach (var step in steps)
         {
             var lines = step == CancelMoves
-                ? fixture.Replication.Current.MovingShards.Select(id => $"moves cancel {id}")
+                ? fixture.Replication.Current.MovingShards.Select(id => $"moves cancel {id} --yes")
                 : [step];
             foreach (var line in lines)
             {

@@ -58,6 +58,7 @@ internal static class BackupCommand
     private static async Task<Report> WriteToFileAsync(
         Session session, string path, CancellationToken cancellationToken)
     {
+        FileVerbs.ThrowIfVerb("backup", path);
         PrivateFile.ThrowIfStandardOutput(path);
         if (File.Exists(path))
         {

@@ -45,6 +45,7 @@ internal static class DebugCommand
     private static async Task<DebugReport> WriteToFileAsync(
         DebugCollector collector, string path, CancellationToken cancellationToken)
     {
+        FileVerbs.ThrowIfVerb("debug", path);
         PrivateFile.ThrowIfStandardOutput(path);
         if (File.Exists(path))
         {

@@ -12,7 +12,7 @@ prints '^10 moves: 10 drain' vectron-pd plan --drain 1
 
 # With one move for each leader, shard 1 reaches the limit whichever worker leads it. Paused workers keep the moves in their first phase.
 vectron-pd settings set max_moves_per_leader=1
-vectron-pd worker drain 1
+vectron-pd worker drain 1 --yes
 plan=$(vectron-pd plan --output json | grep -oP '"hash": *"\K\w+')
 send STOP simulator
 vectron-pd plan apply "$plan" --yes
