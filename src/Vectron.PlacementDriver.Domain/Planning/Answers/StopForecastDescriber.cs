@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
@@ -10,6 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Describes a <see cref="StopForecast"/> for an operator.</summary>
 internal static class StopForecastDescriber
 {
+    private const int SmallestFactorWithSpare = 3;
+    private const int MaxNamedCollections = 3;
+
     /// <summary>Returns the sentences of the forecast, ending with advice.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="forecast">What would happen if some workers stopped.</param>
@@ -146,9 +150,7 @@ internal static class StopForecastDescriber
         var isOneWorker = forecast.WorkerIds.Length == 1;
         if (!forecast.ShardsLosingQuorum.IsEmpty)
         {
-            var advice = isOneWorker
-                ? "Do not stop this worker: wait until the missing replicas are back"
-                : "Do not stop them together: stop one after the other";
+            var advice = GetAdviceAgainstLostQuorum(snapshot, forecast);
             var removalAdvice = isOneWorker
                 ? "To remove it for good, drain it first."
                 : "To remove them for good, drain them first.";
@@ -164,6 +166,45 @@ internal static class StopForecastDescriber
         }
 
         return GetAdviceForSafeStop(snapshot, forecast);
+    }
+
+    private static string GetAdviceAgainstLostQuorum(PlacementSnapshot snapshot, StopForecast forecast)
+    {
+        var isOneWorker = forecast.WorkerIds.Length == 1;
+        var shards = forecast.ShardsLosingQuorum.Select(id => snapshot.Shards[id]).ToArray();
+
+        // A group of one or two needs all its members, so neither waiting nor taking turns helps it.
+        var smallShards = shards.Where(shard => shard.ReplicationFactor < SmallestFactorWithSpare).ToArray();
+        if (smallShards.Length == 0)
+        {
+            return isOneWorker
+                ? "Do not stop this worker: wait until the missing replicas are back"
+                : "Do not stop them together: stop one after the other";
+        }
+
+        var workers = isOneWorker ? "this worker" : "these workers";
+        var advice = $"Do not stop {workers}, unless you accept an outage: {DescribeLowFactors(smallShards)}";
+        if (smallShards.Length == shards.Length)
+        {
+            return advice;
+        }
+
+        var remedy = isOneWorker ? "wait until the missing replicas are back" : "stop one worker after the other";
+        return $"{advice}. For the other shards, {remedy}";
+    }
+
+    private static string DescribeLowFactors(Shard[] shards)
+    {
+        var collections = shards
+            .DistinctBy(shard => shard.Collection)
+            .OrderBy(shard => shard.Collection, StringComparer.Ordinal)
+            .Select(shard => InvariantText.Of(
+                $"collection {QuotedText.Of(shard.Collection)} has the replication factor {shard.ReplicationFactor}"))
+            .ToArray();
+        var named = string.Join(", ", collections.Take(MaxNamedCollections));
+        var otherCount = collections.Length - MaxNamedCollections;
+        var others = otherCount > 0 ? $", like {Plural.Of(otherCount, "more collection")}" : "";
+        return $"{named}{others}, so no replica can be spared";
     }
 
     private static string GetAdviceForSafeStop(PlacementSnapshot snapshot, StopForecast forecast)
