@@ -31,7 +31,7 @@ internal sealed record VerifyReport(
 
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => Sound ? ExitCode.Done : ExitCode.No;
+    public override ExitCode ExitCode => Sound && SkippedNodes.IsEmpty ? ExitCode.Done : ExitCode.No;
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -33,6 +33,7 @@ public sealed class OutageMessagesTests
 
         var run = await InProcessCli.RunAsync("verify", "--timeout", "4s", "--address", leader.Addresses.Grpc);
 
+        run.ExitCode.Should().Be(7, run.ToString());
         run.Output.Should().Contain("was not compared: nothing is listening there").And.NotContain("Exception")
             .And.EndWith("incomplete: no fault was found, but 1 node could not be checked\n");
     }

@@ -17,7 +17,7 @@ internal static class VerifyCommand
     // Worker heartbeats keep changing the state, so the nodes rarely return the same revision on the first attempt.
     private const int MaxAttempts = 5;
 
-    /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
+    /// <summary>Builds the command. The exit code is 7 if a check fails or a node is not compared.</summary>
     public static Command Build() => new Command(
         "verify",
         "Checks that every key belongs to one shard, that every shard has valid replicas, "

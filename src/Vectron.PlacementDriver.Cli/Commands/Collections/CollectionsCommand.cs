@@ -8,6 +8,12 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
 internal static class CollectionsCommand
 {
+    private const string VectorsStay = "That does not erase its vectors: Vectron's workers keep them on disk";
+
+    // A worker ignores an empty list of shards, and the driver waits only for healthy workers.
+    private const string SomeShardsStay =
+        "A worker with no other shard still runs one of them, and a silent worker may still have them all";
+
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
     {
@@ -45,7 +51,7 @@ internal static class CollectionsCommand
     private static Command BuildDelete()
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
-        var command = new Command("delete", "Deletes a collection and all its vectors") { name };
+        var command = new Command("delete", "Deletes a collection, without erasing its vectors from disk") { name };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
@@ -57,7 +63,7 @@ internal static class CollectionsCommand
                 // Check that the collection exists before asking for confirmation.
                 var request = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
                 await session.Client.GetCollectionStatusAsync(request, call: null, cancellationToken);
-                return $"{request.Name} and all its vectors will be permanently deleted.";
+                return $"{request.Name} will be deleted, which cannot be undone. {VectorsStay}.";
             },
             Execute = DeleteAsync,
             IsLongRunning = true,
@@ -70,9 +76,9 @@ internal static class CollectionsCommand
         var name = change.DeleteCollection.Name;
         await session.Client.DeleteCollectionAsync(change.DeleteCollection, call: null, cancellationToken);
         return new ChangeCommand.Result(
-            Message: $"{name} is deleted; its workers are removing its shards",
+            Message: $"{name} is deleted; the driver is taking its shards from the workers",
             ProgressLabel: $"retiring shards of {name}",
             CountRemaining: picture => picture.Shards.Values.Count(shard => shard.Collection == name && shard.Retiring),
-            FinalMessage: $"{name} is deleted, and its workers have removed its shards");
+            FinalMessage: $"{name} is deleted, and the driver has released its shards. {SomeShardsStay}. {VectorsStay}");
     }
 }

@@ -31,7 +31,9 @@ internal static class MaintenanceCommand
     {
         Description =
             "How long gateways cache routes; --wait waits this long after the worker is removed from the routes",
-        DefaultValueFactory = _ => "30s",
+
+        // By default, a gateway keeps a route for 30 s, and the worker of a vector for 20 s more.
+        DefaultValueFactory = _ => "50s",
         HelpName = "time",
         Validators = { result => Durations.Validate("--route-ttl", result) },
     };

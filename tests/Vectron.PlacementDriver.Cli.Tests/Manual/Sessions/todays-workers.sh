@@ -6,7 +6,7 @@ await grep 'Serving for' workers.log
 await vectron-pd can-stop 2
 exits=7 example roughly scrub.md 'scrub docs'
 
-# Do not wait half a minute for gateways.
+# Do not wait 50 s for gateways.
 vectron-pd() {
   if [[ $* == *'15m --wait' ]]; then command vectron-pd "$@" --route-ttl 1s; else command vectron-pd "$@"; fi
 }
