@@ -291,8 +291,8 @@ internal sealed record ChangeCommand
         /// </summary>
         public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
 
-        /// <summary>Asks the driver why the change is not making progress; may be null.</summary>
-        public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
+        /// <summary>Says why the change makes no progress. A <see cref="Poll"/> must update it itself.</summary>
+        public StallReporter? StallReporter { get; init; }
 
         /// <summary>Whether the change needs many moves, so that the wait shows the driver's estimate.</summary>
         public bool ShowsEstimate { get; init; }

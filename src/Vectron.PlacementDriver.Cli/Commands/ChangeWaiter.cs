@@ -64,6 +64,7 @@ internal static class ChangeWaiter
         }
         catch (OperationCanceledException)
         {
+            change.StallReporter?.WriteLastReasons();
             var message = DescribeUnfinishedChange(change, lastRemaining);
             var isInterrupted = cancellationToken.IsCancellationRequested;
             if (isInterrupted)
@@ -88,9 +89,6 @@ internal static class ChangeWaiter
     private static async Task<(ExitCode Code, string Message)> WatchAsync(
         Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        var stallReporter = change.ExplainStall is null
-            ? null
-            : new StallReporter(change.ExplainStall, TimeProvider.System);
         var estimateReporter = change.ShowsEstimate ? CreateEstimateReporter(session) : null;
         await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
@@ -103,7 +101,7 @@ internal static class ChangeWaiter
             }
 
             // The watch sends a progress update every second, so this code runs even if the cluster does not change.
-            if (stallReporter is not null)
+            if (change.StallReporter is { } stallReporter)
             {
                 foreach (var note in await stallReporter.UpdateAsync(remaining, cancellationToken))
                 {

@@ -22,7 +22,7 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
     // Null until the driver is first asked for reasons.
     private long? lastFetchTimestamp;
 
-    /// <summary>Writes a note to standard error, above the progress bar if there is one.</summary>
+    /// <summary>Writes a hint, above the progress bar if there is one.</summary>
     public static void Write(string note)
     {
         if (Terminal.IsWatched)
@@ -31,7 +31,21 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
         }
         else
         {
-            CommandOutput.WriteNote(note);
+            CommandOutput.WriteHint(note);
+        }
+    }
+
+    /// <summary>Tells a script's log why its wait has failed. A terminal has shown the reasons already.</summary>
+    public void WriteLastReasons()
+    {
+        if (!Console.IsErrorRedirected)
+        {
+            return;
+        }
+
+        foreach (var reason in shownReasons)
+        {
+            CommandOutput.WriteNote(reason);
         }
     }
 

@@ -18,6 +18,12 @@ internal static class CommandOutput
     private static readonly JsonSerializerOptions JsonLineOptions = new(JsonOptions) { WriteIndented = false };
 
     /// <summary>
+    /// Receives progress and hints. They are for a person at a terminal: a job's standard error must stay empty unless
+    /// there is trouble, because cron mails it.
+    /// </summary>
+    public static TextWriter Hints { get; set; } = Console.IsErrorRedirected ? TextWriter.Null : Console.Error;
+
+    /// <summary>
     /// Discards all output if the program was started with standard output closed (<c>&gt;&amp;-</c>). In that case the
     /// runtime reuses file descriptor 1 for a read-only file, so every write would fail.
     /// </summary>
@@ -43,8 +49,17 @@ internal static class CommandOutput
     /// <summary>Shows one of a stream of reports, as a line of JSON.</summary>
     public static void ShowAsJsonLine(Report report) => WriteJson(report, JsonLineOptions, Console.Out);
 
-    /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
-    public static void ShowOnStandardError(Report report, bool asJson) => Show(report, asJson, Console.Error, Terminal.StandardError);
+    /// <summary>Shows a report on standard error, because standard output carries other data.</summary>
+    /// <param name="report">The report.</param>
+    /// <param name="asJson">Whether a script has asked for the report as JSON.</param>
+    /// <param name="hasTrouble">Whether the text must be shown even without a terminal.</param>
+    public static void ShowOnStandardError(Report report, bool asJson, bool hasTrouble)
+    {
+        if (asJson || hasTrouble || !Console.IsErrorRedirected)
+        {
+            Show(report, asJson, Console.Error, Terminal.StandardError);
+        }
+    }
 
     /// <summary>
     /// Writes an error message. Control characters are escaped, because a terminal would interpret them and could hide
@@ -52,9 +67,13 @@ internal static class CommandOutput
     /// </summary>
     public static void WriteError(string message) => WriteNote($"vectron-pd: {message}");
 
-    /// <summary>Writes additional information to standard error.</summary>
-    public static void WriteNote(string message) =>
-        Console.Error.WriteLine(VisibleText.EscapeMultiline(SecretText.HidePasswords(message)));
+    /// <summary>Writes a warning, or more about an error, to standard error.</summary>
+    public static void WriteNote(string message) => Console.Error.WriteLine(MakeSafe(message));
+
+    /// <summary>Writes progress or a hint to <see cref="Hints"/>.</summary>
+    public static void WriteHint(string message) => Hints.WriteLine(MakeSafe(message));
+
+    private static string MakeSafe(string message) => VisibleText.EscapeMultiline(SecretText.HidePasswords(message));
 
     private static bool IsStandardOutputClosed()
     {

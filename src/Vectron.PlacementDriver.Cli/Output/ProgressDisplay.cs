@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
-/// <summary>Shows how much work is left: as a bar on a terminal, otherwise as occasional lines on standard error.</summary>
+/// <summary>Shows how much work is left: as a bar if one can be drawn, otherwise as occasional hints.</summary>
 internal static class ProgressDisplay
 {
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(30);
@@ -17,7 +17,7 @@ internal static class ProgressDisplay
     {
         if (!Terminal.IsWatched)
         {
-            var reportRemaining = CreateLines(label, CommandOutput.WriteNote, TimeProvider.System);
+            var reportRemaining = CreateLines(label, CommandOutput.WriteHint, TimeProvider.System);
             return work(reportRemaining);
         }
 

@@ -23,7 +23,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Backup_ToStandardOutput_PrintsTheSummaryToStandardError()
+    public async Task Backup_ToStandardOutput_InAScript_PrintsNothingElse()
     {
         var run = await CliProcess.RunAsync("backup", "-", "--address", cluster.Addresses);
         await System.IO.File.WriteAllTextAsync(BackupPath, run.Output);

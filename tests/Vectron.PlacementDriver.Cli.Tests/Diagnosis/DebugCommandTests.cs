@@ -68,7 +68,7 @@ public sealed class DebugCommandTests(ClusterFixture cluster) : IDisposable
             await process.StandardOutput.BaseStream.CopyToAsync(output).WaitAsync(Eventually.Limit);
         }
 
-        (await errors).Should().StartWith("standard output: saved");
+        (await errors).Should().BeEmpty();
         file.Read().Should().ContainKeys("status.txt", "metrics/node-1.txt");
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Cli.Output;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
@@ -12,13 +13,15 @@ internal static class InProcessCli
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
 
     // Each run has its own writers, because several commands may run at once.
-    private static readonly AsyncLocal<(StringWriter Output, StringWriter Errors)?> CurrentWriters = new();
+    private static readonly AsyncLocal<(StringWriter Output, StringWriter Errors, StringWriter Hints)?>
+        CurrentWriters = new();
 
     // The CLI caches Console.Out and Console.Error, so both must be replaced before the first run.
     static InProcessCli()
     {
         Console.SetOut(new RedirectingWriter(Console.Out, static () => CurrentWriters.Value?.Output));
         Console.SetError(new RedirectingWriter(Console.Error, static () => CurrentWriters.Value?.Errors));
+        CommandOutput.Hints = new RedirectingWriter(TextWriter.Null, static () => CurrentWriters.Value?.Hints);
     }
 
     public static Task<CliRun> RunAsync(params string[] arguments) =>
@@ -26,18 +29,19 @@ internal static class InProcessCli
 
     /// <summary>Runs a part of the CLI, and collects what it prints.</summary>
     /// <param name="run">The part.</param>
-    /// <param name="onError">Gets each text that is written to standard error, as soon as it is written.</param>
-    public static async Task<CliRun> CaptureAsync(Func<Task<ExitCode>> run, Action<string>? onError = null)
+    /// <param name="onHint">Gets each hint that a terminal would show, as soon as it is written.</param>
+    public static async Task<CliRun> CaptureAsync(Func<Task<ExitCode>> run, Action<string>? onHint = null)
     {
         using var output = new StringWriter();
-        using var errors = new ObservedWriter(onError);
+        using var errors = new StringWriter();
+        using var hints = new ObservedWriter(onHint);
         var runTask = Task.Run(() =>
         {
-            CurrentWriters.Value = (output, errors);
+            CurrentWriters.Value = (output, errors, hints);
             return run();
         });
         var exitCode = await runTask.WaitAsync(RunTimeout);
-        return new CliRun((int)exitCode, output.ToString(), errors.ToString());
+        return new CliRun((int)exitCode, output.ToString(), errors.ToString()) { Hints = hints.ToString() };
     }
 
     private sealed class ObservedWriter(Action<string>? onWrite) : StringWriter

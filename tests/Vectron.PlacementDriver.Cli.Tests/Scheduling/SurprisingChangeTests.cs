@@ -60,7 +60,7 @@ public sealed class SurprisingChangeTests
         var real = await RunAsync(fixture, "worker drain 1");
 
         Regex.Count(dry.Output, "no spare worker").Should().Be(1, dry.Output);
-        new[] { dry.Output, real.Errors }.Should().AllSatisfy(
+        new[] { dry.Output, real.Hints }.Should().AllSatisfy(
             output => output.Should().ContainAll("never gets back a shard", "worker maintenance"));
     }
 

@@ -44,7 +44,7 @@ internal static class BackupCommand
         if (path == BackupFile.StandardStreamName)
         {
             var report = await WriteToStandardOutputAsync(session, cancellationToken);
-            CommandOutput.ShowOnStandardError(report, session.IsJsonOutput);
+            CommandOutput.ShowOnStandardError(report, session.IsJsonOutput, hasTrouble: false);
         }
         else
         {

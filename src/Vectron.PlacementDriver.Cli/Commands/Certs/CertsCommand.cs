@@ -38,7 +38,7 @@ internal static class CertsCommand
         var (certificatePath, keyPath) = CertsOptions.GetAuthorityPaths(parsed);
         var lifetime = CertsOptions.GetLifetime(parsed, AuthorityDays);
         Authority.Create(certificatePath, keyPath, lifetime, TimeProvider.System);
-        CommandOutput.WriteNote($"Keep {keyPath} secret, and back it up: it can sign any identity.");
+        CommandOutput.WriteHint($"Keep {keyPath} secret, and back it up: it can sign any identity.");
         return CertificatesReport.Of([certificatePath], TimeProvider.System);
     }
 

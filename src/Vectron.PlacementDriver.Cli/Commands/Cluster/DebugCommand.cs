@@ -31,7 +31,8 @@ internal static class DebugCommand
         if (path == BackupFile.StandardStreamName)
         {
             report = await WriteToStandardOutputAsync(collector, cancellationToken);
-            CommandOutput.ShowOnStandardError(report, session.IsJsonOutput);
+            var hasTrouble = !report.Missing.IsEmpty || report.MayBeOutdated;
+            CommandOutput.ShowOnStandardError(report, session.IsJsonOutput, hasTrouble);
         }
         else
         {

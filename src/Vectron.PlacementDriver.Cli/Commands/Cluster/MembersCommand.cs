@@ -173,7 +173,7 @@ internal static class MembersCommand
     {
         if (!session.IsJsonOutput)
         {
-            CommandOutput.WriteNote("Once all nodes are added, list all members in every node's -initial-members.\n"
+            Console.Out.WriteLine("Once all nodes are added, list all members in every node's -initial-members.\n"
                 + "With its old list, a node that loses its data may found a second cluster.");
         }
     }

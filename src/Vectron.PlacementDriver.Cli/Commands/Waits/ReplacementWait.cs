@@ -53,8 +53,9 @@ internal sealed class ReplacementWait(Session session, ulong workerId)
                 ? (ExitCode.Done, await DescribeEndAsync(result, picture, token))
                 : await follower.CheckCancelledAsync(unfinished, token);
         },
-        ExplainStall = async token =>
-            await ShortShards.FetchOutlookAsync(session, token) is { Length: > 0 } outlook ? [outlook] : [],
+        StallReporter = new(
+            async token => await ShortShards.FetchOutlookAsync(session, token) is { Length: > 0 } why ? [why] : [],
+            TimeProvider.System),
     };
 
     private static bool HasWorker(ShardView shard, ulong workerId) =>

@@ -52,7 +52,7 @@ internal static class DrainCommand
         var replicasToMove = CountReplicasToMove(initialPicture, workerId);
 
         // Say it before the wait, while the operator can still undrain.
-        CommandOutput.WriteNote(NoWayBack);
+        CommandOutput.WriteHint(NoWayBack);
         if (session.Get(ChangeWaiter.WaitOption))
         {
             await WarnIfDrainPausedAsync(session, cancellationToken);
@@ -66,7 +66,7 @@ internal static class DrainCommand
                 + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}")
         {
             FindAbortReason = CreateUndrainDetector(workerId),
-            ExplainStall = new DrainStallExplainer(session, workerId).PollAsync,
+            StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),
             ShowsEstimate = true,
         };
     }

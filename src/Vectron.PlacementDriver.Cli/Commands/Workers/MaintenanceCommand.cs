@@ -109,11 +109,13 @@ internal static class MaintenanceCommand
     {
         await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
         var waiter = new MaintenanceEndWaiter(session.Admin, request.WorkerId, TimeProvider.System);
+        var stallReporter = new StallReporter(waiter.FetchReasonsAsync, TimeProvider.System);
         return new ChangeCommand.Result(
             Message: $"worker {request.WorkerId} is no longer in maintenance",
             ProgressLabel: $"copies on worker {request.WorkerId} that are not serving yet")
         {
-            Poll = waiter.WaitUntilServingAsync,
+            Poll = (report, token) => waiter.WaitUntilServingAsync(stallReporter, report, token),
+            StallReporter = stallReporter,
         };
     }
 

@@ -11,14 +11,14 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
 
     /// <summary>
     /// Waits until the worker has sent a heartbeat since its maintenance ended, takes part in all its groups, and has
-    /// caught up with them. If that makes no progress, notes on standard error say why.
+    /// caught up with them.
     /// </summary>
+    /// <param name="stallReporter">Says why there is no progress.</param>
     /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(
-        Action<int> reportProgress, CancellationToken cancellationToken)
+        StallReporter stallReporter, Action<int> reportProgress, CancellationToken cancellationToken)
     {
-        var stallReporter = new StallReporter(FetchReasonsAsync, time);
         while (true)
         {
             var copies = await ReadCopiesAsync(cancellationToken);
@@ -62,7 +62,8 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
         return [.. listing.GetCopiesOnWorker(workerId)];
     }
 
-    private async Task<IEnumerable<string>> FetchReasonsAsync(CancellationToken cancellationToken)
+    /// <summary>Asks the driver why copies that take part do not serve yet.</summary>
+    public async Task<IEnumerable<string>> FetchReasonsAsync(CancellationToken cancellationToken)
     {
         // After any restart, copies take no part for a while. That needs no note.
         var copies = await ReadCopiesAsync(cancellationToken);
