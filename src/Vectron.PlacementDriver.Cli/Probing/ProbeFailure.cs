@@ -49,9 +49,10 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
         }
 
         // A worker that is not ready answers UNAVAILABLE too, but only a status that this side made up has a cause.
-        if (ConnectionErrors.GetCauses(error).LastOrDefault() is { } cause)
+        if (ConnectionErrors.GetCauses(error).Any())
         {
-            var detail = ConnectionErrors.WasClosedWithoutResponse(error) ? "it was closed" : cause.Message;
+            var wasClosed = ConnectionErrors.WasClosedWithoutResponse(error);
+            var detail = wasClosed ? "it was closed" : ConnectionErrors.GetPlainDetail(error);
             return new ProbeFailure(read, ProbeProblem.BrokenConnection, detail);
         }
 
@@ -118,7 +119,7 @@ internal sealed record ProbeFailure(ProbeRead Read, ProbeProblem Problem, string
             return new ProbeFailure(read, ProbeProblem.ConnectTimeout, Detail: "");
         }
 
-        return new ProbeFailure(read, ProbeProblem.NoConnection, cause?.Message ?? error.Status.Detail);
+        return new ProbeFailure(read, ProbeProblem.NoConnection, ConnectionErrors.GetPlainDetail(error));
     }
 
     // The handler's connect timeout may fire before the call's deadline.

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -89,7 +90,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
                 var refusesEpoch = failure.StatusCode == StatusCode.FailedPrecondition;
                 if (!refusesEpoch || !await worker.WaitForEpochAsync(retries, cancellationToken))
                 {
-                    var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
+                    var detail = ConnectionErrors.GetPlainDetail(failure) is { Length: > 0 } text ? $": {text}" : "";
                     Check.RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
                     return null;
                 }

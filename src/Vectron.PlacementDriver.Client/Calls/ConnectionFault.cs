@@ -57,7 +57,13 @@ internal static class ConnectionFault
             return "it closed the connection without an answer";
         }
 
-        return GetCertificateRejectionReason(failure);
+        if (GetCertificateRejectionReason(failure) is { } rejection)
+        {
+            return rejection;
+        }
+
+        var detail = ConnectionErrors.GetPlainDetail(failure);
+        return detail == failure.Status.Detail ? null : detail;
     }
 
     /// <summary>
