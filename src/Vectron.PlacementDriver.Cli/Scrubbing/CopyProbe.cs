@@ -24,7 +24,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
 
     /// <summary>
     /// Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>. A search-only worker
-    /// always refuses this call, and its refusal counts as an answer.
+    /// may refuse this call, and its refusal counts as an answer.
     /// </summary>
     public async Task PingAsync(CancellationToken cancellationToken)
     {
@@ -45,26 +45,28 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
 
         var search = new CopySearch(shard, copy, query, k);
         var response = await TryCallAsync(
-            "Search", token => worker.SearchAsync(search, token), normalError: null, cancellationToken);
+            "Search", token => worker.SearchAsync(search, token), isAnswer: _ => false, cancellationToken);
         return response?.Ids ?? [];
     }
 
     /// <summary>Reads a vector with a linearizable read.</summary>
-    /// <returns>Null if the copy lacks the vector or is search-only, and after a <see cref="Failure"/>.</returns>
+    /// <returns>Null if the copy lacks the vector or refuses all gets, and after a <see cref="Failure"/>.</returns>
     public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
     {
         var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };
-        var normalError = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
         var response = await TryCallAsync(
-            "GetVector", token => worker.GetAsync(request, token), normalError, cancellationToken);
+            "GetVector", token => worker.GetAsync(request, token), IsAnswer, cancellationToken);
         return response?.Vector;
+
+        bool IsAnswer(StatusCode code) =>
+            code == StatusCode.NotFound || (code == StatusCode.FailedPrecondition && copy.SearchOnly);
     }
 
-    // Returns null if the call fails. Any status other than normalError is also recorded as the Failure.
+    // Returns null if the call fails. Any status that is no answer is also recorded as the Failure.
     private async Task<T?> TryCallAsync<T>(
         string method,
         Func<CancellationToken, Task<T>> call,
-        StatusCode? normalError,
+        Predicate<StatusCode> isAnswer,
         CancellationToken cancellationToken)
         where T : class
     {
@@ -82,7 +84,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
             catch (RpcException failure)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (failure.StatusCode == normalError)
+                if (isAnswer(failure.StatusCode))
                 {
                     return null;
                 }

@@ -187,8 +187,9 @@ public sealed class ScrubCommandTests
         await fixture.Workers.AddSearchOnlyAsync();
         fixture.Workers.All.ToList().ForEach(worker => worker.ComputeDotProducts());
         fixture.Docs.Write(40);
-        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
-        (await fixture.RunAsync("doctor")).Output.Should().Contain("no scrub has checked search-only worker 4").And.Contain("may have missed writes to 2 shards");
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+        (await fixture.RunAsync("doctor")).Output.Should().Contain("is in no route until a scrub")
+            .And.Contain("may have missed writes to 2 shards");
 
         var report = await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
 
