@@ -108,7 +108,7 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
             done
             """;
         string[] backup =
-            [CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "--address", cluster.Addresses];
+            [CliProcess.LauncherPath, CliProcess.ProgramPath, "backup", "-", "-o", "json", "-a", cluster.Addresses];
 
         using var shell = Process.Start(
             new ProcessStartInfo("sh", ["-c", script, "sh", .. backup]) { WorkingDirectory = directory })!;

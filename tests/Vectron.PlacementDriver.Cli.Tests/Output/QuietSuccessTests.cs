@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 
-/// <summary>A job that succeeds writes nothing to a standard error that is no terminal, so cron sends no mail.</summary>
+/// <summary>A job that succeeds writes nothing to standard error, so cron sends no mail.</summary>
 [Trait("Category", "Long")]
 public sealed class QuietSuccessTests
 {

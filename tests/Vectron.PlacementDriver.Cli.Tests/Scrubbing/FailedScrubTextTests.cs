@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
@@ -5,15 +8,18 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class FailedScrubTextTests
 {
     [Fact]
-    [Trait("Category", "Long")]
-    public async Task Scrub_OfAStoppedWorker_NamesTheCauseInPlainWords()
+    public async Task Ping_OfAClosedPort_NamesTheCauseInPlainWords()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
-        fixture.Docs.Write(20);
-        await fixture.Workers[2].StopSilentlyAsync();
+        // The socket keeps the port from other tests, but does not listen.
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using var gate = new SearchGate(TimeProvider.System, CancellationToken.None);
+        using var worker = new WorkerConnection(
+            $"{socket.LocalEndPoint}", gate, LiveWorkersFixture.QuickScrub, TimeProvider.System);
+        var probe = new CopyProbe(new() { ShardId = 1 }, new() { WorkerId = 1 }, worker);
 
-        var run = await fixture.RunAsync("scrub", "docs", "--rate", "100000");
+        await probe.PingAsync(CancellationToken.None);
 
-        run.ToString().Should().Contain("nothing is listening there").And.NotContainAny("Exception", "gRPC call");
+        probe.Failure.Should().Be("GetVector failed with Unavailable: nothing is listening there");
     }
 }

@@ -79,6 +79,7 @@ internal static class CollectionsCommand
             Message: $"{name} is deleted; the driver is taking its shards from the workers",
             ProgressLabel: $"retiring shards of {name}",
             CountRemaining: picture => picture.Shards.Values.Count(shard => shard.Collection == name && shard.Retiring),
-            FinalMessage: $"{name} is deleted, and the driver has released its shards. {SomeShardsStay}. {VectorsStay}");
+            FinalMessage: $"{name} is deleted, and the driver has released its shards. "
+                + $"{SomeShardsStay}. {VectorsStay}");
     }
 }
