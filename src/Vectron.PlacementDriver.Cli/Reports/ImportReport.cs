@@ -117,7 +117,7 @@ internal sealed record ImportReport : Report
     private static ImportCollectionRow CreateCollectionRow(GetCollectionStatusResponse collection) => new(
         collection.Name,
         collection.Dimension,
-        collection.Distance,
+        ImportedDistance.Of(collection.Distance),
         collection.Shards.Count,
         ShardIds: FormatRange(collection.Shards.Select(shard => (ulong)shard.ShardId)),
         Replicas: FormatRange(collection.Shards.Select(shard => (ulong)shard.Replicas.Count)),

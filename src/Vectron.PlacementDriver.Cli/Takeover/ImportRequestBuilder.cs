@@ -31,9 +31,10 @@ internal static class ImportRequestBuilder
 
     /// <summary>Creates the parts, in order. There is always at least one part.</summary>
     /// <param name="cluster">The cluster state, which must have passed <see cref="TakeoverChecks"/>.</param>
-    /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
+    /// <param name="replicationFactor">The operator's factor for all collections; null to go by their shards.</param>
     /// <param name="source">The name of the old driver, for use in messages.</param>
-    public static ImmutableArray<ImportClusterRequest> Build(OldClusterState cluster, int replicationFactor, string source)
+    public static ImmutableArray<ImportClusterRequest> Build(
+        OldClusterState cluster, int? replicationFactor, string source)
     {
         var importId = Guid.NewGuid().ToString("N");
         var parts = SplitIntoParts(cluster, replicationFactor);
@@ -49,7 +50,7 @@ internal static class ImportRequestBuilder
         return [.. parts];
     }
 
-    private static List<ImportClusterRequest> SplitIntoParts(OldClusterState cluster, int replicationFactor)
+    private static List<ImportClusterRequest> SplitIntoParts(OldClusterState cluster, int? replicationFactor)
     {
         var parts = new List<ImportClusterRequest>();
         foreach (var worker in cluster.Workers.OrderBy(worker => ParseId(worker.WorkerId)))
@@ -105,12 +106,12 @@ internal static class ImportRequestBuilder
     };
 
     private static ImportedCollection ToImportedCollection(
-        OldClusterState cluster, GetCollectionStatusResponse collection, int replicationFactor) => new()
+        OldClusterState cluster, GetCollectionStatusResponse collection, int? replicationFactor) => new()
         {
             Name = collection.Name,
             Dimension = collection.Dimension,
-            Distance = collection.Distance,
-            ReplicationFactor = replicationFactor,
+            Distance = ImportedDistance.Of(collection.Distance),
+            ReplicationFactor = ReplicaCountCheck.GetFactor(collection, replicationFactor),
             Shards =
             {
                 collection.Shards.OrderBy(shard => shard.KeyRangeStart).Select(each => ToImportedShard(cluster, each)),

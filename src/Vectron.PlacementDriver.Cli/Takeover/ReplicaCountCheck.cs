@@ -4,34 +4,29 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>
-/// Compares the number of each shard's replicas with the replication factor. The old driver does not reveal its own
-/// factor, and a wrong one would remove complete replicas or add empty ones.
+/// Finds each collection's replication factor, and compares it with the number of each shard's replicas. The old driver
+/// does not reveal its own factor, and a wrong one would remove complete replicas or add empty ones.
 /// </summary>
 /// <param name="cluster">The cluster to import.</param>
-/// <param name="factor">The number of replicas that each shard should have.</param>
+/// <param name="namedFactor">The operator's factor for all collections; null to go by their shards.</param>
 /// <param name="featureLevel">The new cluster's feature level.</param>
-internal sealed class ReplicaCountCheck(OldClusterState cluster, int factor, uint featureLevel)
+internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFactor, uint featureLevel)
 {
     private const uint LevelForExtraReplicas = 8;
 
     private readonly ShardStatus[] shards = [.. cluster.Collections.SelectMany(collection => collection.Shards)];
 
-    /// <summary>Returns the problem that prevents the import, if there is one.</summary>
+    /// <summary>
+    /// The factor to import: the operator's, or else the fewest replicas that one of the collection's shards has.
+    /// </summary>
+    public static int GetFactor(GetCollectionStatusResponse collection, int? namedFactor) =>
+        namedFactor ?? collection.Shards.Select(shard => shard.Replicas.Count).DefaultIfEmpty().Min();
+
+    /// <summary>Returns the problems that prevent the import.</summary>
     public IEnumerable<string> FindObstacles()
     {
-        if (shards.MaxBy(CountOriginalMembers) is { } largest && CountOriginalMembers(largest) > factor)
-        {
-            var count = CountOriginalMembers(largest);
-            yield return $"shard {largest.ShardId} has {Plural.Of(count, "original replica")}, but the replication "
-                + $"factor is {factor}: import with --replication-factor {count}";
-        }
-        else if (featureLevel < LevelForExtraReplicas && shards.FirstOrDefault(HasExtras) is { } example)
-        {
-            yield return $"shard {example.ShardId} has {example.Replicas.Count} replicas instead of {factor}. Extra "
-                + $"replicas need feature level {LevelForExtraReplicas}, but the new cluster is at level "
-                + $"{featureLevel}: start or upgrade all its nodes. A higher --replication-factor would add empty "
-                + "replicas to the other shards";
-        }
+        string[] factorProblems = [.. namedFactor is { } factor ? CheckNamedFactor(factor) : FindUnclearFactors()];
+        return factorProblems.Length > 0 ? factorProblems : CheckLevelForExtras();
     }
 
     /// <summary>Says which replicas will be dropped, removed or added.</summary>
@@ -44,18 +39,57 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int factor, uin
                 + "they are left out, because such workers take no part in a shard's group";
         }
 
-        var countWithExtras = shards.Count(HasExtras);
-        if (countWithExtras > 0 && !FindObstacles().Any())
+        if (!FindObstacles().Any())
         {
-            yield return $"shards with more than {Plural.Of(factor, "replica")}: {countWithExtras}; once repair is "
-                + "resumed, the extra replicas will be removed after a scrub has shown that this loses nothing";
+            foreach (var (factor, count) in FindShardsWithExtras().CountBy(extra => extra.Factor))
+            {
+                yield return $"shards with more than {Plural.Of(factor, "replica")}: {count}; once repair is "
+                    + "resumed, the extra replicas will be removed after a scrub has shown that this loses nothing";
+            }
         }
 
-        var lowCounts = shards.Select(shard => shard.Replicas.Count).Where(count => count < factor).ToArray();
+        var lowCounts = shards.Select(shard => shard.Replicas.Count).Where(count => count < namedFactor).ToArray();
         if (lowCounts.Length > 0)
         {
-            yield return $"shards with fewer than {factor} replicas: {lowCounts.Length}; once repair is resumed, they "
-                + $"get new replicas, which start empty on unchanged workers. {AdviseLowerFactor(lowCounts.Min())}";
+            yield return $"shards with fewer than {namedFactor} replicas: {lowCounts.Length}; once repair is resumed, "
+                + $"they get new replicas, which start empty on unchanged workers. {AdviseLowerFactor(lowCounts.Min())}";
+        }
+    }
+
+    private IEnumerable<string> CheckNamedFactor(int factor)
+    {
+        if (shards.MaxBy(CountOriginalMembers) is { } largest && CountOriginalMembers(largest) > factor)
+        {
+            var count = CountOriginalMembers(largest);
+            yield return $"shard {largest.ShardId} has {Plural.Of(count, "original replica")}, but the replication "
+                + $"factor is {factor}: import with --replication-factor {count}";
+        }
+    }
+
+    // A factor above the fewest replicas adds empty ones, and one below the most original members removes complete ones.
+    private IEnumerable<string> FindUnclearFactors()
+    {
+        foreach (var collection in cluster.Collections.Where(collection => collection.Shards.Count > 0))
+        {
+            var fewest = GetFactor(collection, namedFactor: null);
+            var mostOriginal = collection.Shards.Max(CountOriginalMembers);
+            if (fewest != mostOriginal)
+            {
+                yield return $"the replication factor of '{collection.Name}' is unclear: its smallest shard has "
+                    + $"{Plural.Of(fewest, "replica")}, and the most original replicas in one shard are "
+                    + $"{mostOriginal}. Pass the old driver's factor as --replication-factor";
+            }
+        }
+    }
+
+    private IEnumerable<string> CheckLevelForExtras()
+    {
+        if (featureLevel < LevelForExtraReplicas && FindShardsWithExtras().FirstOrDefault() is ({ } example, var factor))
+        {
+            yield return $"shard {example.ShardId} has {example.Replicas.Count} replicas instead of {factor}. Extra "
+                + $"replicas need feature level {LevelForExtraReplicas}, but the new cluster is at level "
+                + $"{featureLevel}: start or upgrade all its nodes. A higher --replication-factor would add empty "
+                + "replicas to the other shards";
         }
     }
 
@@ -72,7 +106,12 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int factor, uin
             + "or to 'vectron-pd placement set' before you resume";
     }
 
-    private bool HasExtras(ShardStatus shard) => shard.Replicas.Count > factor;
+    private IEnumerable<(ShardStatus Shard, int Factor)> FindShardsWithExtras() =>
+        from collection in cluster.Collections
+        let factor = GetFactor(collection, namedFactor)
+        from shard in collection.Shards
+        where shard.Replicas.Count > factor
+        select (shard, factor);
 
     // Each epoch after the first may have added a member. The driver applies the same rule, but to one part at a time,
     // so it would refuse a large import halfway.

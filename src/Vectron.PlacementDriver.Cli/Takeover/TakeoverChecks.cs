@@ -33,11 +33,11 @@ internal sealed class TakeoverChecks
 
     /// <summary>Checks a cluster.</summary>
     /// <param name="cluster">The cluster as the old driver reports it.</param>
-    /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
+    /// <param name="replicationFactor">The operator's factor for all collections; null to go by their shards.</param>
     /// <param name="featureLevel">The new cluster's feature level.</param>
     /// <returns>The problems that prevent the import, and informational notes.</returns>
     public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(
-        OldClusterState cluster, int replicationFactor, uint featureLevel)
+        OldClusterState cluster, int? replicationFactor, uint featureLevel)
     {
         var checks = new TakeoverChecks(cluster);
         checks.CheckWorkers();
@@ -324,6 +324,7 @@ internal sealed class TakeoverChecks
 
     private void AddNotes()
     {
+        notes.AddRange(ImportedDistance.GetNotes(cluster));
         foreach (var call in cluster.UnsupportedCalls)
         {
             notes.Add($"the driver does not support {call}, so the check that needs this call was skipped");

@@ -96,7 +96,14 @@ public sealed class FeatureLevelRaiserTests : IAsyncLifetime
             Replicas = { 1, 2 },
             LeaderId = 1,
         };
-        var docs = new ImportedCollection { Name = "docs", Dimension = 4, ReplicationFactor = 3, Shards = { shard } };
+        var docs = new ImportedCollection
+        {
+            Name = "docs",
+            Dimension = 4,
+            Distance = "cosine",
+            ReplicationFactor = 3,
+            Shards = { shard },
+        };
         return new ImportClusterRequest
         {
             ImportId = new string('a', 32),

@@ -24,7 +24,7 @@ internal static class ImportCommand
 
     private static readonly Option<int?> ReplicationFactor = new("--replication-factor")
     {
-        Description = "Replicas of each shard, as in the old driver (default: the new cluster's setting)",
+        Description = "Replicas of each shard, as in the old driver (default: what each collection's shards show)",
     };
 
     /// <summary>
@@ -39,7 +39,7 @@ internal static class ImportCommand
     private static async Task<Report> ImportAsync(Session session, CancellationToken cancellationToken)
     {
         var source = session.GetRequired(SourceAddresses);
-        var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
+        var replicationFactor = session.Get(ReplicationFactor);
 
         // A new cluster starts at the first feature level, and upgrades itself. Wait for the upgrade before reading
         // the old driver, so that what is imported is as fresh as possible.
@@ -70,12 +70,6 @@ internal static class ImportCommand
 
         var revision = await SendAsync(session, parts, cancellationToken);
         return report with { Done = true, Revision = revision };
-    }
-
-    private static async Task<int> GetReplicationFactorAsync(Session session, CancellationToken cancellationToken)
-    {
-        var settings = await session.Admin.GetSettingsAsync(null, cancellationToken);
-        return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
     }
 
     private static async Task<(OldClusterState Cluster, ImmutableArray<string> Differences)> ReadOldClusterAsync(

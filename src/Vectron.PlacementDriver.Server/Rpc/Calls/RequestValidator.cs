@@ -109,6 +109,20 @@ internal sealed class RequestValidator
         return distance;
     }
 
+    /// <summary>
+    /// Parses the distance of an imported collection. Its workers rank "Cosine" and an empty name by the Euclidean
+    /// distance, so a lenient reading would change their results.
+    /// </summary>
+    public Distance ParseExactDistance(string text)
+    {
+        if (!DistanceName.TryParse(text, out var distance) || DistanceName.Of(distance) != text)
+        {
+            AddError($"distance {QuotedText.Of(text)} must be {DistanceName.Allowed}, in lower case");
+        }
+
+        return distance;
+    }
+
     private long ToThousandths(string field, float value, double max)
     {
         var thousandths = Math.Round(value * 1000.0, MidpointRounding.AwayFromZero);

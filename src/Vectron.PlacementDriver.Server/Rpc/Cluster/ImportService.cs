@@ -78,7 +78,7 @@ internal sealed class ImportService(StateReader reader, CommandProposer proposer
         Wire.ImportedCollection collection, RequestValidator validator) => new(
             collection.Name,
             collection.Dimension,
-            validator.ParseDistance(collection.Distance),
+            validator.ParseExactDistance(collection.Distance),
             collection.ReplicationFactor,
             [.. collection.Shards.Select(ToShard)]);
 
