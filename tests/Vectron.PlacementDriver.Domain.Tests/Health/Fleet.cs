@@ -15,7 +15,8 @@ internal sealed class Fleet
     public const long DiskBytes = 100L << 30;
 
     /// <summary>
-    /// Starts one worker for each space-separated location: "a" is a zone, and "a/1" is a zone and a rack.
+    /// Starts one worker for each space-separated location: "a" is a zone, and "a/1" is a zone and a rack. A
+    /// worker has a host to itself, unless its location ends with one, as in "a@x".
     /// </summary>
     public Fleet(string locations, int featureLevel = FeatureLevels.Newest, FleetKind kind = FleetKind.Trusted)
     {
@@ -39,9 +40,15 @@ internal sealed class Fleet
 
     public Fleet AddWorkers(string locations)
     {
-        foreach (var location in locations.Split(' ').Select(location => location.Split('/')))
+        foreach (var parts in locations.Split(' ').Select(location => location.Split('@')))
         {
+            var location = parts[0].Split('/');
             var registration = TestCluster.Registration((int)State.NextWorkerId, "", Workers.Capabilities);
+            if (parts is [_, var host])
+            {
+                registration = registration with { RaftAddress = $"{host}:{9191 + State.NextWorkerId}" };
+            }
+
             var id = Cluster.Apply(Workers.AreBasic ? registration : registration with
             {
                 Location = new WorkerLocation(location.ElementAtOrDefault(1) ?? "", location[0], ""),

@@ -11,9 +11,9 @@ public sealed class HostSpreadTests
     [InlineData("a a a", null)]
     [InlineData("localhost 127.0.0.1 [::1]", null)]
     [InlineData("a a b b c", null)]
-    [InlineData("a b B", "*such as 'b'*: add workers on a third host, and set VECTRON_RACK*")]
+    [InlineData("a b B", "*such as 'b'*: add workers on a third host*")]
     [InlineData("[fd00::1] [fd00::2] [fd00::2]", "*such as '[fd00::2]'*")]
-    [InlineData("a b c c c", "shard 1 has too many replicas on one host, such as 'c'*: set VECTRON_RACK*")]
+    [InlineData("a b c c c", "shard 1 has too many replicas on one host, such as 'c'*: add workers on the other hosts*")]
     public void Doctor_WarnsIfOneOfSeveralHostsHasAMajority(string hosts, string? expected)
     {
         var names = hosts.Split(' ');

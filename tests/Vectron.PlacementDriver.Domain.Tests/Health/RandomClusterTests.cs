@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Testing.Generators;
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
 /// <summary>
-/// Tests clusters with random zones, racks, disks, rules and outages. The test finds violations by brute force,
+/// Tests clusters with random zones, racks, hosts, disks, rules and outages. The test finds violations by brute force,
 /// independently of the production checkers.
 /// </summary>
 public sealed class RandomClusterTests
@@ -23,14 +23,17 @@ public sealed class RandomClusterTests
     private static readonly int SeedCount =
         int.Parse(Environment.GetEnvironmentVariable("VECTRON_CLUSTER_SEEDS") ?? "20", CultureInfo.InvariantCulture);
 
-    public static TheoryData<int> ClusterSeeds => [.. Seeds.Take(SeedCount)];
+    public static IEnumerable<object[]> Clusters =>
+        from seed in Seeds.Take(SeedCount)
+        from sharesHosts in (bool[])[false, true]
+        select new object[] { seed, sharesHosts };
 
     [Theory]
-    [MemberData(nameof(ClusterSeeds))]
+    [MemberData(nameof(Clusters))]
     [Trait("Category", "Long")]
-    public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed)
+    public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed, bool sharesHosts)
     {
-        var fleet = CreateFleetWithRandomEvents(new Random(seed));
+        var fleet = CreateFleetWithRandomEvents(new Random(seed), sharesHosts);
         var addedBefore = fleet.Workers.AddedReplicaCount;
 
         // Run until nothing has happened for 11 minutes, because the driver's longest delay is 10 minutes.
@@ -77,7 +80,7 @@ public sealed class RandomClusterTests
 
     private static string FormatRecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
-    private static Fleet CreateFleetWithRandomEvents(Random random)
+    private static Fleet CreateFleetWithRandomEvents(Random random, bool sharesHosts)
     {
         var (usedZoneCount, racks) = (random.Next(1, 5), random.Next(0, 3));
         var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => CreateRandomLocation(usedZoneCount))));
@@ -107,7 +110,11 @@ public sealed class RandomClusterTests
         fleet.StartWorkers([.. fleet.Workers.DeadWorkers.Where(_ => random.Next(3) > 0)]);
         return fleet;
 
-        string CreateRandomLocation(int zoneCount) => Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
+        string CreateRandomLocation(int zoneCount)
+        {
+            var location = Zones[random.Next(zoneCount)] + (racks == 0 ? "" : "/" + "123"[random.Next(racks + 1)]);
+            return sharesHosts ? $"{location}@{location.Replace('/', '-')}-{random.Next(3)}" : location;
+        }
     }
 
     private static IEnumerable<(string Check, ulong WorkerId, bool IsFixable)> FindViolations(PlacementSnapshot state, Shard shard)
@@ -121,6 +128,7 @@ public sealed class RandomClusterTests
         var liveCount = members.Count(worker => worker.IsServing);
         var isIntact = liveCount == members.Length && liveCount == shard.ReplicationFactor;
         var maxReplicasPerZone = (int)Math.Ceiling(members.Length / (double)Math.Max(allowedWorkers.DistinctBy(worker => worker.Location.Zone).Count(), 1));
+        var hostCount = allowedWorkers.Where(worker => !worker.IsDraining).DistinctBy(GetHost).Count();
         if (liveCount < shard.ReplicationFactor)
         {
             yield return ("shards-under-replicated", 0, liveCount > members.Length / 2 && targets.Length > 0);
@@ -151,12 +159,29 @@ public sealed class RandomClusterTests
             if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && currentNeighbours.InRack > 0
                 && nonHosts.Any(other => other.Location.Zone == member.Location.Zone && CountNeighbours(other, member).InRack < currentNeighbours.InRack))
             {
-                yield return ("rack-spread", 0, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) < 0));
+                yield return ("rack-spread", 0, isIntact && targetsWithSpace.Any(target => IsInEmptierZoneOrRack(target, member)));
+            }
+
+            var maxReplicasPerHost = (int)Math.Ceiling(members.Length / (double)Math.Max(hostCount, 1));
+            if (isIntact && currentNeighbours.OnHost + 1 > maxReplicasPerHost
+                && targetsWithSpace.Any(target => target.Location == member.Location
+                    && CountNeighbours(target, member).OnHost < currentNeighbours.OnHost))
+            {
+                yield return ("host-spread", 0, true);
             }
         }
 
-        (int InZone, int InRack) CountNeighbours(Worker candidate, Worker leavingMember) => (
+        bool IsInEmptierZoneOrRack(Worker target, Worker member)
+        {
+            var (atTarget, atMember) = (CountNeighbours(target, member), CountNeighbours(member, member));
+            return (atTarget.InZone, atTarget.InRack).CompareTo((atMember.InZone, atMember.InRack)) < 0;
+        }
+
+        (int InZone, int InRack, int OnHost) CountNeighbours(Worker candidate, Worker leavingMember) => (
             members.Count(other => other != leavingMember && other.Location.Zone == candidate.Location.Zone),
-            members.Count(other => other != leavingMember && other.Location == candidate.Location));
+            members.Count(other => other != leavingMember && other.Location == candidate.Location),
+            members.Count(other => other != leavingMember && GetHost(other) == GetHost(candidate)));
     }
+
+    private static string GetHost(Worker worker) => worker.RaftAddress.Split(':')[0];
 }

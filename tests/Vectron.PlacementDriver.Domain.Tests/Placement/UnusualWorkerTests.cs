@@ -62,7 +62,7 @@ public sealed class UnusualWorkerTests
     {
         cluster.Register(1, zone: "a");
 
-        Topology.IsBelowNeighbourLimit(cluster.Current, cluster.Shard(1), new("", "", ""), sourceId, limit: (3, 3))
+        Topology.IsBelowNeighbourLimit(cluster.Current, cluster.Shard(1), cluster.Worker(3), sourceId, new(3, 3, 0))
             .Should().Be(isBelowLimit);
     }
 }

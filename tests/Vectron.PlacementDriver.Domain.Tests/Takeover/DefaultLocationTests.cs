@@ -48,12 +48,14 @@ public sealed class DefaultLocationTests
     {
         var cluster = ImportSevenWorkers(Level - 1);
         Start(cluster, 2, Default);
-        Topology.CountNeighbours(cluster.Current, cluster.Shard(1), Default, 0).Should().Be((0, 0));
+        Topology.CountNeighbours(cluster.Current, cluster.Shard(1), cluster.Worker(2), 0)
+            .Should().Be(Neighbours.None);
 
         cluster.Apply(new RaiseFeatureLevel(Level));
         cluster.CreateCollection("more");
 
-        Topology.CountNeighbours(cluster.Current, cluster.Shard(1), Default, 0).Should().Be((3, 3));
+        Topology.CountNeighbours(cluster.Current, cluster.Shard(1), cluster.Worker(2), 0)
+            .Should().Be(new Neighbours(InZone: 3, InRack: 3, OnHost: 0));
         CountNewReplicas(cluster, 2).Should().BeInRange(6, 7);
         cluster.Worker(2).Location.Should().Be(Default);
         cluster.Worker(1).Location.Should().Be(new WorkerLocation("", "", ""));

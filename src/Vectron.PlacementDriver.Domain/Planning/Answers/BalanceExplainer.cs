@@ -16,7 +16,8 @@ public static class BalanceExplainer
 {
     // A guess for when FindObstacle finds no obstacle for any shard.
     private const string FallbackObstacle =
-        "the best target is busy with other moves, or a move would put a shard's replicas in fewer zones or racks";
+        "the best target is busy with other moves, "
+        + "or a move would put a shard's replicas in fewer zones, racks or hosts";
 
     /// <summary>Returns the explanation for the given state.</summary>
     public static string Explain(PlacementSnapshot snapshot)

@@ -48,7 +48,7 @@ internal static class RefusalExplainer
         }
 
         var sourceId = wait.WorkerId;
-        if (!Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, sourceId, wait.NeighbourLimit))
+        if (!Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker, sourceId, wait.NeighbourLimit))
         {
             return MessageCode.WorkersTooClose.With();
         }

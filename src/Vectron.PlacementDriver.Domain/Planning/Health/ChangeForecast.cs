@@ -140,7 +140,7 @@ internal sealed class ChangeForecast
 
     private bool BecomesMoreColocated(Shard baselineShard, Shard proposedShard)
     {
-        // Additional replicas need no warning, even if they share a zone or rack.
+        // Additional replicas need no warning, even if they share a zone, rack or host.
         if (proposedShard.Replicas.Length > baselineShard.Replicas.Length)
         {
             return false;
@@ -153,7 +153,13 @@ internal sealed class ChangeForecast
             return proposedCounts.InZone > baselineCounts.InZone;
         }
 
-        return proposedCounts.InRack > baselineCounts.InRack;
+        if (proposedCounts.InRack != baselineCounts.InRack)
+        {
+            return proposedCounts.InRack > baselineCounts.InRack;
+        }
+
+        return Topology.CountMaxOnHost(proposed.Snapshot, proposedShard)
+            > Topology.CountMaxOnHost(baseline.Snapshot, baselineShard);
     }
 
     private bool LosesLastSpare(Shard proposedShard)

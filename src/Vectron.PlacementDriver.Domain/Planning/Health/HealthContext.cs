@@ -31,9 +31,6 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The groups of workers whose silence probably has a common cause.</summary>
     public SilentGroups SilentGroups => field ??= new SilentGroups(snapshot);
 
-    /// <summary>The hosts on which the workers run.</summary>
-    public WorkerHosts Hosts => field ??= new WorkerHosts(snapshot);
-
     /// <summary>How much of each limit is in use.</summary>
     public ImmutableArray<LimitUse> Limits => limits ??= LimitChecker.Measure(this);
 

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Health;
@@ -15,8 +16,6 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
 {
     /// <summary>
     /// For <see cref="WaitReason.NoTarget"/>: after the move, the replica must have fewer neighbours than this limit.
-    /// A replica's neighbours are the shard's other replicas in the same zone or rack. The zone count is compared
-    /// first, and the rack count breaks a tie.
     /// </summary>
-    public (int InZone, int InRack)? NeighbourLimit { get; init; }
+    public Neighbours? NeighbourLimit { get; init; }
 }

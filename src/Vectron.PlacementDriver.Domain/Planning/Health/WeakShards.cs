@@ -32,7 +32,7 @@ internal sealed class WeakShards
 
         if (MoreColocated.Count > 0)
         {
-            yield return Warn(MoreColocated, "will have more replicas in one zone or rack than now");
+            yield return Warn(MoreColocated, "will have more replicas in one zone, rack or host than now");
         }
 
         if (WithoutSpare.Count > 0)

@@ -78,8 +78,7 @@ internal sealed partial class MovePlanning
     /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
     /// <param name="reason">Why the move is needed. This method appends why it chose the target.</param>
     /// <param name="neighbourLimit">
-    /// The target must have fewer neighbours than this; null for no limit. Neighbours are the shard's other replicas in
-    /// the target's zone or rack. The zone counts are compared first, and the rack counts break a tie.
+    /// The target must have fewer neighbours than this; null for no limit.
     /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? AddReplicaOrWait(
@@ -87,7 +86,7 @@ internal sealed partial class MovePlanning
         MoveKind kind,
         ulong sourceId,
         CodedMessage reason,
-        (int InZone, int InRack)? neighbourLimit = null)
+        Neighbours? neighbourLimit = null)
     {
         if (FindWaitToStart(shard, kind, sourceId, hasTarget: true) is { } wait)
         {

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-// Compares targets by their neighbours: the shard's other replicas in their zone or rack. The zone counts first.
+// Compares targets by their neighbours: the shard's other replicas in their zone, rack or host, in this order.
 //
 // A worker that has just changed its location still counts at the former one, which is called settled. But Find goes
 // by the locations that the workers report. The two differ only after such a change.
@@ -37,31 +37,31 @@ internal sealed partial class TargetChoice
         }
 
         var neighbours = CountSettledNeighbours(target);
-        if (neighbours is (InZone: 0, InRack: 0))
+        if (neighbours == Neighbours.None)
         {
             return null;
         }
 
-        return Find(other => CountSettledNeighbours(other).CompareTo(neighbours) < 0 && IsAllowed(other));
+        return Find(other => CountSettledNeighbours(other) < neighbours && IsAllowed(other));
     }
 
     // A faster Find, for a predicate that rejects every worker with more than these neighbours.
-    private Candidate? FindWithAtMost((int InZone, int InRack) neighbours, Func<Candidate, bool> isAcceptable)
+    private Candidate? FindWithAtMost(Neighbours neighbours, Func<Candidate, bool> isAcceptable)
     {
         // After a change, a zone that is occupied by reported locations may be empty by settled ones.
-        var maySkipOccupiedZones = !hasReplicaOnChangedWorker && neighbours is (InZone: 0, InRack: 0);
+        var maySkipOccupiedZones = !hasReplicaOnChangedWorker && neighbours.InZone == 0;
         return Find(isAcceptable, maySkipOccupiedZones ? Separation.Zone : Separation.Worker);
     }
 
-    private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
-        CountSettledNeighbours(candidate).CompareTo(neighbours) <= 0;
+    private bool HasAtMostNeighbours(Candidate candidate, Neighbours neighbours) =>
+        CountSettledNeighbours(candidate) <= neighbours;
 
-    private (int InZone, int InRack) CountSettledNeighbours(Candidate candidate)
+    private Neighbours CountSettledNeighbours(Candidate candidate)
     {
-        var location = WorkerChange.GetSettledLocation(snapshot, candidate.Worker);
+        var worker = WorkerChange.AtSettledLocation(snapshot, candidate.Worker);
 
         // If no replica's worker has changed, the reported locations are the settled ones.
         return Topology.CountNeighbours(
-            snapshot, shard, location, sourceId, usesSettledLocations: hasReplicaOnChangedWorker);
+            snapshot, shard, worker, sourceId, usesSettledLocations: hasReplicaOnChangedWorker);
     }
 }

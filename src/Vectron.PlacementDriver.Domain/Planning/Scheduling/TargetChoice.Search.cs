@@ -18,7 +18,7 @@ internal sealed partial class TargetChoice
     private Candidate? Find(Func<Candidate, bool> isAcceptable, Separation minSeparation = Separation.Worker)
     {
         // The limit is exclusive, so this one allows no neighbour at all. Like the pool, it uses reported locations.
-        var limitNeedsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
+        var limitNeedsOwnZone = neighbourLimit is (InZone: 1, InRack: 0, OnHost: 0);
         var separation = limitNeedsOwnZone ? Separation.Zone : minSeparation;
         return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, separation, isAcceptable);
     }
@@ -29,7 +29,7 @@ internal sealed partial class TargetChoice
 
     private Verdict EvaluateAndNoteChangedWorker(Candidate candidate)
     {
-        if (!Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit))
+        if (!Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker, sourceId, neighbourLimit))
         {
             return Verdict.No;
         }

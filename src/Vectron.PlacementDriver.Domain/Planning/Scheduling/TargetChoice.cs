@@ -9,8 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>
 /// Chooses the target of one move that fixes a violation. In order of importance, the target should:
 /// <list type="number">
-/// <item>have the fewest <em>neighbours</em>, which are the shard's other replicas in its zone or rack. The zone counts
-/// first, so (InZone: 1, InRack: 1) is fewer than (InZone: 2, InRack: 0);</item>
+/// <item>have the fewest <see cref="Neighbours"/>;</item>
 /// <item>be <em>reliable</em>: it has no recent failed start, it is not <em>slow</em> (no stalled move waits for it),
 /// and it has not just changed its location or size;</item>
 /// <item>be <em>free</em> to start a move. If it has reached a limit on concurrent moves, it is <em>busy</em>;</item>
@@ -24,12 +23,12 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
 /// <param name="neighbourLimit">The target must have fewer neighbours than this; null for no limit.</param>
 internal sealed partial class TargetChoice(
-    MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
+    MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, Neighbours? neighbourLimit)
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
 
     // What the steps so far have achieved. A later step keeps it, unless that step says otherwise.
-    private readonly record struct Standard((int InZone, int InRack) MaxNeighbours, bool MustBeReliable);
+    private readonly record struct Standard(Neighbours MaxNeighbours, bool MustBeReliable);
 
     public MoveSearchResult Choose() =>
         snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseInFourSteps() : ChooseAtEarlierLevels();

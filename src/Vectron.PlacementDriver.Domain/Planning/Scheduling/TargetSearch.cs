@@ -28,7 +28,7 @@ internal sealed class TargetSearch(MovePlanning planning)
         Shard shard,
         MoveKind kind,
         ulong sourceId,
-        (int InZone, int InRack)? neighbourLimit,
+        Neighbours? neighbourLimit,
         Separation minSeparation,
         Func<Candidate, bool> isAcceptable)
     {
@@ -60,8 +60,8 @@ internal sealed class TargetSearch(MovePlanning planning)
 
         // If the source's zone has no candidates, the pool cannot tell how well the source is separated. A target
         // with a zone to itself is then required, because it cannot be worse.
-        var sourceRack = pool.FindCandidateAtLocationOf(source.Worker)?.Rack;
-        var minSeparation = sourceRack is null ? Separation.Zone : GetSeparation(sourceRack, others);
+        var atSource = pool.FindCandidateAtLocationOf(source.Worker);
+        var minSeparation = atSource is null ? Separation.Zone : GetSeparation(atSource, others);
         return mustBeLighter
             ? pool.FindMoveTarget(others, minSeparation, source, WithWorkCounted(isAcceptable))
             : pool.FindMoveTarget(others, minSeparation, source: null, WithWorkCounted(isAcceptable));
@@ -99,7 +99,7 @@ internal sealed class TargetSearch(MovePlanning planning)
         Shard shard,
         MoveKind kind,
         ulong sourceId,
-        (int InZone, int InRack)? neighbourLimit,
+        Neighbours? neighbourLimit,
         Func<Candidate, bool> isAcceptable)
     {
         var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
@@ -131,12 +131,13 @@ internal sealed class TargetSearch(MovePlanning planning)
     private Func<Candidate, bool> WithWorkCounted(Func<Candidate, bool> isAcceptable) =>
         candidate => limiter.AskAndCountWork(candidate, isAcceptable);
 
-    // Returns the largest unit that a replica in this rack has to itself: its zone, its rack, or only its worker.
-    private static Separation GetSeparation(Rack rack, List<Candidate> others)
+    // Returns the largest unit that a replica has to itself: its zone, its rack, its host, or only its worker.
+    private static Separation GetSeparation(Candidate replica, List<Candidate> others)
     {
+        var rack = replica.Rack;
         if (others.Exists(other => other.Rack == rack))
         {
-            return Separation.Worker;
+            return others.Exists(other => other.Host == replica.Host) ? Separation.Worker : Separation.Host;
         }
 
         return others.Exists(other => other.Rack.Zone == rack.Zone) ? Separation.Rack : Separation.Zone;

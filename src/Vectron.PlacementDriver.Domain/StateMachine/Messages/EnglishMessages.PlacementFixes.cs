@@ -9,6 +9,15 @@ internal static partial class EnglishMessages
         (MessageCode.PlanFullDisk, "the disk of worker {0} is {1} % full"),
         (MessageCode.PlanCrowdedZone, "shard {0} has {1} replicas in zone {2:q}"),
         (MessageCode.PlanCrowdedRack, "shard {0} has {1} replicas in rack {2:q}"),
+        (MessageCode.PlanCrowdedHost, "shard {0} has {1} replicas on host {2:q}"),
+        (MessageCode.DeciderSameHost, "worker {0} is on host {1:q}, which already has {2:replica} of the shard"),
+        (MessageCode.DotNotAnnounced, "collection {0:q} cannot use the distance dot: worker {1} does not announce "
+            + "the capability dot, and would rank by the Euclidean distance. "
+            + "For vectors of equal length, cosine gives the same order"),
+        // {2} counts the workers that can take a replica, and {3} is one of those that cannot.
+        (MessageCode.TooFewWorkersPresent, "collection {0:q} needs {1:replica} of each shard, but would get only {2} "
+            + "now, and replicas that are added later might stay empty. Try again when more workers can take "
+            + "replicas, such as worker {3}; see 'vectron-pd doctor'"),
         // An "unsteady" worker keeps restarting.
         // Each Workers... text is shown after a count of rejected workers, as in "3 restarting too often".
         (MessageCode.WorkersUnsteady, "restarting too often"),

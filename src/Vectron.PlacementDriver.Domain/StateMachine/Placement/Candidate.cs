@@ -18,6 +18,9 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
 
     public Rack Rack => rack;
 
+    /// <summary>The worker's host; null if the pool ignores hosts, or has no candidate there.</summary>
+    public Host? Host { get; init; }
+
     /// <summary>The candidate's capacity relative to the other candidates, at least 1.</summary>
     public ulong Capacity => capacity;
 

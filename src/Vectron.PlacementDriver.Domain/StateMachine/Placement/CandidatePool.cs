@@ -20,14 +20,14 @@ internal sealed class CandidatePool
     private const int MaxSampleSize = 256;
     private const int MaxSampleSizePerZone = 32;
 
-    private static readonly ImmutableArray<Separation> SeparationsFromWidest =
-        [Separation.Zone, Separation.Rack, Separation.Worker];
-
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidates;
     private readonly WorkerIndex index;
     private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation;
     private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation;
+
+    // Empty below the feature level at which hosts are failure domains.
+    private readonly SortedDictionary<string, Host> hostsByName = new(StringComparer.Ordinal);
 
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
@@ -55,6 +55,7 @@ internal sealed class CandidatePool
             candidates[i] = new Candidate(worker, getReplicaCount(worker), getCapacity(worker), rack)
             {
                 Excess = spread?.GetExcess(worker.Id),
+                Host = HostName.IsFailureDomain(featureLevel) ? AddToHost(worker) : null,
             };
         }
 
@@ -90,15 +91,16 @@ internal sealed class CandidatePool
             return candidate;
         }
 
-        // The worker is not in the pool, so return a placeholder. Only the placeholder's rack and zone matter.
+        // The worker is not in the pool, so return a placeholder. Only the placeholder's host, rack and zone matter.
+        var host = hostsByName.GetValueOrDefault(HostName.Of(worker));
         if (racksByLocation.TryGetValue(worker.Location, out var rack))
         {
-            return new Candidate(worker, replicaCount: 0, capacity: 1, rack);
+            return new Candidate(worker, replicaCount: 0, capacity: 1, rack) { Host = host };
         }
 
         if (zonesByLocation.TryGetValue(worker.Location, out var zone))
         {
-            return new Candidate(worker, replicaCount: 0, capacity: 1, new Rack(zone));
+            return new Candidate(worker, replicaCount: 0, capacity: 1, new Rack(zone)) { Host = host };
         }
 
         return null;
@@ -123,14 +125,14 @@ internal sealed class CandidatePool
 
     /// <summary>
     /// Lists up to <see cref="MaxTiedCandidates"/> equally good choices for a new shard's next replica: the least
-    /// loaded candidates in another zone, or else in another rack, or else anywhere.
+    /// loaded candidates in another zone, or else in another rack, or else on another host, or else anywhere.
     /// </summary>
     /// <param name="others">The candidates that were already chosen for the shard.</param>
     public IEnumerable<Candidate> FindTiesForNewShard(IReadOnlyList<Candidate> others)
     {
-        foreach (var separation in SeparationsFromWidest)
+        foreach (var filter in ListFilters(others, Separation.Worker))
         {
-            var search = new CandidateSearch(zones, others, separation);
+            var search = new CandidateSearch(zones, others, filter);
             if (search.FindLeastLoaded(source: null, isAcceptable: static _ => true) is { } best)
             {
                 return search.FindTies(best).Take(MaxTiedCandidates);
@@ -159,17 +161,12 @@ internal sealed class CandidatePool
         Candidate? source,
         Func<Candidate, bool> isAcceptable)
     {
-        foreach (var separation in SeparationsFromWidest)
+        foreach (var filter in ListFilters(others, minSeparation))
         {
-            var search = new CandidateSearch(zones, others, separation);
+            var search = new CandidateSearch(zones, others, filter);
             if (search.FindLeastLoaded(source, isAcceptable) is { } best)
             {
                 return best;
-            }
-
-            if (separation == minSeparation)
-            {
-                break;
             }
         }
 
@@ -190,6 +187,31 @@ internal sealed class CandidatePool
             ? zones.Where(zone => CandidateSearch.IsFreeOfReplicas(zone, others))
             : zones;
         return sampledZones.SelectMany(SampleZone).Take(MaxSampleSize);
+    }
+
+    private IEnumerable<NeighbourFilter> ListFilters(IReadOnlyList<Candidate> others, Separation minSeparation)
+    {
+        var doHostsMatter = hostsByName.Count > 1 && others.Any(SharesHostWithCandidate);
+        return doHostsMatter
+            ? NeighbourFilter.ListWithHosts(others, minSeparation, hostsByName.Count)
+            : NeighbourFilter.ListIgnoringHosts(minSeparation);
+    }
+
+    // A placeholder has a host only if a candidate is there.
+    private bool SharesHostWithCandidate(Candidate replica) =>
+        replica.Host is { } host && (host.CandidateCount > 1 || !index.Contains(replica.Id));
+
+    private Host AddToHost(Worker worker)
+    {
+        var name = HostName.Of(worker);
+        if (!hostsByName.TryGetValue(name, out var host))
+        {
+            host = new Host();
+            hostsByName.Add(name, host);
+        }
+
+        host.CandidateCount++;
+        return host;
     }
 
     private Rack GetOrAddRack(WorkerLocation location)

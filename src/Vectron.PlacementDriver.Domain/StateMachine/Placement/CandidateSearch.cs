@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// so each loop stops at the first item that is too loaded.
 /// </param>
 /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
-/// <param name="separation">Whether a result must be in another zone, in another rack, or just another worker.</param>
-internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Candidate> others, Separation separation)
+/// <param name="filter">How many of these replicas must share a result's zone, rack and host.</param>
+internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Candidate> others, NeighbourFilter filter)
 {
     /// <summary>Finds the least loaded acceptable candidate; null if there is none.</summary>
     /// <param name="source">
@@ -26,7 +26,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                 break;
             }
 
-            if (IsTooClose(zone))
+            if (!Matches(zone))
             {
                 continue;
             }
@@ -55,7 +55,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                 break;
             }
 
-            if (IsTooClose(rack))
+            if (!Matches(rack))
             {
                 continue;
             }
@@ -72,7 +72,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                     break;
                 }
 
-                if (!others.Contains(candidate) && isAcceptable(candidate))
+                if (Matches(candidate) && isAcceptable(candidate))
                 {
                     best = candidate;
                     break;
@@ -97,7 +97,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                 yield break;
             }
 
-            if (IsTooClose(zone))
+            if (!Matches(zone))
             {
                 continue;
             }
@@ -109,7 +109,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                     break;
                 }
 
-                if (IsTooClose(rack))
+                if (!Matches(rack))
                 {
                     continue;
                 }
@@ -121,7 +121,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
                         break;
                     }
 
-                    if (candidate.CompareLoad(best) == 0 && !others.Contains(candidate))
+                    if (candidate.CompareLoad(best) == 0 && Matches(candidate))
                     {
                         yield return candidate;
                     }
@@ -130,14 +130,37 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
         }
     }
 
-    private bool IsTooClose(Zone zone) => separation == Separation.Zone && !IsFreeOfReplicas(zone, others);
-
-    private bool IsTooClose(Rack rack) => separation == Separation.Rack && !IsFreeOfReplicas(rack, others);
-
     /// <summary>Whether none of the replicas is in the zone.</summary>
     public static bool IsFreeOfReplicas(Zone zone, IReadOnlyList<Candidate> replicas) =>
         !replicas.Any(replica => replica.Rack.Zone == zone);
 
-    private static bool IsFreeOfReplicas(Rack rack, IReadOnlyList<Candidate> replicas) =>
-        !replicas.Any(replica => replica.Rack == rack);
+    private bool Matches(Zone zone) =>
+        filter.InZone is not { } count || CountOthers(zone, static other => other.Rack.Zone) == count;
+
+    private bool Matches(Rack rack) =>
+        filter.InRack is not { } count || CountOthers(rack, static other => other.Rack) == count;
+
+    private bool Matches(Candidate candidate)
+    {
+        if (filter.OnHost is { } count && CountOthers(candidate.Host!, static other => other.Host) != count)
+        {
+            return false;
+        }
+
+        return !others.Contains(candidate);
+    }
+
+    private int CountOthers(object domain, Func<Candidate, object?> getDomain)
+    {
+        var count = 0;
+        for (var i = 0; i < others.Count; i++)
+        {
+            if (getDomain(others[i]) == domain)
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
 }

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Each worker's share of a collection's replicas. Shares are proportional to capacity, as far as each shard can still
-/// be spread evenly over the failure domains. The domains are the zones, or the racks if there is only one zone.
+/// be spread evenly over the failure domains. The domains are the zones. With only one zone they are the racks, and
+/// with only one rack the hosts, if some workers share one.
 /// </summary>
 internal sealed class FairShares
 {
@@ -31,7 +32,7 @@ internal sealed class FairShares
         index = new WorkerIndex([.. workers]);
         replicasPerShard = new long[workers.Length];
         var weightedWorkers = workers.Select(
-            (worker, position) => new WeightedWorker(position, worker.Location, getCapacity(worker)));
+            (worker, position) => new WeightedWorker(position, worker, getCapacity(worker)));
         var domains = GroupByDomain([.. weightedWorkers], featureLevel);
         DivideAmongDomains(domains, replicationFactor);
     }
@@ -68,6 +69,15 @@ internal sealed class FairShares
         }
 
         var racks = workers.ToLookup(worker => LocationComparer.GetRackKey(worker.Location, featureLevel));
+        if (racks.Count == 1 && HostName.IsFailureDomain(featureLevel))
+        {
+            var hosts = workers.ToLookup(worker => HostName.Of(worker.Worker), StringComparer.Ordinal);
+            if (hosts.Count < workers.Length)
+            {
+                return [.. hosts.Select(host => CreateDomain([.. host], getName: _ => host.Key))];
+            }
+        }
+
         return [.. racks.Select(rack => CreateDomain([.. rack], getName: location => location.Rack))];
     }
 
@@ -133,7 +143,10 @@ internal sealed class FairShares
 
     private static UInt128 DivideRoundingUp(UInt128 dividend, UInt128 divisor) => (dividend + divisor - 1) / divisor;
 
-    private readonly record struct WeightedWorker(int Position, WorkerLocation Location, ulong Capacity);
+    private readonly record struct WeightedWorker(int Position, Worker Worker, ulong Capacity)
+    {
+        public WorkerLocation Location => Worker.Location;
+    }
 
     private readonly record struct FailureDomain(WeightedWorker[] Workers, bool IsNamed, UInt128 Capacity);
 }

@@ -82,10 +82,9 @@ internal static class InitialWorkers
         IPlacementState state, ImmutableArray<Worker> unsuspected, List<Worker> fallbacks, int replicationFactor)
     {
         var chosen = unsuspected.ToList();
-        var byZone = LocationComparer.ByZone(state.FeatureLevel);
         while (chosen.Count < replicationFactor && fallbacks.Count > 0)
         {
-            var next = ChooseFallback(fallbacks, chosen, byZone);
+            var next = ChooseFallback(fallbacks, chosen, state.FeatureLevel);
             chosen.Add(next);
             fallbacks.Remove(next);
         }
@@ -95,19 +94,24 @@ internal static class InitialWorkers
 
     // The best fallback is still serving, so it can start the shards, and has no hung replicas. Next comes a silent
     // worker in maintenance, which is expected back. Last comes a suspect worker, which may have crashed.
-    private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, LocationComparer byZone)
+    private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, int featureLevel)
     {
+        var byZone = LocationComparer.ByZone(featureLevel);
         return fallbacks
             .OrderByDescending(CanStart)
             .ThenBy(worker => worker.HasHungReplicas)
             .ThenByDescending(worker => worker.IsInMaintenance)
             .ThenBy(CountChosenInSameZone)
+            .ThenBy(CountChosenOnSameHost)
             .ThenBy(worker => worker.Shards.Count)
             .ThenBy(worker => worker.Id)
             .First();
 
         int CountChosenInSameZone(Worker worker) =>
             chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0);
+
+        int CountChosenOnSameHost(Worker worker) =>
+            HostName.IsFailureDomain(featureLevel) ? chosen.Count(other => HostName.IsShared(other, worker)) : 0;
     }
 
     // A group starts only with a majority. So if only two of five workers can start, keep those two and one more.

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses workers for the replicas of new shards. Where possible, the replicas of a shard go to different zones, or at
-/// least to different racks. Among the workers that remain, those furthest below their share of the collection come
-/// first, and then those with the lowest load relative to their capacity.
+/// least to different racks or hosts. Among the workers that remain, those furthest below their share of the collection
+/// come first, and then those with the lowest load relative to their capacity.
 /// </summary>
 public sealed class ReplicaPlacer
 {
@@ -111,7 +111,7 @@ public sealed class ReplicaPlacer
         return chosen;
     }
 
-    // The pool compares zones, racks, shares and loads. WinsTie decides among the candidates that are equal in those.
+    // The pool compares failure domains, shares and loads. WinsTie decides among the candidates that are equal in those.
     private Candidate? ChooseNext(List<Candidate> chosen)
     {
         Candidate? best = null;
@@ -133,6 +133,12 @@ public sealed class ReplicaPlacer
         if (candidate.Rack.Zone.CandidateCount != against.Rack.Zone.CandidateCount)
         {
             return candidate.Rack.Zone.CandidateCount > against.Rack.Zone.CandidateCount;
+        }
+
+        // The same holds for large hosts.
+        if (candidate.Host?.CandidateCount != against.Host?.CandidateCount)
+        {
+            return candidate.Host?.CandidateCount > against.Host?.CandidateCount;
         }
 
         // Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two

@@ -11,6 +11,9 @@ internal enum Separation
     /// <summary>No other replica is in the same rack.</summary>
     Rack,
 
-    /// <summary>No other replica is on the same worker, but one may be in the same rack.</summary>
+    /// <summary>No other replica is on the same host.</summary>
+    Host,
+
+    /// <summary>No other replica is on the same worker, but one may be on the same host.</summary>
     Worker,
 }

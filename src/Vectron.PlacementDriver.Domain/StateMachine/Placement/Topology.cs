@@ -4,31 +4,32 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>A set of workers, grouped by zone and rack.</summary>
-/// <remarks>A replica's <em>neighbours</em> are the shard's other replicas in the same zone or rack.</remarks>
+/// <summary>A set of workers, grouped by zone, rack and host.</summary>
 internal sealed partial class Topology
 {
     private readonly WorkerIndex workersById;
-    private readonly LocationComparer rackComparer;
-
-    // The racks of each zone, with their numbers of workers.
-    private readonly (WorkerLocation Location, int WorkerCount)[][] racksByZone;
+    private readonly RackWorkers[][] racksByZone;
+    private int? hostCount;
 
     /// <summary>Groups the workers, which must be sorted by id.</summary>
     public Topology(ImmutableArray<Worker> workers, int featureLevel)
     {
-        rackComparer = LocationComparer.ByRack(featureLevel);
-        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(rackComparer);
+        var racksByLocation = new SortedDictionary<WorkerLocation, RackWorkers>(LocationComparer.ByRack(featureLevel));
         foreach (var worker in workers)
         {
-            workerCountsByRack[worker.Location] = workerCountsByRack.GetValueOrDefault(worker.Location) + 1;
+            if (!racksByLocation.TryGetValue(worker.Location, out var rack))
+            {
+                rack = new RackWorkers(worker.Location);
+                racksByLocation.Add(worker.Location, rack);
+            }
+
+            rack.Workers.Add(worker);
         }
 
         Workers = workers;
-        RackCount = workerCountsByRack.Count;
+        RackCount = racksByLocation.Count;
         workersById = new WorkerIndex([.. workers]);
-        var racks = workerCountsByRack.Select(entry => (Location: entry.Key, WorkerCount: entry.Value));
-        var zones = racks.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
+        var zones = racksByLocation.Values.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
         racksByZone = [.. zones.Select(zone => zone.ToArray())];
     }
 
@@ -40,14 +41,91 @@ internal sealed partial class Topology
 
     public int RackCount { get; }
 
+    /// <summary>The number of hosts, except those whose workers are all being drained.</summary>
+    public int HostCount => hostCount ??= Hosts.Count(host => host.Any(worker => !worker.IsDraining));
+
+    /// <summary>Whether some host has several workers.</summary>
+    public bool HasSharedHost => Hosts.Count < Count;
+
+    private ILookup<string, Worker> Hosts => field ??= Workers.ToLookup(HostName.Of, StringComparer.Ordinal);
+
     public bool Contains(ulong workerId) => workersById.Contains(workerId);
 
     /// <summary>
-    /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
-    /// With <paramref name="usesSettledLocations"/>, a worker whose location has just changed counts at its former
-    /// location: see <see cref="WorkerChange.GetSettledLocation"/>.
+    /// Counts a shard's replicas in a worker's failure domains. Replicas on the excluded workers are ignored. With
+    /// <paramref name="usesSettledLocations"/>, a replica whose worker has just changed its location counts at the
+    /// former one: see <see cref="WorkerChange.GetSettledLocation"/>.
     /// </summary>
+    public static Neighbours CountNeighbours(
+        IPlacementState state,
+        Shard shard,
+        Worker worker,
+        ulong excludedId,
+        ulong secondExcludedId = 0,
+        bool usesSettledLocations = false)
+    {
+        var (inZone, inRack) = CountInZoneAndRack(
+            state, shard, worker.Location, excludedId, secondExcludedId, usesSettledLocations);
+        return new Neighbours(inZone, inRack, CountOnHost(state, shard, worker, excludedId, secondExcludedId));
+    }
+
+    /// <summary>Counts a shard's replicas in a location's zone and rack, except that on the excluded worker.</summary>
     public static (int InZone, int InRack) CountNeighbours(
+        IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId) =>
+        CountInZoneAndRack(state, shard, location, excludedId);
+
+    /// <summary>The highest number of a shard's replicas on any one host.</summary>
+    public static int CountMaxOnHost(IPlacementState state, Shard shard)
+    {
+        // The last replica is skipped: if it shares a host, it is counted as an earlier replica's neighbour.
+        var max = 1;
+        for (var i = 0; i < shard.Replicas.Length - 1; i++)
+        {
+            if (state.FindWorker(shard.Replicas[i]) is { } worker)
+            {
+                max = Math.Max(max, CountOnHost(state, shard, worker, excludedId: worker.Id) + 1);
+            }
+        }
+
+        return max;
+    }
+
+    /// <summary>
+    /// The highest number of a shard's replicas in any one zone, and in any one rack. Workers that report no rack do
+    /// not count as sharing a rack.
+    /// </summary>
+    public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
+    {
+        // Each count includes the replica itself, in addition to its neighbours.
+        var maxInZone = 1;
+        var maxInRack = 1;
+
+        // The last replica is skipped: if it shares a zone or rack, it is counted as an earlier replica's neighbour.
+        for (var i = 0; i < shard.Replicas.Length - 1; i++)
+        {
+            if (state.FindWorker(shard.Replicas[i]) is { } worker)
+            {
+                var (inZone, inRack) = CountInZoneAndRack(state, shard, worker.Location, excludedId: worker.Id);
+                maxInZone = Math.Max(maxInZone, inZone + 1);
+                var reportsRack = worker.Location.Rack.Length > 0;
+                if (reportsRack)
+                {
+                    maxInRack = Math.Max(maxInRack, inRack + 1);
+                }
+            }
+        }
+
+        return (maxInZone, maxInRack);
+    }
+
+    /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
+    public static bool SurvivesAnyZoneFailure(IPlacementState state, Shard shard)
+    {
+        var survivorCount = shard.Replicas.Length - CountMaxColocated(state, shard).InZone;
+        return survivorCount > shard.Replicas.Length / 2;
+    }
+
+    private static (int InZone, int InRack) CountInZoneAndRack(
         IPlacementState state,
         Shard shard,
         WorkerLocation location,
@@ -82,38 +160,34 @@ internal sealed partial class Topology
         return (inZone, inRack);
     }
 
-    /// <summary>
-    /// The highest number of a shard's replicas in any one zone, and in any one rack. Workers that report no rack do
-    /// not count as sharing a rack.
-    /// </summary>
-    public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
+    private static int CountOnHost(
+        IPlacementState state, Shard shard, Worker worker, ulong excludedId, ulong secondExcludedId = 0)
     {
-        // Each count includes the replica itself, in addition to its neighbours.
-        var maxInZone = 1;
-        var maxInRack = 1;
-
-        // The last replica is skipped: if it shares a zone or rack, it is counted as an earlier replica's neighbour.
-        for (var i = 0; i < shard.Replicas.Length - 1; i++)
+        if (!HostName.IsFailureDomain(state.FeatureLevel))
         {
-            if (state.FindWorker(shard.Replicas[i]) is { } worker)
+            return 0;
+        }
+
+        var count = 0;
+        foreach (var id in shard.Replicas)
+        {
+            var isExcluded = id == excludedId || id == secondExcludedId;
+            if (!isExcluded && state.FindWorker(id) is { } other && HostName.IsShared(worker, other))
             {
-                var (inZone, inRack) = CountNeighbours(state, shard, worker.Location, excludedId: worker.Id);
-                maxInZone = Math.Max(maxInZone, inZone + 1);
-                var reportsRack = worker.Location.Rack.Length > 0;
-                if (reportsRack)
-                {
-                    maxInRack = Math.Max(maxInRack, inRack + 1);
-                }
+                count++;
             }
         }
 
-        return (maxInZone, maxInRack);
+        return count;
     }
 
-    /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
-    public static bool SurvivesAnyZoneFailure(IPlacementState state, Shard shard)
+    private sealed class RackWorkers(WorkerLocation location)
     {
-        var survivorCount = shard.Replicas.Length - CountMaxColocated(state, shard).InZone;
-        return survivorCount > shard.Replicas.Length / 2;
+        public WorkerLocation Location => location;
+
+        public List<Worker> Workers { get; } = [];
+
+        public IGrouping<string, Worker>[] Hosts =>
+            field ??= [.. Workers.GroupBy(HostName.Of, StringComparer.Ordinal)];
     }
 }

@@ -111,15 +111,10 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             return false;
         }
 
-        // The move must not worsen the shard's spread. Neighbours are its other replicas in the same zone or rack.
-        var atTarget = Topology.CountNeighbours(context.Snapshot, shard, target.Location, excludedId: source.Id);
-        var atSource = Topology.CountNeighbours(context.Snapshot, shard, source.Location, excludedId: source.Id);
-        if (atTarget.InZone != atSource.InZone)
-        {
-            return atTarget.InZone < atSource.InZone;
-        }
-
-        return atTarget.InRack <= atSource.InRack;
+        // The move must not worsen the shard's spread.
+        var atTarget = Topology.CountNeighbours(context.Snapshot, shard, target, excludedId: source.Id);
+        var atSource = Topology.CountNeighbours(context.Snapshot, shard, source, excludedId: source.Id);
+        return atTarget <= atSource;
     }
 
     private static Violation Describe(HealthContext context, Collection collection, Worker fullest, Worker emptier)

@@ -13,10 +13,8 @@ internal sealed class RackSpreadChecker : SpreadChecker
 {
     public override CheckDefinition Definition => Checks.RackSpread;
 
-    protected override bool IsEmptierRackEnough => true;
-
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        InvariantText.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InRack} replicas in one rack");
+        InvariantText.Of($"{CountInFullestDomain(snapshot, tally.Shard)} replicas in one rack");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
@@ -27,13 +25,17 @@ internal sealed class RackSpreadChecker : SpreadChecker
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
     protected override bool HasEnoughLocations(Topology topology) => topology.RackCount > topology.ZoneCount;
 
-    protected override bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack) =>
-        replicasInRack > 1;
+    protected override int CountInFullestDomain(PlacementSnapshot snapshot, Shard shard) =>
+        Topology.CountMaxColocated(snapshot, shard).InRack;
 
-    protected override CodedMessage DescribeMoveReason(
-        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)
-    {
-        var replicasInRack = neighbours.InRack + 1;
-        return MessageCode.PlanCrowdedRack.With(shard.Id, replicasInRack, location.Rack);
-    }
+    // A worker that names no rack counts as alone in its rack.
+    protected override int CountInDomain(Worker worker, Neighbours neighbours) =>
+        worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
+
+    protected override bool IsCrowded(Shard shard, Topology topology, int replicaCount) => replicaCount > 1;
+
+    protected override Neighbours GetExclusiveLimit(Neighbours neighbours) => neighbours with { OnHost = 0 };
+
+    protected override CodedMessage DescribeMoveReason(Shard shard, Worker source, int replicaCount) =>
+        MessageCode.PlanCrowdedRack.With(shard.Id, replicaCount, source.Location.Rack);
 }

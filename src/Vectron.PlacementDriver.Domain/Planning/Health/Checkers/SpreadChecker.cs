@@ -10,10 +10,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Moves a replica out of a crowded zone or rack if a less crowded zone or rack is available.</summary>
+/// <summary>Moves a replica out of a crowded failure domain if a less crowded one is available.</summary>
 /// <remarks>
-/// A replica's <em>neighbours</em> are the shard's other replicas in its zone or rack. Each move gives the replica
-/// fewer neighbours. Balancing never worsens the spread (see <see cref="SpreadDecider"/>), so it undoes no such move.
+/// Each move gives the replica fewer <see cref="Neighbours"/>. Balancing never worsens the spread (see
+/// <see cref="SpreadDecider"/>), so it undoes no such move.
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
@@ -22,12 +22,6 @@ internal abstract class SpreadChecker : ShardChecker
     private const int MaxThrottledMoves = 1_000;
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
-
-    /// <summary>
-    /// A zone with fewer neighbours is always a better place for a replica. This says whether a rack with fewer
-    /// neighbours is one too, if its zone has as many as the replica has now.
-    /// </summary>
-    protected abstract bool IsEmptierRackEnough { get; }
 
     // Crowding is a violation only if one of the crowded replicas has a better place to go.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
@@ -41,8 +35,8 @@ internal abstract class SpreadChecker : ShardChecker
         }
 
         var source = ChooseSource(planning, shard);
-        var neighbours = Topology.CountNeighbours(planning.Snapshot, shard, source.Location, source.Id);
-        var reason = DescribeMoveReason(shard, source.Location, neighbours);
+        var neighbours = Topology.CountNeighbours(planning.Snapshot, shard, source, source.Id);
+        var reason = DescribeMoveReason(shard, source, CountInDomain(source, neighbours));
         return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, source.Id, reason, GetExclusiveLimit(neighbours));
     }
 
@@ -68,19 +62,31 @@ internal abstract class SpreadChecker : ShardChecker
             .Where(shard => CanImproveSpread(planning, shard));
     }
 
-    /// <summary>Whether there are enough zones or racks for this check to apply.</summary>
+    /// <summary>Whether there are enough domains of this kind for the check to apply.</summary>
     protected abstract bool HasEnoughLocations(Topology topology);
 
-    /// <summary>Whether a place with so many of the shard's replicas in its zone and its rack is crowded.</summary>
-    /// <remarks>
-    /// The topology has the zones and racks of the workers that satisfy the collection's rules. Only a named rack
-    /// counts.
-    /// </remarks>
-    protected abstract bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack);
+    /// <summary>The highest number of the shard's replicas in one domain.</summary>
+    protected abstract int CountInFullestDomain(PlacementSnapshot snapshot, Shard shard);
 
-    /// <summary>The reason for moving a replica away from a location.</summary>
-    protected abstract CodedMessage DescribeMoveReason(
-        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
+    /// <summary>The number of a shard's replicas in the domain of one of them, which has these neighbours.</summary>
+    protected abstract int CountInDomain(Worker worker, Neighbours neighbours);
+
+    /// <summary>Whether a domain with so many of the shard's replicas is crowded.</summary>
+    /// <remarks>The topology has the workers that satisfy the collection's rules.</remarks>
+    protected abstract bool IsCrowded(Shard shard, Topology topology, int replicaCount);
+
+    /// <summary>
+    /// A better place for a replica with these neighbours has fewer than the result. The result is 0 for the narrower
+    /// domains, so that an emptier one of those is not enough.
+    /// </summary>
+    protected abstract Neighbours GetExclusiveLimit(Neighbours neighbours);
+
+    /// <summary>The reason for moving a replica out of a domain with so many of the shard's replicas.</summary>
+    protected abstract CodedMessage DescribeMoveReason(Shard shard, Worker source, int replicaCount);
+
+    /// <summary>The most replicas that a domain has if the shard is spread evenly.</summary>
+    protected static int GetEvenShare(Shard shard, int domainCount) =>
+        (shard.Replicas.Length + domainCount - 1) / domainCount;
 
     private static bool HasRoomForMoves(MovePlanning planning) =>
         !planning.MustStopBalancing && planning.ThrottledMoveCount < MaxThrottledMoves;
@@ -107,8 +113,7 @@ internal abstract class SpreadChecker : ShardChecker
             return false;
         }
 
-        var (replicasInFullestZone, replicasInFullestRack) = Topology.CountMaxColocated(context.Snapshot, shard);
-        return IsCrowded(shard, topology, replicasInFullestZone, replicasInFullestRack);
+        return IsCrowded(shard, topology, CountInFullestDomain(context.Snapshot, shard));
     }
 
     // Yields the worker of each replica that is in a crowded place and has a better place to go.
@@ -118,12 +123,8 @@ internal abstract class SpreadChecker : ShardChecker
         foreach (var id in shard.Replicas)
         {
             var worker = context.Snapshot.Workers[id];
-            var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
-            var replicasInZone = neighbours.InZone + 1;
-
-            // A worker that names no rack counts as alone in its rack.
-            var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
-            if (!IsCrowded(shard, topology, replicasInZone, replicasInRack))
+            var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker, id);
+            if (!IsCrowded(shard, topology, CountInDomain(worker, neighbours)))
             {
                 continue;
             }
@@ -135,16 +136,16 @@ internal abstract class SpreadChecker : ShardChecker
         }
     }
 
-    // A better place has fewer neighbours than this limit. Places are compared by zone first, and then by rack. No rack
-    // has fewer than 0 neighbours, so (2, 0) admits only the zones with 0 or 1.
-    private (int InZone, int InRack) GetExclusiveLimit((int InZone, int InRack) neighbours) =>
-        IsEmptierRackEnough ? neighbours : (neighbours.InZone, InRack: 0);
+    // A violation can lack a better place. The search for a target then fails, and says why.
+    private Worker ChooseSource(MovePlanning planning, Shard shard) =>
+        FindMostCrowded(planning, shard, FindSourcesWithBetterPlace(planning.Health, shard))
+        ?? FindMostCrowded(planning, shard, shard.Replicas.Select(id => planning.Snapshot.Workers[id]))!;
 
     // The criteria are compared in order. A higher number wins, and true wins over false.
-    private Worker ChooseSource(MovePlanning planning, Shard shard) =>
-        FindSourcesWithBetterPlace(planning.Health, shard).MaxBy(worker => (
-            Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker.Location, worker.Id),
+    private static Worker? FindMostCrowded(MovePlanning planning, Shard shard, IEnumerable<Worker> workers) =>
+        workers.MaxBy(worker => (
+            Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker, worker.Id),
             ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
             IsFollower: worker.Id != shard.LeaderId,
-            worker.Id))!;
+            worker.Id));
 }

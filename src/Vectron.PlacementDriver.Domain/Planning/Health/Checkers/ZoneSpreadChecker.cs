@@ -15,11 +15,8 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 {
     public override CheckDefinition Definition => Checks.ZoneSpread;
 
-    // A replica must move to a less crowded zone.
-    protected override bool IsEmptierRackEnough => false;
-
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        InvariantText.Of($"{Topology.CountMaxColocated(snapshot, tally.Shard).InZone} replicas in one zone");
+        InvariantText.Of($"{CountInFullestDomain(snapshot, tally.Shard)} replicas in one zone");
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
@@ -35,18 +32,19 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     protected override bool HasEnoughLocations(Topology topology) => topology.ZoneCount > 1;
 
-    protected override bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack)
-    {
-        var evenShareRoundedUp = (shard.Replicas.Length + topology.ZoneCount - 1) / topology.ZoneCount;
-        return replicasInZone > evenShareRoundedUp;
-    }
+    protected override int CountInFullestDomain(PlacementSnapshot snapshot, Shard shard) =>
+        Topology.CountMaxColocated(snapshot, shard).InZone;
 
-    protected override CodedMessage DescribeMoveReason(
-        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)
-    {
-        var replicasInZone = neighbours.InZone + 1;
-        return MessageCode.PlanCrowdedZone.With(shard.Id, replicasInZone, location.Zone);
-    }
+    protected override int CountInDomain(Worker worker, Neighbours neighbours) => neighbours.InZone + 1;
+
+    protected override bool IsCrowded(Shard shard, Topology topology, int replicaCount) =>
+        replicaCount > GetEvenShare(shard, topology.ZoneCount);
+
+    protected override Neighbours GetExclusiveLimit(Neighbours neighbours) =>
+        neighbours with { InRack = 0, OnHost = 0 };
+
+    protected override CodedMessage DescribeMoveReason(Shard shard, Worker source, int replicaCount) =>
+        MessageCode.PlanCrowdedZone.With(shard.Id, replicaCount, source.Location.Zone);
 
     private static string DescribeRisk(int shardsAtRisk, int shardCount)
     {

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects a balancing move that would leave a shard's replicas less spread out across zones or racks than they are
-/// now. Other kinds of moves are not restricted.
+/// Rejects a balancing move that would leave a shard's replicas less spread out across zones, racks or hosts than they
+/// are now. Other kinds of moves are not restricted.
 /// </summary>
 internal sealed class SpreadDecider : IDecider
 {
@@ -29,28 +29,27 @@ internal sealed class SpreadDecider : IDecider
             return Verdict.Yes;
         }
 
-        // A worker's neighbours are the shard's other replicas in its zone or rack.
-        var targetNeighbours = CountNeighbours(request, request.Worker);
-        var sourceNeighbours = CountNeighbours(request, source);
-        if (targetNeighbours.InZone != sourceNeighbours.InZone)
-        {
-            return targetNeighbours.InZone < sourceNeighbours.InZone ? Verdict.Yes : Verdict.No;
-        }
-
-        return targetNeighbours.InRack <= sourceNeighbours.InRack ? Verdict.Yes : Verdict.No;
+        return CountNeighbours(request, request.Worker) <= CountNeighbours(request, source) ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        var (replicasInZone, replicasInRack) = CountNeighbours(request, request.Worker);
-        var code = Evaluate(request) == Verdict.Yes ? MessageCode.DeciderSpread : MessageCode.DeciderTooClose;
-        return code.With(request.Worker.Id, replicasInZone, replicasInRack);
+        var target = request.Worker;
+        var neighbours = CountNeighbours(request, target);
+        if (Evaluate(request) == Verdict.Yes)
+        {
+            return MessageCode.DeciderSpread.With(target.Id, neighbours.InZone, neighbours.InRack);
+        }
+
+        var source = request.Context.State.FindWorker(request.SourceId)!;
+        var isOnlyHostWorse = neighbours with { OnHost = 0 } <= CountNeighbours(request, source);
+        return isOnlyHostWorse
+            ? MessageCode.DeciderSameHost.With(target.Id, HostName.Of(target), neighbours.OnHost)
+            : MessageCode.DeciderTooClose.With(target.Id, neighbours.InZone, neighbours.InRack);
     }
 
-    /// <summary>
-    /// Counts the shard's replicas in a worker's zone and rack, except those on that worker and on the move's source.
-    /// </summary>
-    public static (int InZone, int InRack) CountNeighbours(in PlacementRequest request, Worker worker) =>
-        Topology.CountNeighbours(request.Context.State, request.Shard!, worker.Location, request.SourceId, worker.Id);
+    // The replicas on the worker itself and on the move's source do not count.
+    private static Neighbours CountNeighbours(in PlacementRequest request, Worker worker) =>
+        Topology.CountNeighbours(request.Context.State, request.Shard!, worker, request.SourceId, worker.Id);
 }
