@@ -18,7 +18,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Replaces a collection's placement rules. The call carries an idempotency key.</summary>
+    /// <summary>Changes a collection's placement rules. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<SetPlacementResponse>> SetPlacementAsync(
         SetPlacementRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

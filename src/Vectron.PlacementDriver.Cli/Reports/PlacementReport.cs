@@ -51,13 +51,14 @@ internal sealed record PlacementReport(
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
         collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
 
-    /// <summary>Adds the rules that differ from the given ones.</summary>
-    public PlacementReport WithChangesSince(PlacementRules oldRules)
+    /// <summary>Adds the rules that the command changes.</summary>
+    public PlacementReport WithChanges(PlacementRules oldRules, PlacementRules newRules)
     {
+        var described = Of(Collection, ChangeSummary, newRules).DescribeRules();
         ChangedRule[] changes =
         [
             .. Of(Collection, ChangeSummary, oldRules).DescribeRules()
-                .Zip(DescribeRules(), (old, now) => new ChangedRule(now.Name, old.Value, now.Value))
+                .Zip(described, (old, now) => new ChangedRule(now.Name, old.Value, now.Value))
                 .Where(rule => rule.From != rule.To),
         ];
         return this with { Changes = changes.Length > 0 ? changes : null };

@@ -88,10 +88,14 @@ internal static class PlacementCommand
             return PlacementReport.Of(collection, summary, oldRules);
         }
 
+        var changes = PlacementRuleEdits.Read(session);
         var request = new SetPlacementRequest
         {
             Collection = collection,
-            Rules = PlacementRuleEdits.BuildNewRules(session, oldRules),
+            Changes = changes,
+
+            // A node before 2.0.0 ignores the changes, and replaces all rules with these.
+            Rules = PlacementRuleEdits.Apply(changes, oldRules),
             Force = session.Get(Force),
             RequireEnoughWorkers = !session.Get(Force),
             AcceptLoss = session.Get(AcceptLoss),
@@ -105,7 +109,7 @@ internal static class PlacementCommand
         var report = session.Get(ChangeCommand.DryRun)
             ? await DryRunAsync(session, request, cancellationToken)
             : await ApplyAsync(session, request, oldRules, scrubOptions, cancellationToken);
-        return report.WithChangesSince(oldRules);
+        return report.WithChanges(oldRules, request.Rules);
     }
 
     private static async Task<PlacementRules> GetRulesAsync(
@@ -146,8 +150,12 @@ internal static class PlacementCommand
         // The summary says if this request ends a waiver, which can only be seen before the request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+
+        // Somebody else may have changed another rule meanwhile.
+        var rulesNow = response.Rules ?? request.Rules;
+        var goal = new SetPlacementRequest(request) { Rules = rulesNow };
         var (code, waitWarnings) = session.Get(Wait)
-            ? await WaitAsync(session, request, removalScrub, cancellationToken)
+            ? await WaitAsync(session, goal, removalScrub, cancellationToken)
             : (await ScrubOnceIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken), []);
 
         var summary = DescribeChange(request, oldRules, endsWaiver);
@@ -161,7 +169,7 @@ internal static class PlacementCommand
         // The driver's own warning may already name what cannot move.
         var newWarnings = waitWarnings.Where(
             warning => !response.Warnings.Any(known => known.Contains(warning, StringComparison.Ordinal)));
-        return PlacementReport.Of(request.Collection, summary, request.Rules) with
+        return PlacementReport.Of(request.Collection, summary, rulesNow) with
         {
             ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,

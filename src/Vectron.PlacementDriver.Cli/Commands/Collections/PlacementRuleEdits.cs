@@ -27,31 +27,50 @@ internal static class PlacementRuleEdits
     public static bool IsAnyGiven(Session session) =>
         Options.Any(option => session.ParseResult.GetResult(option) is not null);
 
-    /// <summary>Returns a copy of the old rules with the command line's edits.</summary>
-    public static PlacementRules BuildNewRules(Session session, PlacementRules oldRules)
+    /// <summary>Returns the rules that the command line names.</summary>
+    public static PlacementChanges Read(Session session)
+    {
+        var changes = new PlacementChanges
+        {
+            RequiredCapabilities = ReadRule(session, PlacementRuleOptions.RequiredCapabilities, RequireRule),
+            UseZones = ReadRule(session, PlacementRuleOptions.AllowedZones, UseZoneRule),
+            AvoidZones = ReadRule(session, PlacementRuleOptions.ForbiddenZones, AvoidZoneRule),
+        };
+        if (session.Get(PlacementRuleOptions.ReplicationFactor) is { } factor)
+        {
+            changes.ReplicationFactor = factor;
+        }
+
+        return changes;
+    }
+
+    /// <summary>Returns a copy of the old rules with the changes.</summary>
+    public static PlacementRules Apply(PlacementChanges changes, PlacementRules oldRules)
     {
         var rules = oldRules.Clone();
-        rules.ReplicationFactor = session.Get(PlacementRuleOptions.ReplicationFactor) ?? oldRules.ReplicationFactor;
-        UpdateRule(session, rules.RequiredCapabilities, PlacementRuleOptions.RequiredCapabilities, RequireRule);
-        UpdateRule(session, rules.UseZones, PlacementRuleOptions.AllowedZones, UseZoneRule);
-        UpdateRule(session, rules.AvoidZones, PlacementRuleOptions.ForbiddenZones, AvoidZoneRule);
+        rules.ReplicationFactor = changes.HasReplicationFactor ? changes.ReplicationFactor : oldRules.ReplicationFactor;
+        UpdateRule(rules.RequiredCapabilities, changes.RequiredCapabilities);
+        UpdateRule(rules.UseZones, changes.UseZones);
+        UpdateRule(rules.AvoidZones, changes.AvoidZones);
         return rules;
     }
 
-    private static void UpdateRule(
-        Session session, RepeatedField<string> rule, Option<string[]> option, string ruleName)
+    private static RuleValues? ReadRule(Session session, Option<string[]> option, string ruleName)
     {
         // A rule that only --clear names has no new values, so it ends up empty.
-        var newValues = session.Get(option) ?? [];
+        var values = session.Get(option) ?? [];
         var clearedRules = session.Get(Clear) ?? [];
-        var isMentioned = newValues.Length > 0 || clearedRules.Contains(ruleName);
+        var isNamed = values.Length > 0 || clearedRules.Contains(ruleName);
+        return isNamed ? new RuleValues { Values = { values } } : null;
+    }
 
+    private static void UpdateRule(RepeatedField<string> rule, RuleValues? change)
+    {
         // The same values in another order must not count as a change.
-        var hasSameValues = rule.ToHashSet(StringComparer.Ordinal).SetEquals(newValues);
-        if (isMentioned && !hasSameValues)
+        if (change is not null && !rule.ToHashSet(StringComparer.Ordinal).SetEquals(change.Values))
         {
             rule.Clear();
-            rule.AddRange(newValues);
+            rule.AddRange(change.Values);
         }
     }
 

@@ -27,9 +27,26 @@ public sealed record SetCollectionPlacement(
     /// <remarks>Use null instead of false. Earlier feature levels do not know this property at all.</remarks>
     public bool? AcceptsLoss { get; init; }
 
+    /// <summary>
+    /// The rules to change; null for all. The command's values for the other rules are ignored, because another command
+    /// may have changed those since they were read.
+    /// </summary>
+    public NamedRules? Only { get; init; }
+
+    /// <summary>Whether the cluster's feature level allows <see cref="Only"/>.</summary>
+    public static bool AllowsNamedRules(IPlacementState state) =>
+        state.FeatureLevel >= FeatureLevels.PartialRuleChanges;
+
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() =>
-        AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
+    public override int GetRequiredFeatureLevel()
+    {
+        if (Only is not null)
+        {
+            return FeatureLevels.PartialRuleChanges;
+        }
+
+        return AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
+    }
 
     /// <inheritdoc/>
     public override string? Validate() =>
@@ -44,26 +61,28 @@ public sealed record SetCollectionPlacement(
             return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.CreateNotFoundMessage(Name));
         }
 
-        var placement = Placement.Normalize();
-        if (collection.ReplicationFactor != ReplicationFactor || collection.Placement != placement)
+        var factor = Only is { ReplicationFactor: false } ? collection.ReplicationFactor : ReplicationFactor;
+        var placement = (Only?.Merge(Placement, collection.Placement) ?? Placement).Normalize();
+        if (collection.ReplicationFactor != factor || collection.Placement != placement)
         {
-            SetFactorAndRules(draft, collection, placement);
+            SetFactorAndRules(draft, collection, factor, placement);
         }
 
         // This comes second, because the new factor decides which shards have a surplus.
-        SetAcceptsLoss(draft, collection, acceptsLoss: AcceptsLoss == true);
+        SetAcceptsLoss(draft, collection, factor, acceptsLoss: AcceptsLoss == true);
         return CommandOutcome.Accepted();
     }
 
-    private void SetFactorAndRules(PlacementDraft draft, Collection collection, CollectionPlacement placement)
+    private void SetFactorAndRules(
+        PlacementDraft draft, Collection collection, int factor, CollectionPlacement placement)
     {
-        draft.Put(collection with { ReplicationFactor = ReplicationFactor, Placement = placement });
+        draft.Put(collection with { ReplicationFactor = factor, Placement = placement });
         foreach (var id in collection.Routes.ShardIds)
         {
-            if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != ReplicationFactor)
+            if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != factor)
             {
                 // Scrubs from before this change cannot justify the removal of a surplus replica.
-                var withNewFactor = shard with { ReplicationFactor = ReplicationFactor };
+                var withNewFactor = shard with { ReplicationFactor = factor };
                 draft.Put(draft.CopyRules.RequireNewScrub(draft, withNewFactor));
             }
         }
@@ -72,14 +91,14 @@ public sealed record SetCollectionPlacement(
             HistorySubject.Collection,
             MessageCode.CollectionPlacementSet.With(
                 Name,
-                ReplicationFactor,
+                factor,
                 Describe(MessageCode.PlacementWithCapabilities, placement.RequiredCapabilities),
                 Describe(MessageCode.PlacementInZones, placement.UseZones),
                 Describe(MessageCode.PlacementNotInZones, placement.AvoidZones)),
             collection: Name);
     }
 
-    private void SetAcceptsLoss(PlacementDraft draft, Collection collection, bool acceptsLoss)
+    private void SetAcceptsLoss(PlacementDraft draft, Collection collection, int factor, bool acceptsLoss)
     {
         var updatedShardCount = 0;
         foreach (var id in collection.Routes.ShardIds)
@@ -89,7 +108,7 @@ public sealed record SetCollectionPlacement(
                 continue;
             }
 
-            var hasSurplus = shard.Replicas.Length > ReplicationFactor;
+            var hasSurplus = shard.Replicas.Length > factor;
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -25,22 +26,28 @@ internal sealed class CollectionService(
     /// <inheritdoc/>
     public override async Task<SetPlacementResponse> SetPlacement(SetPlacementRequest request, ServerCallContext context)
     {
-        var rules = request.Rules ?? throw RpcStatus.InvalidArgument("rules are required");
-        var placement = ToPlacement(rules);
-        var command = new SetCollectionPlacement(request.Collection, rules.ReplicationFactor, placement, request.Force)
-        {
-            // Null instead of false keeps the field out of the log entry.
-            AcceptsLoss = request.AcceptLoss ? true : null,
-        };
-        new RequestValidator().EnsureValid(command);
         var snapshot = await reader.ReadAsync(context);
-        if (request.RequireEnoughWorkers && snapshot.Collections.ContainsKey(command.Name))
+        var command = PlacementRequests.ToCommand(request, snapshot);
+        if (snapshot.FindCollection(command.Name) is { } collection)
         {
-            EnsureEnoughWorkers(snapshot, command);
+            if (!request.Force)
+            {
+                EnsureDotStaysRequired(collection, command);
+            }
+
+            if (request.RequireEnoughWorkers)
+            {
+                EnsureEnoughWorkers(snapshot, command);
+            }
         }
 
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
-        return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
+        return new SetPlacementResponse
+        {
+            Revision = committed.Snapshot.Revision,
+            Warnings = { CallWarnings.Of(context) },
+            Rules = committed.Snapshot.FindCollection(command.Name) is { } changed ? Describe(changed) : null,
+        };
     }
 
     /// <inheritdoc/>
@@ -49,8 +56,9 @@ internal sealed class CollectionService(
         var validator = new RequestValidator();
         var distance = validator.ParseDistance(request.Distance);
         var rules = request.Rules ?? new PlacementRules();
+        var placement = PlacementRequests.ToPlacement(rules);
         var options = new CollectionOptions(
-            request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force);
+            request.Shards, rules.ReplicationFactor, placement, request.DeleteProtected, request.Force);
         var command = new CreateCollection(request.Name, request.Dimension, distance) { Options = options };
         validator.EnsureValid(command);
         await collectionCreator.CreateAsync(command, request, context);
@@ -76,8 +84,18 @@ internal sealed class CollectionService(
         }
     }
 
-    private static CollectionPlacement ToPlacement(PlacementRules rules) =>
-        new([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
+    // A new list of capabilities replaces the old one, so it could drop the requirement by mistake.
+    private static void EnsureDotStaysRequired(Collection collection, SetCollectionPlacement command)
+    {
+        var requiresDot = collection.Distance == Distance.Dot
+            && collection.Placement.RequiredCapabilities.Contains(WorkerCapability.Dot);
+        if (requiresDot && !command.Placement.RequiredCapabilities.Contains(WorkerCapability.Dot))
+        {
+            throw RpcStatus.FailedPrecondition(
+                "the collection uses the distance dot, which workers without the capability dot rank wrongly. "
+                + "Nothing was changed: name dot among the required capabilities, or add --force");
+        }
+    }
 
     private static PlacementRules Describe(Collection collection) => new()
     {
