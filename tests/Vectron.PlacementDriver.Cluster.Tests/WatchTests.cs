@@ -83,7 +83,7 @@ public sealed class WatchTests
         await using var cluster = await ProcessCluster.StartAsync(1, "-shards-per-collection", "8");
         await cluster.EnrollWorkerAsync();
         await using var client = CreateClient(cluster.Nodes);
-        await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4, Distance = "dot" });
+        await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4, Distance = "cosine" });
         await using var routes = new RouteCache(client);
         await routes.WaitUntilReadyAsync();
 
@@ -114,7 +114,7 @@ public sealed class WatchTests
         {
             var name = $"c{number:D4}";
             await client.CreateCollectionAsync(
-                new CreateCollectionRequest { Name = name, Dimension = 4, Distance = "dot" }, null, CancellationToken.None);
+                new CreateCollectionRequest { Name = name, Dimension = 4, Distance = "cosine" }, null, CancellationToken.None);
             if (number % 3 == 0)
             {
                 await client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = name }, null, CancellationToken.None);

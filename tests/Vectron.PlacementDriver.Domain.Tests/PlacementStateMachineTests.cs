@@ -15,8 +15,8 @@ public sealed class PlacementStateMachineTests
 
         var outcomes = cluster.Apply(
         [
-            new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Dot)),
-            new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Dot)),
+            new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Cosine)),
+            new Proposal(Guid.Empty, new CreateCollection("a", 1, Distance.Cosine)),
             new Proposal(Guid.Empty, new DeleteCollection("a")),
         ]);
 
@@ -77,20 +77,20 @@ public sealed class PlacementStateMachineTests
     [Fact]
     public void Apply_KeyReusedForAnotherRequest_IsRefusedAndKeepsTheFirstOutcome()
     {
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", RequestDigest));
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), new IdempotencyKey("k", RequestDigest));
 
-        var other = cluster.Apply(new CreateCollection("b", 1, Distance.Dot), new IdempotencyKey("k", new string('b', 64)));
+        var other = cluster.Apply(new CreateCollection("b", 1, Distance.Cosine), new IdempotencyKey("k", new string('b', 64)));
 
         other.Reason.Should().Be(RejectionReason.InvalidArgument);
         other.Message.Should().Contain("'k'");
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey("k", RequestDigest)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), new IdempotencyKey("k", RequestDigest)).IsAccepted.Should().BeTrue();
     }
 
     [Fact]
     public void Apply_RepeatedKeyWithinOneBatch_IsAppliedOnce()
     {
         var key = new IdempotencyKey("k", RequestDigest);
-        var create = new CreateCollection("a", 1, Distance.Dot);
+        var create = new CreateCollection("a", 1, Distance.Cosine);
 
         var outcomes = cluster.Apply([new Proposal(Guid.NewGuid(), create, key), new Proposal(Guid.NewGuid(), create, key)]);
 
@@ -100,7 +100,7 @@ public sealed class PlacementStateMachineTests
     [Fact]
     public void Apply_SameProposalIdTwice_AppliesBothCommands()
     {
-        var create = new Proposal(Guid.NewGuid(), new CreateCollection("a", 1, Distance.Dot));
+        var create = new Proposal(Guid.NewGuid(), new CreateCollection("a", 1, Distance.Cosine));
 
         cluster.Apply([create, create])[1].Reason.Should().Be(RejectionReason.AlreadyExists);
     }
@@ -109,13 +109,13 @@ public sealed class PlacementStateMachineTests
     public void Apply_KeyOlderThanTheRetentionTime_IsForgotten()
     {
         var key = new IdempotencyKey("k", RequestDigest);
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key);
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), key);
         cluster.UnixMs += 599_999;
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), key).IsAccepted.Should().BeTrue();
 
         cluster.UnixMs += 1;
 
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), key).Reason.Should().Be(RejectionReason.AlreadyExists);
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), key).Reason.Should().Be(RejectionReason.AlreadyExists);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class PlacementStateMachineTests
         cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { IdempotencyKeptKeys = 2 }));
         foreach (var name in new[] { "a", "b", "c" })
         {
-            cluster.Apply(new CreateCollection(name, 1, Distance.Dot), new IdempotencyKey(name, RequestDigest));
+            cluster.Apply(new CreateCollection(name, 1, Distance.Cosine), new IdempotencyKey(name, RequestDigest));
         }
 
         cluster.Current.Idempotency.KeysOldestFirst.Should().Equal("b", "c");
@@ -137,7 +137,7 @@ public sealed class PlacementStateMachineTests
     [InlineData("ключ")]
     public void Apply_InvalidKey_IsRefused(string key)
     {
-        cluster.Apply(new CreateCollection("a", 1, Distance.Dot), new IdempotencyKey(key, RequestDigest)).Reason
+        cluster.Apply(new CreateCollection("a", 1, Distance.Cosine), new IdempotencyKey(key, RequestDigest)).Reason
             .Should().Be(RejectionReason.InvalidArgument);
 
         cluster.Current.Collections.Should().BeEmpty();

@@ -23,7 +23,7 @@ public static class BusyFleet
         var ids = Enumerable.Range(1, workerCount).Select(id => (ulong)id).ToArray();
         Apply(ids.Select(CreateRegistration));
         Apply(ids.Select(id => CreateHeartbeat(machine.Current, id)));
-        Apply([new CreateCollection("docs", 4, Distance.Dot)]);
+        Apply([new CreateCollection("docs", 4, Distance.Cosine)]);
         Apply(ids.Select(id => CreateHeartbeat(machine.Current, id)));
 
         // The caller may continue with a log of its own.

@@ -34,6 +34,9 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <summary>The time between the heartbeats of each worker.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Whether workers that are added from now on announce the capability <c>dot</c>.</summary>
+    public bool AnnounceDot { get; set; }
+
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
 
@@ -110,6 +113,7 @@ public sealed class LiveWorkers : IAsyncDisposable
         var profile = new WorkerProfile(GrpcAddress: "", RaftAddress: "")
         {
             Kind = kind,
+            AnnouncesDot = AnnounceDot,
             IsSearchOnly = isSearchOnly,
             HeartbeatInterval = HeartbeatInterval,
             MembershipReportInterval = 3 * HeartbeatInterval,

@@ -11,28 +11,10 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public WorkerKind Kind { get; init; }
 
     /// <summary>The capabilities that the worker registers with.</summary>
-    public ImmutableArray<string> Capabilities
-    {
-        get
-        {
-            if (IsSearchOnly)
-            {
-                return ["search_only"];
-            }
+    public ImmutableArray<string> Capabilities => AnnouncesDot ? ["dot", .. RoleCapabilities] : RoleCapabilities;
 
-            if (!SupportsNewerFields)
-            {
-                return [];
-            }
-
-            if (HasVectorsInSnapshots)
-            {
-                return SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"];
-            }
-
-            return SupportsSplits ? ["split", "write"] : ["write"];
-        }
-    }
+    /// <summary>Whether the worker announces the capability <c>dot</c>. Vectron's workers do not.</summary>
+    public bool AnnouncesDot { get; init; }
 
     /// <summary>Whether the worker only serves searches and never becomes a replica.</summary>
     public bool IsSearchOnly { get; init; }
@@ -72,4 +54,27 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// were before the worker received its latest assignment list.
     /// </summary>
     public bool ReportsMembershipLate { get; init; }
+
+    private ImmutableArray<string> RoleCapabilities
+    {
+        get
+        {
+            if (IsSearchOnly)
+            {
+                return ["search_only"];
+            }
+
+            if (!SupportsNewerFields)
+            {
+                return [];
+            }
+
+            if (HasVectorsInSnapshots)
+            {
+                return SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"];
+            }
+
+            return SupportsSplits ? ["split", "write"] : ["write"];
+        }
+    }
 }

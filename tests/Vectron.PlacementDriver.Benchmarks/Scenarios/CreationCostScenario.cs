@@ -63,7 +63,7 @@ internal sealed class CreationCostScenario() : Scenario("creation-cost", "creati
         for (var i = 0; i < count; i++)
         {
             var name = FormattableString.Invariant($"tenant-{machine.Current.Collections.Count}");
-            Apply(machine, new CreateCollection(name, 128, Distance.Dot));
+            Apply(machine, new CreateCollection(name, 128, Distance.Cosine));
         }
     }
 

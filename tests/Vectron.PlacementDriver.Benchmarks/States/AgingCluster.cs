@@ -39,7 +39,7 @@ internal sealed class AgingCluster
         Apply([new InitializeCluster(new ClusterIdentity(1, new string('a', 32)), settings)]);
         AddNodes();
         _ = AddWorkers();
-        Apply(Enumerable.Range(0, collectionCount).Select(i => new CreateCollection(GetName(i), 128, Distance.Dot)));
+        Apply(Enumerable.Range(0, collectionCount).Select(i => new CreateCollection(GetName(i), 128, Distance.Cosine)));
         AddShortLivedTenants();
     }
 
@@ -76,7 +76,7 @@ internal sealed class AgingCluster
     private void AddShortLivedTenants()
     {
         var options = new CollectionOptions(ShardsPerShortLivedTenant, 0, CollectionPlacement.Anywhere, false, false);
-        Apply(GetShortLivedNames().Select(name => new CreateCollection(name, 128, Distance.Dot) { Options = options }));
+        Apply(GetShortLivedNames().Select(name => new CreateCollection(name, 128, Distance.Cosine) { Options = options }));
         SendHeartbeats();
     }
 

@@ -23,7 +23,7 @@ public sealed class CollectionCommandTests
             await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });
         }
 
-        var created = await RunAsync(node, "create", "docs", "--dimension", "8", "--distance", "dot");
+        var created = await RunAsync(node, "create", "docs", "--dimension", "8", "--distance", "euclidean");
         var duplicate = await RunAsync(node, "create", "docs", "--dimension", "8");
         var invalid = await RunAsync(node, "create", "flat", "--dimension", "0");
         var mistyped = await RunAsync(node, "delete", "dosc");

@@ -69,6 +69,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         await Eventually.ResultAsync(() => Task.FromResult(replication.Current.Identity), identity => identity is not null);
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)])).IsAccepted.Should().BeTrue();
         var fixture = new LiveWorkersFixture(server, server.Grpc.Authority, time) { Replication = replication };
+        fixture.Workers.AnnounceDot = distance == "dot";
         await fixture.Workers.AddAsync(3, kind);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;

@@ -21,14 +21,14 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
         using var watch = StartWatch(cluster.Nodes[0]);
         (await watch.StandardOutput.ReadLineAsync()).Should().EndWith("now 1 worker, 0 collections, 0 shards, 1 node");
 
-        await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "short", Dimension = 2, Distance = "dot" });
+        await client.CreateCollectionAsync(new CreateCollectionRequest { Name = "short", Dimension = 2, Distance = "euclidean" });
         await client.DeleteCollectionAsync(new DeleteCollectionRequest { Name = "short" });
 
         var lines = await ReadUntilAsync(watch, line => line.EndsWith("deleted", StringComparison.Ordinal));
         watch.Kill();
         lines.Select(line => line[(line.IndexOf(' ', StringComparison.Ordinal) + 1)..])
             .Where(line => !line.StartsWith("worker", StringComparison.Ordinal))
-            .Should().StartWith("collection short created, dimension 2, dot").And.Contain("shard 1 of short: replicas 1")
+            .Should().StartWith("collection short created, dimension 2, euclidean").And.Contain("shard 1 of short: replicas 1")
             .And.Contain("shard 2 of short: replicas 1").And.Contain("collection short deleted");
         lines.Select(line => long.Parse(line.Split(' ')[0], CultureInfo.InvariantCulture)).Should().BeInAscendingOrder();
     }

@@ -63,7 +63,7 @@ public sealed class CollectionOptionsTests
 
     [Fact]
     public void Create_WithOptions_RequiresTheCollectionOptionsFeatureLevel() =>
-        new CreateCollection("docs", 4, Distance.Dot) { Options = NoOptions }
+        new CreateCollection("docs", 4, Distance.Cosine) { Options = NoOptions }
             .CheckFeatureLevel(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
 
     [Fact]
@@ -94,5 +94,5 @@ public sealed class CollectionOptionsTests
 
     private static CollectionPlacement InZones(params string[] zones) => new([], [.. zones], []);
 
-    private CommandOutcome Create(CollectionOptions options) => cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
+    private CommandOutcome Create(CollectionOptions options) => cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options });
 }

@@ -85,7 +85,7 @@ public sealed class LimitTests
         cluster.Current.GetFindingsText("limits").Should().ContainAll("alone do not help", "vectron-pd rebalance");
         var newZone = CollectionPlacement.Anywhere with { UseZones = ["new"] };
         var options = new CollectionOptions(Shards: 0, ReplicationFactor: 0, newZone, false, Forced: false);
-        cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options }).IsAccepted.Should().BeTrue();
+        cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options }).IsAccepted.Should().BeTrue();
     }
 
     [Theory]
@@ -98,7 +98,7 @@ public sealed class LimitTests
             0, new ClusterSettings { ShardsPerCollection = shardCount, ReplicationFactor = 1 });
         cluster.Apply(TestCluster.Registration(1) with { Resources = new WorkerResources(cores, 0, 0) });
         cluster.SendHeartbeat(1);
-        var creation = new CreateCollection("docs", 4, Distance.Dot);
+        var creation = new CreateCollection("docs", 4, Distance.Cosine);
 
         cluster.Apply(creation).IsAccepted.Should().BeTrue();
 

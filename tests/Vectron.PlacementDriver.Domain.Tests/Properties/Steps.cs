@@ -48,7 +48,7 @@ internal static class Steps
             [.. progress.Select(report => new ShardProgressReport(report.Item1, 1, report.Item2))])));
 
     private static readonly Gen<Step> CollectionCreation = Gen.Select(Pick.OneOf("a", "b", "c", "d", ""), Gen.Int[0, 3], (name, dimension) =>
-        (Step)(_ => new CreateCollection(name, dimension, Distance.Dot)));
+        (Step)(_ => new CreateCollection(name, dimension, Distance.Cosine)));
 
     private static readonly Gen<Step> CollectionDeletion = Pick.OneOf("a", "b", "c", "d").Select(name =>
         (Step)(_ => new DeleteCollection(name)));

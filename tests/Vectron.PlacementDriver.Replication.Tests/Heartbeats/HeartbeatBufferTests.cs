@@ -26,7 +26,7 @@ public sealed class HeartbeatBufferTests
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
         Apply(Registration);
         Apply(CreateHeartbeat(0));
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
         Apply(CreateHeartbeat(0));
     }
 

@@ -89,7 +89,7 @@ public sealed class NodeStopTests : IDisposable
         // The loop needs a timer only when more batches are waiting than may be in flight.
         for (var i = 0; i < 400; i++)
         {
-            var creation = new CreateCollection($"docs-{i}", 4, Distance.Dot);
+            var creation = new CreateCollection($"docs-{i}", 4, Distance.Cosine);
             _ = host.ProposeAsync(creation, key: null, DateTime.MaxValue, CancellationToken.None);
         }
 

@@ -33,7 +33,7 @@ public sealed class LargeReadTests : ServiceFixture
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "small", Dimension = 4 });
         AddCollectionsWithLongNames(50);
         Replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 300)]));
-        Replication.Apply(new CreateCollection("large", 4, Distance.Dot));
+        Replication.Apply(new CreateCollection("large", 4, Distance.Cosine));
         LargeReads.Turns.AddSendingBytes(TurnScheduler.MaxSendingBytes);
 
         var waiting = CallAsync(call);
@@ -136,7 +136,7 @@ public sealed class LargeReadTests : ServiceFixture
         for (var i = 0; i < count; i++)
         {
             var name = $"{Replication.Current.Collections.Count}".PadLeft(200, 'c');
-            Replication.Apply(new CreateCollection(name, 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+            Replication.Apply(new CreateCollection(name, 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
         }
     }
 

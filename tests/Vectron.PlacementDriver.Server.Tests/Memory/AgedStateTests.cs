@@ -82,7 +82,7 @@ public sealed class AgedStateTests
     {
         ImmutableArray<string> texts = [.. Enumerable.Range(0, 64).Select(cluster.Text)];
         var options = new CollectionOptions(Shards: 1, ReplicationFactor: 1, new([], [], texts), false, false);
-        cluster.Apply(new CreateCollection($"tenant-{cluster.Round}", 4, Distance.Dot) { Options = options });
+        cluster.Apply(new CreateCollection($"tenant-{cluster.Round}", 4, Distance.Cosine) { Options = options });
         cluster.Apply(new RegisterReranker($"reranker-{cluster.Round}:1", texts, new(0, 0, 0), new("", "", "")));
     });
 

@@ -141,12 +141,12 @@ public sealed class GrowthCallsTests : ServiceFixture
     {
         await FillAsync();
         var state = Replication.Current;
-        var bytesOfEach = MemoryEstimate.OfGrowth(new CreateCollection("c000", 4, Distance.Dot), state);
+        var bytesOfEach = MemoryEstimate.OfGrowth(new CreateCollection("c000", 4, Distance.Cosine), state);
         await SetLimitAsync(MemoryEstimate.Of(state) + (5 * bytesOfEach));
         Replication.Pause();
 
         var creations = Enumerable.Range(0, 20).Select(number => Guard.ProposeAsync(
-            new CreateCollection($"c{number:D3}", 4, Distance.Dot), key: null, DateTime.MaxValue, default)).ToArray();
+            new CreateCollection($"c{number:D3}", 4, Distance.Cosine), key: null, DateTime.MaxValue, default)).ToArray();
         Replication.Resume();
 
         await Assert.ThrowsAsync<RpcException>(() => Task.WhenAll(creations).WaitAsync(Eventually.Limit));
@@ -166,7 +166,7 @@ public sealed class GrowthCallsTests : ServiceFixture
         await members.FirstSurvey;
         starting.UpdateStatus(status => status with { WaitingFor = "" });
         starting.HeapLimitBytes = 1 << 20;
-        var creation = new CreateCollection("docs", 4, Distance.Dot);
+        var creation = new CreateCollection("docs", 4, Distance.Cosine);
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => isDryRun
             ? guard.ThrowIfRefusedAsync(creation, starting.Current, DateTime.MaxValue, CancellationToken.None)

@@ -56,7 +56,7 @@ public sealed class MemoryEstimateTests
     {
         var cluster = CreateCluster(workers, factor, addressLength: 40);
         AddSearchOnlyWorkers(cluster, searchOnlyWorkers);
-        var creation = new CreateCollection("docs", 4, Distance.Dot);
+        var creation = new CreateCollection("docs", 4, Distance.Cosine);
         var expected = MemoryEstimate.Of(cluster.Current) + MemoryEstimate.OfGrowth(creation, cluster.Current);
 
         cluster.Apply(creation).IsAccepted.Should().BeTrue();
@@ -76,7 +76,7 @@ public sealed class MemoryEstimateTests
 
     private static long Extrapolate(InMemoryReplicationHost cluster, int collections, int nameLength)
     {
-        var creation = new CreateCollection(new string('c', nameLength), 4, Distance.Dot);
+        var creation = new CreateCollection(new string('c', nameLength), 4, Distance.Cosine);
         return MemoryEstimate.Of(cluster.Current) + (collections * MemoryEstimate.OfGrowth(creation, cluster.Current));
     }
 

@@ -28,7 +28,6 @@ public sealed class CollectionCallsTests : ServiceFixture
     [InlineData("", "cosine")]
     [InlineData("cosine", "cosine")]
     [InlineData("EUCLIDEAN", "euclidean")]
-    [InlineData("Dot", "dot")]
     [InlineData("manhattan", null)]
     [InlineData("0", null)]
     [InlineData(" dot", null)]

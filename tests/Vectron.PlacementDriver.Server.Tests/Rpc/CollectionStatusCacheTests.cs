@@ -38,7 +38,7 @@ public sealed class CollectionStatusCacheTests
             replication.Apply(CreateHeartbeat(id));
         }
 
-        replication.Apply(new CreateCollection("docs", 4, Distance.Dot));
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine));
         SendHeartbeats();
     }
 
@@ -80,7 +80,7 @@ public sealed class CollectionStatusCacheTests
         time.Advance(TimeSpan.FromSeconds(10));
         SendHeartbeats();
         replication.Apply(replication.BufferedHeartbeats.BuildDueCommand(State, replication.NowUnixMs)!);
-        replication.Apply(new CreateCollection("other", 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+        replication.Apply(new CreateCollection("other", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
 
         GetStatus().Should().BeSameAs(cached);
     }
@@ -115,7 +115,7 @@ public sealed class CollectionStatusCacheTests
         var smallCache = new CollectionStatusCache(replication, MaxBytes);
         for (var i = 0; i < 20; i++)
         {
-            replication.Apply(new CreateCollection($"c{i}", 4, Distance.Dot));
+            replication.Apply(new CreateCollection($"c{i}", 4, Distance.Cosine));
 
             smallCache.GetStatus(State, State.Collections[$"c{i}"]);
 
@@ -168,7 +168,7 @@ public sealed class CollectionStatusCacheTests
             10 => new DrainWorker(worker.Id),
             11 or 12 => new UndrainWorker(worker.Id),
             13 => new UpdateSettings([new SettingValue("trust_replicas", random.Next(2))]),
-            14 => new CreateCollection("other", random.Next(1, 9), Distance.Dot),
+            14 => new CreateCollection("other", random.Next(1, 9), Distance.Cosine),
             15 => new DeleteCollection("other"),
             16 or 17 => new MoveReplica(shard.Id, shard.Replicas[^1], worker.Id),
             18 => new ReviewMoves([shard.Id]),

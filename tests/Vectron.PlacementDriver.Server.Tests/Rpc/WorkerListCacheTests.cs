@@ -118,7 +118,7 @@ public sealed class WorkerListCacheTests
         var name = $"collection-{random.Next(4)}";
         return random.Next(16) switch
         {
-            0 or 1 or 2 => new CreateCollection(name, 4, Distance.Dot),
+            0 or 1 or 2 => new CreateCollection(name, 4, Distance.Cosine),
             3 or 4 => new DeleteCollection(name),
             5 => BusyFleet.CreateRegistration((ulong)random.Next(1, WorkerCount + 3)),
             6 => worker.IsDraining ? new RemoveWorker(worker.Id) : new DrainWorker(worker.Id),

@@ -31,7 +31,7 @@ public sealed class UrgentChangesTests
         IsUrgent(BusyFleet.CreateHeartbeat(State, 1, appliedIndex: 20)).Should().BeFalse();
         IsUrgent(BusyFleet.CreateRegistration(2)).Should().BeFalse();
         IsUrgent(BusyFleet.CreateHeartbeat(State, 2, appliedIndex: 20)).Should().BeFalse();
-        IsUrgent(new CreateCollection("more", 4, Distance.Dot)).Should().BeFalse();
+        IsUrgent(new CreateCollection("more", 4, Distance.Cosine)).Should().BeFalse();
     }
 
     [Fact]

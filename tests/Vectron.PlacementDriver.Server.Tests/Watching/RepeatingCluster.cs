@@ -70,7 +70,7 @@ internal sealed class RepeatingCluster
             Beat(Apply(CreateRegistration($"worker-{number}")).Id);
         }
 
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
         BeatAll();
         BeatAll();
     }

@@ -25,7 +25,7 @@ public sealed class RetainedMemoryTests
         replication.Apply(new RegisterWorker("w:1", "w:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""));
         replication.Apply(new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []));
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", shardsOfTheWorker)]));
-        replication.Apply(new CreateCollection("docs", 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
         replication.Apply(BusyFleet.CreateHeartbeat(replication.Current, 1));
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 1)]));
         archive.GetNextCommand();
@@ -33,7 +33,7 @@ public sealed class RetainedMemoryTests
 
         for (var i = 0; i < 60; i++)
         {
-            replication.Apply(new CreateCollection($"tenant-{i}", 4, Distance.Dot)).IsAccepted.Should().BeTrue();
+            replication.Apply(new CreateCollection($"tenant-{i}", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
             time.Advance(TimeSpan.FromSeconds(1));
             archive.GetNextCommand();
         }

@@ -22,7 +22,7 @@ public sealed class WatchServiceTests : ServiceFixture
         await view.ApplyUntilAsync(watch, () => view.SnapshotCount == 1);
 
         AddWorker(1);
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
 
         await view.ApplyUntilAsync(watch, () => view.Revision == Replication.Current.Revision);
         view.SnapshotCount.Should().Be(1);
@@ -101,7 +101,7 @@ public sealed class WatchServiceTests : ServiceFixture
         view.Workers[1].Should().Be(new WorkerView { WorkerId = 1, GrpcAddress = "w1:1", Serving = true });
 
         Apply(new RecordHeartbeat(1, WorkerLoad.None with { VectorCount = 8 }, [], [], [], []));
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
 
         await view.ApplyUntilAsync(watch, () => view.ChangeCount == 1);
         view.Revision.Should().Be(Replication.Current.Revision, "the heartbeat produced no message");
@@ -116,7 +116,7 @@ public sealed class WatchServiceTests : ServiceFixture
             AddWorker(workerId);
         }
 
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
         await ReportLeadershipAsync(2);
         await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Routes });
         var view = new WatcherView();
@@ -146,7 +146,7 @@ public sealed class WatchServiceTests : ServiceFixture
             AddWorker(workerId);
         }
 
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
         await using var watch = StartWatch(new WatchRequest());
         var (fullView, routesView) = (new WatcherView(), new WatcherView());
         await fullView.ApplyUntilAsync(watch, () => fullView.SnapshotCount == 1);
@@ -174,7 +174,7 @@ public sealed class WatchServiceTests : ServiceFixture
         await using var watch = StartWatch(new WatchRequest { Kind = WatchKind.Assignments, WorkerId = 1 });
         var first = await watch.ReadNextAsync();
 
-        Apply(new CreateCollection("docs", 4, Distance.Dot));
+        Apply(new CreateCollection("docs", 4, Distance.Cosine));
         var second = await watch.ReadNextAsync();
 
         first.State.Assignments.List.Should().Be("[]");

@@ -167,7 +167,7 @@ public sealed class WatchSessionTests
         {
             0 => new RegisterWorker(
                 $"w{workerId}-{random.Next(2)}:1", $"w{workerId}:2", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""), ""),
-            1 => new CreateCollection(collectionName, 4, Distance.Dot),
+            1 => new CreateCollection(collectionName, 4, Distance.Cosine),
             2 => new DeleteCollection(collectionName),
             3 => new UpdateSettings([new SettingValue("shards_per_collection", random.Next(1, 5))]),
             4 => new MarkWorkersUnhealthy(LivenessCheck.FindSilent(state, state.ClockUnixMs + random.Next(60_000), 0)),

@@ -14,14 +14,14 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
 /// Creates a collection and places its shards. Rejected with <see cref="RejectionReason.AlreadyExists"/> if the name is
-/// taken, with <see cref="RejectionReason.FailedPrecondition"/> if too few workers are eligible or the cluster is
-/// frozen, and with <see cref="RejectionReason.LimitReached"/> if a limit would be exceeded.
+/// taken, with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is frozen or too few workers can serve
+/// the collection, and with <see cref="RejectionReason.LimitReached"/> if a limit would be exceeded.
 /// </summary>
 public sealed record CreateCollection(string Name, int Dimension, Distance Distance) : Command
 {
     /// <summary>
-    /// The operator's options. If null, the cluster's settings apply, and shards get fewer replicas when there are too
-    /// few workers.
+    /// The operator's options. If null, the cluster's settings apply, and shards get fewer replicas when the cluster has
+    /// too few workers.
     /// </summary>
     public CollectionOptions? Options { get; init; }
 
@@ -74,6 +74,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
 
+        if (DotRule.FindRefusal(draft, this, GetRequestedRules(), GetReplicationFactor(draft)) is { } noDot)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, noDot);
+        }
+
         var eligible = EligibleWorkers.Of(draft);
         var candidates = ChooseCandidates(draft, eligible);
         if (FindWorkerShortage(draft, eligible, candidates) is { } shortage)
@@ -102,6 +107,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     private int GetReplicationFactor(IPlacementState state) =>
         Options is { ReplicationFactor: > 0 } ? Options.ReplicationFactor : state.Settings.ReplicationFactor;
 
+    private CollectionPlacement GetRequestedRules() => Options?.Placement ?? CollectionPlacement.Anywhere;
+
+    private CollectionPlacement GetRules(IPlacementState state) =>
+        DotRule.AddRequirement(state, Distance, GetRequestedRules());
+
     private CodedMessage? FindExceededLimit(PlacementDraft draft)
     {
         var settings = draft.Settings;
@@ -124,7 +134,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     // The candidates are the workers that may get the replicas.
     private ImmutableArray<Worker> ChooseCandidates(PlacementDraft draft, EligibleWorkers eligible)
     {
-        var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
+        var rules = GetRules(draft);
         var matchingWorkers = rules.Filter(eligible.Workers);
 
         // If too few workers match, this adds others. So a candidate need not be eligible.
@@ -140,10 +150,16 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible());
         }
 
+        var factor = GetReplicationFactor(draft);
+        var isForced = Options is { Forced: true };
+        if (!isForced && AbsentWorkerRule.FindRefusal(draft, Name, GetRules(draft), factor, candidates) is { } absence)
+        {
+            return absence;
+        }
+
         // A replica that is added later might not receive the vectors that have been written by then. So a request must
         // find a worker for every replica now, unless it is forced or has no options.
         var requiresFullFactor = Options is { Forced: false };
-        var factor = GetReplicationFactor(draft);
         if (candidates.IsEmpty || (requiresFullFactor && candidates.Length < factor))
         {
             return MessageCode.TooFewWorkersForCollection.With(
@@ -188,7 +204,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             draft.MarkHostListsChanged(shard, requiresAction: true);
         }
 
-        var placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere;
+        var rules = GetRules(draft);
+        var placement = rules.IsUnrestricted ? CollectionPlacement.Anywhere : rules.Normalize();
         draft.Put(new Collection
         {
             Name = Name,

@@ -26,6 +26,11 @@ public static class WorkerCapability
     /// </summary>
     public const string FullSnapshots = "full_snapshots";
 
+    /// <summary>
+    /// The worker ranks the distance <c>dot</c> by the dot product. Vectron's workers rank it by the Euclidean distance.
+    /// </summary>
+    public const string Dot = "dot";
+
     /// <summary>The worker's disk has held shards, so the worker must never get a new id.</summary>
     public const string HasData = "has_data";
 

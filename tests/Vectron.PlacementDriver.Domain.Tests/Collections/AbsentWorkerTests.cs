@@ -1,0 +1,127 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Domain.Workers.Liveness;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Collections;
+
+/// <summary>Tests creations while workers are absent. The replication factor is 3.</summary>
+public sealed class AbsentWorkerTests
+{
+    // One letter per worker: up, suspect, in maintenance, stopped for maintenance, silent, joining, draining, retired,
+    // or only for queries.
+    [Theory]
+    [InlineData("uxx", 2)]
+    [InlineData("uux", 3)]
+    [InlineData("uuj", 3)]
+    [InlineData("uss", 2)]
+    [InlineData("uoo", 2)]
+    [InlineData("uudx", 4)]
+    public void Create_WhileNeededWorkersAreAbsent_IsRefusedAndNamesOne(string workers, int absentId)
+    {
+        var cluster = CreateCluster(workers);
+
+        var outcome = cluster.CreateCollection("docs");
+
+        outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
+        outcome.Message.ToString().Should().Match($"*needs 3 replicas*might stay empty*such as worker {absentId};*");
+        cluster.Current.Shards.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData("uuux", 3)]
+    [InlineData("uus", 3)]
+    [InlineData("uum", 3)]
+    [InlineData("uuo", 3)]
+    [InlineData("u", 1)]
+    [InlineData("ux", 1)]
+    [InlineData("uud", 2)]
+    [InlineData("uur", 2)]
+    [InlineData("uuq", 2)]
+    public void Create_WithNobodyToWaitFor_IsAccepted(string workers, int expectedReplicas) =>
+        CountReplicasOfNewShard(CreateCluster(workers)).Should().Be(expectedReplicas);
+
+    [Fact]
+    public void Create_AfterTheWorkersHaveReturned_GetsAllReplicas()
+    {
+        var cluster = CreateCluster("uxx");
+        cluster.CreateCollection("docs").IsAccepted.Should().BeFalse();
+
+        cluster.SendHeartbeat(2);
+        cluster.SendHeartbeat(3);
+
+        CountReplicasOfNewShard(cluster).Should().Be(3);
+    }
+
+    [Fact]
+    public void Create_WhenLaterCopiesGetAllVectors_IsAccepted() =>
+        CountReplicasOfNewShard(CreateCluster("uxx", capability: WorkerCapability.FullSnapshots)).Should().Be(1);
+
+    [Fact]
+    public void Create_WhenOnlyThePresentWorkerHasFullSnapshots_IsRefused()
+    {
+        var cluster = CreateCluster("uxx");
+        cluster.Register(1, "", WorkerCapability.FullSnapshots);
+        cluster.SendHeartbeat(1);
+
+        cluster.CreateCollection("docs").IsAccepted.Should().BeFalse();
+    }
+
+    [Fact]
+    public void Create_WhenReplicasAreTrusted_IsAccepted()
+    {
+        var cluster = CreateCluster("uxx");
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
+
+        CountReplicasOfNewShard(cluster).Should().Be(1);
+    }
+
+    [Fact]
+    public void Create_Forced_IsAccepted()
+    {
+        var options = new CollectionOptions(1, 3, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: true);
+
+        CreateCluster("uxx").Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options })
+            .IsAccepted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Create_AtTheLevelBefore_IsAccepted() =>
+        CountReplicasOfNewShard(CreateCluster("uxx", FeatureLevels.FullFirstPlacement - 1)).Should().Be(1);
+
+    private static int CountReplicasOfNewShard(TestCluster cluster)
+    {
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
+        return cluster.Current.Shards.Values.Single().Replicas.Length;
+    }
+
+    private static TestCluster CreateCluster(
+        string workers, int featureLevel = FeatureLevels.Newest, string capability = WorkerCapability.Write)
+    {
+        var cluster = TestCluster.WithWorkers(0, new ClusterSettings { ShardsPerCollection = 1 }, featureLevel);
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        foreach (var (index, kind) in workers.Index())
+        {
+            var id = cluster.Register(index + 1, "", kind == 'q' ? WorkerCapability.SearchOnly : capability).Id;
+            if (kind != 'j')
+            {
+                cluster.SendHeartbeat(id);
+            }
+        }
+
+        Array.ForEach(GetIds("d"), id => Accept(new DrainWorker(id)));
+        Array.ForEach(GetIds("mo"), id => Accept(new SetWorkerMaintenance(id, cluster.UnixMs + 900_000)));
+        cluster.MarkUnhealthy(GetIds("oxr"));
+        Array.ForEach(GetIds("r"), id => Accept(new DeclareDiskLost(id)));
+        var suspects = GetIds("s").Select(id => new SilentWorker(id, cluster.Worker(id).LastHeartbeatUnixMs));
+        cluster.Apply(new MarkWorkersSuspect([.. suspects]));
+        return cluster;
+
+        ulong[] GetIds(string kinds) =>
+            [.. cluster.Current.Workers.Keys.Where(id => kinds.Contains(workers[(int)id - 1], StringComparison.Ordinal))];
+
+        void Accept(Command command) => cluster.Apply(command).IsAccepted.Should().BeTrue();
+    }
+}
