@@ -132,7 +132,7 @@ services:
     profiles: [demo]
     logging: *logging
     entrypoint: [vectron-simulator]
-    command: [simulate, --address, "pd:6001", --probe, --workers, "12", --collections, "6", --gateways, "2", --beat, 1s, --duration, 24h]
+    command: [simulate, --address, "pd:6001", --probe, --workers, "12", --collections, "6", --shards, "16", --gateways, "2", --beat, 1s, --duration, 24h]
     depends_on:
       pd1: &ready
         condition: service_healthy

@@ -105,7 +105,7 @@ start_container worker-proxy --volume "$PWD/proxy:/usr/local/etc/haproxy:ro" "$(
 until_true 60 "the proxy answers" in_container pd1 workers --address worker-proxy:6000
 start_container worker --entrypoint vectron-simulator vectron-placementdriver \
   simulate --address worker-proxy:6000 --workers 1 --collections 1 --beat 1s --duration 1h
-until_true 120 "the worker runs a collection" has_full_shards 16
+until_true 120 "the worker runs a collection" has_full_shards 1
 
 # The manual has its own variable "nodes".
 unset nodes
@@ -117,7 +117,7 @@ for round in 1 2; do
   [ $round = 1 ] || turn_tls_on
   until_true 60 "the worker is up" worker_is_up
   in_container pd1 collections create "before-$round" --dimension 4 --shards 1
-  until_true 60 "the worker runs the new collection" has_full_shards $((16 + round))
+  until_true 60 "the worker runs the new collection" has_full_shards $((1 + round))
   last_cluster=$(in_container pd1 status | sed -n 's/^cluster .*(\(.*\))$/\1/p')
 
   # The simulator would take the answers of the empty nodes for violations of the contract.
@@ -135,7 +135,7 @@ for round in 1 2; do
   $docker unpause worker >/dev/null
   until_true 60 "the worker has reported" in_container pd1 freeze leave --dry-run
   follow $page 'pd freeze leave'
-  until_true 60 "restore $round has brought back every collection" has_full_shards $((16 + round))
+  until_true 60 "restore $round has brought back every collection" has_full_shards $((1 + round))
 done
 
 in_container pd1 collections create after --dimension 4 --shards 1

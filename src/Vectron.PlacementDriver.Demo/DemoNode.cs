@@ -40,6 +40,7 @@ internal sealed class DemoNode(int id, PortBlock ports, string folder, Action<st
             "-http-addr", HttpAddress,
             "-data-dir", folder,
             "-log-format", "text",
+            "-shards-per-collection", "16",
         ];
         var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         isKilled = false;

@@ -83,6 +83,8 @@ public sealed class RunningServer : IAsyncDisposable
             LogThreshold = LogThreshold.Error,
             // Most tests ask for routes before their workers have sent another heartbeat.
             FirstRoutesWait = TimeSpan.Zero,
+            Seed = Domain.Settings.ClusterSettings.Default,
+            FirstShardId = 1,
         };
         var app = PlacementDriverApp.Build(
             configureOptions(options),

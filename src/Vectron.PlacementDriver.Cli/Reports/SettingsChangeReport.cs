@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -52,6 +53,7 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
     {
         "replication_factor" => "  Existing collections keep their factor. To change one, run "
             + $"'vectron-pd placement set COLLECTION --replication-factor {change.To}'.",
+        "shards_per_collection" when change.To > 1 => $"  Existing collections keep their shards. {FanOut.Reminder}",
         "shards_per_collection" => "  Existing collections keep their shards.",
         _ => null,
     };

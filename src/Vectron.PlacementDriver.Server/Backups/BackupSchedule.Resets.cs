@@ -1,35 +1,71 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <content>Tells the operator about <see cref="NewerBackups"/>.</content>
+/// <content>Tells the cluster and the operator about <see cref="NewerBackups"/>.</content>
 internal sealed partial class BackupSchedule
 {
-    private bool hasReviewedFolder;
+    private readonly Lock firstReviewSync = new();
+    private Task firstReview = Task.CompletedTask;
+    private volatile bool hasReviewedFolder;
     private string? resetNotice;
     private long? failedReviewTimestamp;
+
+    /// <summary>
+    /// Looks for newer backups, and records their ids in the cluster, unless that has happened since the node started.
+    /// Callers share one attempt. Any thread may call this.
+    /// </summary>
+    public Task ReviewOnceAsync()
+    {
+        lock (firstReviewSync)
+        {
+            if (folder is not null && IsClusterInitialized && !hasReviewedFolder && firstReview.IsCompleted)
+            {
+                firstReview = Task.Run(() => ReviewInTurnAsync(folder));
+            }
+
+            return firstReview;
+        }
+    }
+
+    private async Task ReviewInTurnAsync(BackupFolder backups)
+    {
+        await folderTurn.WaitAsync();
+        try
+        {
+            await ReviewFolderIfDueAsync(backups, CancellationToken.None);
+        }
+        finally
+        {
+            folderTurn.Release();
+        }
+    }
 
     // The first review must come before the cluster has caught up with a newer backup. Retention does the later ones.
     private async Task ReviewFolderIfDueAsync(BackupFolder backups, CancellationToken cancellationToken)
     {
-        var mayHaveNews = resetNotice is not null || backups.NewerBackups.ListUnskipped(replication.Current).Any();
-        if (hasReviewedFolder && !mayHaveNews)
+        var isReviewed = hasReviewedFolder;
+        var mayHaveNews = resetNotice is not null || backups.NewerBackups.ListUnhandled(replication.Current).Any();
+        var hasFailedRecently = failedReviewTimestamp is { } failure && time.GetElapsedTime(failure) < RetryDelay;
+        if ((!isReviewed || mayHaveNews) && !hasFailedRecently)
         {
-            return;
+            await TrySaveAsync(BackupKind.Scheduled, ReviewWithoutSaving, cancellationToken);
         }
 
-        if (failedReviewTimestamp is { } failure && time.GetElapsedTime(failure) < RetryDelay)
+        // A creation stops waiting once the folder counts as reviewed, so the ids are recorded first.
+        if (await TryRecordIdsAsync(backups.NewerBackups, cancellationToken))
         {
-            return;
+            hasReviewedFolder = isReviewed;
         }
-
-        await TrySaveAsync(BackupKind.Scheduled, ReviewWithoutSaving, cancellationToken);
 
         bool ReviewWithoutSaving(PlacementSnapshot state)
         {
             // A failed review must not count as a failed backup, which would delay the next one.
             var hasSucceeded = reviewGuard.Run(() => ReviewFolder(backups, state));
             failedReviewTimestamp = hasSucceeded ? null : time.GetTimestamp();
+            isReviewed |= hasSucceeded;
             return false;
         }
     }
@@ -42,11 +78,12 @@ internal sealed partial class BackupSchedule
 
             // The names begin with the time.
             folderMonitor.NoteEarlierBackup(backups.Review(state).Max(StringComparer.Ordinal));
-            hasReviewedFolder = true;
         }
 
         backups.NewerBackups.ForgetMissing();
-        var notice = backups.NewerBackups.ListUnskipped(state).Select(DescribeReset).FirstOrDefault();
+        var notice = backups.NewerBackups.ListUnhandled(state)
+            .Select(file => DescribeReset(file, state))
+            .FirstOrDefault();
         if (resetNotice is not null && resetNotice != notice)
         {
             notices.Remove(resetNotice);
@@ -59,10 +96,42 @@ internal sealed partial class BackupSchedule
         }
     }
 
-    private static string DescribeReset(string file) =>
-        $"the backup {file} is newer than the nodes' data, so the nodes were probably reset to an older copy. "
-        + "Create no collection, because the workers' disks may hold the next shard ids. "
-        + "Restore that backup, or skip the ids: see docs/recovery.md#the-nodes-were-reset-to-older-data";
+    private async Task<bool> TryRecordIdsAsync(NewerBackups newerBackups, CancellationToken cancellationToken)
+    {
+        if (newerBackups.All.Count == 0)
+        {
+            return true;
+        }
+
+        var nextWorkerId = newerBackups.All.Max(backup => backup.NextWorkerId);
+        var nextShardId = newerBackups.All.Max(backup => backup.NextShardId);
+        try
+        {
+            if (LostState.PlanNewerBackupRecord(replication.Current, options.NodeId, nextWorkerId, nextShardId)
+                is { } record)
+            {
+                await replication.ProposeAsync(record, key: null, DateTime.MaxValue, cancellationToken);
+            }
+
+            return true;
+        }
+        catch (ReplicationException)
+        {
+            // There is no leader, so nobody can create a collection either. The next run tries again.
+            return false;
+        }
+    }
+
+    private static string DescribeReset(string file, PlacementSnapshot state)
+    {
+        // Below that level, the cluster cannot record the backup's ids.
+        var caution = LostState.KeepsIdsDistinct(state)
+            ? ""
+            : "Create no collection, because the workers' disks may hold the next shard ids. ";
+        return $"the backup {file} is newer than the nodes' data, so the nodes were probably reset to an older copy. "
+            + $"{caution}Restore that backup, or give up the newer changes: "
+            + "see docs/recovery.md#the-nodes-were-reset-to-older-data";
+    }
 
     [LoggerMessage(3512, LogLevel.Error, "Changes may be lost: {Problem}")]
     private static partial void LogReset(ILogger logger, string problem);

@@ -31,6 +31,9 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly ExtraBackupTrigger extraTrigger;
     private readonly FailureGuard reviewGuard;
 
+    // The schedule and ReviewOnceAsync take turns at the folder.
+    private readonly SemaphoreSlim folderTurn = new(1);
+
     // Null if the node has no -backup-dir.
     private readonly BackupFolder? folder;
 
@@ -96,9 +99,21 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        folderMonitor.CheckIfDue();
-        await ReviewFolderIfDueAsync(folder, cancellationToken);
+        await folderTurn.WaitAsync(cancellationToken);
+        try
+        {
+            folderMonitor.CheckIfDue();
+            await ReviewFolderIfDueAsync(folder, cancellationToken);
+            await SaveIfDueAsync(folder, cancellationToken);
+        }
+        finally
+        {
+            folderTurn.Release();
+        }
+    }
 
+    private async Task SaveIfDueAsync(BackupFolder backups, CancellationToken cancellationToken)
+    {
         // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
         // newest file in the folder. No backup is missing either, so the reported age stays at zero.
         if (RestoreRule.IsUnused(replication.Current))
@@ -110,14 +125,14 @@ internal sealed partial class BackupSchedule : BackgroundService
         if (IsScheduledBackupDue())
         {
             await TrySaveAsync(
-                BackupKind.Scheduled, state => SaveScheduledIfStillDue(folder, state), cancellationToken);
+                BackupKind.Scheduled, state => SaveScheduledIfStillDue(backups, state), cancellationToken);
             return;
         }
 
         extraTrigger.NoteChanges(replication.Current);
         if (extraTrigger.IsDue())
         {
-            await TrySaveAsync(BackupKind.Extra, state => SaveExtraIfStillDue(folder, state), cancellationToken);
+            await TrySaveAsync(BackupKind.Extra, state => SaveExtraIfStillDue(backups, state), cancellationToken);
         }
     }
 

@@ -57,6 +57,7 @@ internal static class RpcSetup
             .AddSingleton<PlacementService>()
             .AddSingleton<WorkerService>()
             .AddSingleton<CollectionService>()
+            .AddSingleton<ShardIdGuard>()
             .AddSingleton<CollectionCreator>()
             .AddSingleton<OperationsService>()
             .AddSingleton<MemberService>()

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -29,6 +30,10 @@ internal sealed partial class FirstValueCheck(
             if (givenValue != clusterValue)
             {
                 Log.FirstValueIgnored(logger, name, text, clusterValue, setting.Name, givenValue);
+            }
+            else if (setting.Name == "shards_per_collection" && givenValue > 1)
+            {
+                Log.SeveralShards(logger, name, text, FanOut.Reminder);
             }
         }
 
@@ -91,6 +96,9 @@ internal sealed partial class FirstValueCheck(
             + "To change that, run 'vectron-pd settings set {Setting}={GivenValue}'")]
         public static partial void FirstValueIgnored(
             ILogger logger, string name, string text, long clusterValue, string setting, long givenValue);
+
+        [LoggerMessage(3005, LogLevel.Information, "{Name} = {Text} divides each new collection. {Reminder}")]
+        public static partial void SeveralShards(ILogger logger, string name, string text, string reminder);
 
         [LoggerMessage(3004, LogLevel.Warning, "The given values could not be compared with the cluster's settings")]
         public static partial void FirstValuesNotCompared(ILogger logger, Exception exception);

@@ -17,6 +17,7 @@ internal sealed record FirstValue(string Name, string Text, SettingDefinition Cl
         (NodeSettings.UnhealthyAfter, "unhealthy_after_ms"),
         (NodeSettings.DownAfter, "down_after_ms"),
         (NodeSettings.ForgottenAfter, "forgotten_after_ms"),
+        (NodeSettings.RouteGrace, "route_grace_ms"),
         (NodeSettings.MaxWorkers, "max_workers"),
         (NodeSettings.MaxCollections, "max_collections"),
         (NodeSettings.MaxShards, "max_shards"),

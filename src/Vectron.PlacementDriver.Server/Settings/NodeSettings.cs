@@ -156,7 +156,10 @@ internal static class NodeSettings
     public static readonly Setting BackupKeep = new("backup-keep", "24", "Number of scheduled backups that this node keeps.");
 
     public static readonly Setting ShardsPerCollection = new(
-        "shards-per-collection", "16", "Number of shards in a new collection. Applies only to a new cluster.")
+        "shards-per-collection",
+        "1",
+        "Number of shards in a new collection; with more than one, gateways need SEARCH_FANOUT_ENABLED=true. Applies "
+        + "only to a new cluster.")
     {
         GoVariableName = "VECTRON_DEFAULT_SHARDS",
     };
@@ -186,6 +189,18 @@ internal static class NodeSettings
         + "new cluster.",
         Kind: SettingKind.Milliseconds);
 
+    public static readonly Setting RouteGrace = new(
+        "route-grace",
+        "32s",
+        "Time for which a replica is out of the routes before a move removes it. Applies only to a new cluster.",
+        Kind: SettingKind.Milliseconds);
+
+    public static readonly Setting FirstShardId = new(
+        "first-shard-id",
+        "auto",
+        "Id of a new cluster's first shard, for tests and examples. Two clusters with the same ids must never share a "
+        + "worker's disk.");
+
     public static readonly Setting MaxWorkers = new("max-workers", "30000", "Maximum number of workers. Applies only to a new cluster.");
 
     public static readonly Setting MaxCollections = new(
@@ -201,6 +216,7 @@ internal static class NodeSettings
         Insecure, TlsCert, TlsKey, TlsCa, AuthTokens, TokenFile, MaxFeatureLevel, LogLevel, LogFormat, OtlpEndpoint, TracePercent, ElectionTimeoutMin, ElectionTimeoutMax, HeartbeatInterval, SnapshotInterval,
         MaxQueue, MaxConnections, MaxStreams, WorkerRateLimit, GatewayRateLimit, ShutdownTimeout, StaleRoutes, FirstRoutesWait, BackupDir, BackupInterval, BackupKeep,
         ShardsPerCollection, ReplicationFactor, UnhealthyAfter, DownAfter, ForgottenAfter, MaxWorkers, MaxCollections, MaxShards,
+        RouteGrace, FirstShardId,
     ];
 
     private static readonly ImmutableDictionary<string, Setting> ByFlag =

@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Server.Settings;
 internal static class OptionsReader
 {
     private const int MaxShardsPerCollection = 4_096;
+    private const int MaxFirstShardId = (1 << 30) - 1;
     private const int MaxReplicationFactor = 7;
 
     /// <summary>Reads and validates all settings.</summary>
@@ -60,7 +61,8 @@ internal static class OptionsReader
             BackupKeep = reader.ReadInt(NodeSettings.BackupKeep, 2, 10_000),
 
             // The settings that a new cluster starts with. An existing cluster ignores them.
-            Seed = ReadInitialClusterSettings(reader),
+            Seed = ReadInitialClusterSettings(reader) with { RouteGraceMs = ReadRouteGrace(reader, values) },
+            FirstShardId = (ulong?)reader.ReadIntOrAuto(NodeSettings.FirstShardId, 1, MaxFirstShardId),
         };
         var isInsecure = reader.ReadBool(NodeSettings.Insecure);
         reader.CheckFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa, NodeSettings.AuthTokens);
@@ -104,6 +106,12 @@ internal static class OptionsReader
         MaxCollections = reader.ReadInt(NodeSettings.MaxCollections, 1, 20_000),
         MaxShards = reader.ReadInt(NodeSettings.MaxShards, 1, 1_000_000),
     };
+
+    // Unless it is given, this setting stays unset, and the cluster's feature level decides its value.
+    private static long? ReadRouteGrace(SettingReader reader, SettingValues values) =>
+        values[NodeSettings.RouteGrace].IsExplicit
+            ? reader.ReadDurationMs(NodeSettings.RouteGrace, TimeSpan.Zero, Seconds(600))
+            : null;
 
     private static TimeSpan Milliseconds(int count) => TimeSpan.FromMilliseconds(count);
 

@@ -125,7 +125,10 @@ internal sealed record PlacementDriverOptions
     public int BackupKeep { get; init; } = 24;
 
     /// <summary>The cluster settings that a new cluster is seeded with. An existing cluster ignores them.</summary>
-    public ClusterSettings Seed { get; init; } = ClusterSettings.Default;
+    public ClusterSettings Seed { get; init; } = ClusterSettings.OfNewCluster;
+
+    /// <summary>The id of a new cluster's first shard; null to let the cluster choose it.</summary>
+    public ulong? FirstShardId { get; init; }
 
     /// <summary>The values of <see cref="Seed"/> that the operator gave. The others are defaults.</summary>
     internal ImmutableArray<FirstValue> GivenFirstValues { get; init; } = [];

@@ -40,6 +40,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         return min;
     }
 
+    /// <summary>Reads an integer within the given range; null for "auto".</summary>
+    public int? ReadIntOrAuto(Setting setting, int min, int max) =>
+        GetText(setting) == "auto" ? null : ReadInt(setting, min, max);
+
     /// <summary>
     /// Reads an integer within the given range. If the setting was not given explicitly, a valid value in the original
     /// Go driver's environment variable replaces the default.

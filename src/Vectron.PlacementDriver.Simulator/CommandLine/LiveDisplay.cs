@@ -63,7 +63,7 @@ internal static class LiveDisplay
 
     private static (string Label, string Value)[] GetStatusRows(SimulationRun run, SimulationOptions options)
     {
-        var expectedShards = options.Collections * options.ExpectedShardsPerCollection;
+        var expectedShards = options.Collections * run.Counters.ShardsPerCollection;
         return
         [
             ("time", $"{run.Elapsed.TotalSeconds:0} of {options.Duration.TotalSeconds:0} s"),

@@ -19,7 +19,11 @@ internal sealed class SimulateCommand
     private readonly Option<int> collections = CreateIntegerOption(
         "--collections", "Collections to create", defaultValue: 1, min: 0, max: 20_000);
     private readonly Option<int> shards = CreateIntegerOption(
-        "--shards-expected", "Shards per collection", defaultValue: 16, min: 1, max: 4096);
+        "--shards-expected", "Shards that each collection must have; 0 for as many as the first one",
+        defaultValue: 0, min: 0, max: 4096);
+    private readonly Option<int> requestedShards = CreateIntegerOption(
+        "--shards", "Shards to ask for in each collection, as an operator can; 0 for the cluster's setting",
+        defaultValue: 0, min: 0, max: 4096);
     private readonly Option<int> dimension = CreateIntegerOption(
         "--dimension", "Vector dimension", defaultValue: 128, min: 1, max: 65_536);
     private readonly Option<int> seed = CreateIntegerOption(
@@ -56,7 +60,7 @@ internal sealed class SimulateCommand
         var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every response")
         {
             address, workers, collections, shards, dimension, duration, seed, heartbeatInterval, gateways, lookups, killWorkerAt, restartWorkersAt,
-            probe, scenario, output,
+            requestedShards, probe, scenario, output,
         };
         command.SetAction(RunAsync);
         return command;
@@ -100,6 +104,7 @@ internal sealed class SimulateCommand
         Addresses = SplitList(parsed.GetValue(address)),
         Workers = parsed.GetValue(workers),
         Collections = parsed.GetValue(collections),
+        RequestedShardsPerCollection = parsed.GetValue(requestedShards),
         ExpectedShardsPerCollection = parsed.GetValue(shards),
         Dimension = parsed.GetValue(dimension),
         Seed = parsed.GetValue(seed),

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Contract;
@@ -22,6 +23,8 @@ internal sealed class GatewayLoop(
     /// <summary>Creates the run's collections, one after the other.</summary>
     public async Task CreateCollectionsAsync(CancellationToken cancellationToken)
     {
+        counters.ExpectShardsPerCollection(options.ExpectedShardsPerCollection);
+        counters.ExpectShardsPerCollection(options.RequestedShardsPerCollection);
         for (var i = 0; i < options.Collections; i++)
         {
             var request = new CreateCollectionRequest
@@ -94,6 +97,11 @@ internal sealed class GatewayLoop(
             return null;
         }
 
+        if (collection == options.GetCollectionName(0))
+        {
+            counters.ExpectShardsPerCollection(answer.Status.Shards.Count);
+        }
+
         try
         {
             var routes = CollectionRoutes.From(answer.Status);
@@ -108,13 +116,42 @@ internal sealed class GatewayLoop(
         }
     }
 
+    private async Task<StatusCode> CreateOnceAsync(CreateCollectionRequest request, CancellationToken cancellationToken)
+    {
+        if (options.RequestedShardsPerCollection == 0)
+        {
+            var (_, status, _) = await driver.CallWithStatusAsync(
+                "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
+            return status;
+        }
+
+        // Only an operator's call can name a shard count. It is forced, because a gateway's needs no full factor.
+        var custom = new Protocol.Admin.V1.CreateCustomCollectionRequest
+        {
+            Name = request.Name,
+            Dimension = request.Dimension,
+            Distance = request.Distance,
+            Shards = options.RequestedShardsPerCollection,
+            Force = true,
+        };
+        try
+        {
+            await driver.Client.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken);
+            return StatusCode.OK;
+        }
+        catch (PlacementDriverException failure)
+        {
+            counters.CountError("CreateCustomCollection", failure.StatusCode);
+            return failure.StatusCode;
+        }
+    }
+
     // ALREADY_EXISTS counts as success, because an earlier attempt may have created the collection before it failed.
     private async Task<bool> TryCreateAsync(CreateCollectionRequest request, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var (_, status, _) = await driver.CallWithStatusAsync(
-                "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
+            var status = await CreateOnceAsync(request, cancellationToken);
             if (!ObservedCluster.IsOutcomeUnknown(status))
             {
                 return status is StatusCode.OK or StatusCode.AlreadyExists;

@@ -14,6 +14,7 @@ internal sealed class RunCounters
     private int retries;
     private int createdCollections;
     private int shardsWithLeader;
+    private int shardsPerCollection;
 
     /// <summary>The number of workers that have registered.</summary>
     public int RegisteredWorkers => registeredWorkers;
@@ -35,6 +36,9 @@ internal sealed class RunCounters
 
     /// <summary>The number of shards that had a leader at the last poll.</summary>
     public int ShardsWithLeader => shardsWithLeader;
+
+    /// <summary>The number of shards that each collection must have; 0 while that is unknown.</summary>
+    public int ShardsPerCollection => shardsPerCollection;
 
     /// <summary>How long heartbeats took, retries included.</summary>
     public LatencyHistogram HeartbeatLatency { get; } = new();
@@ -72,4 +76,7 @@ internal sealed class RunCounters
 
     public void CountError(string method, StatusCode status) =>
         errors.AddOrUpdate((method, status), 1, (_, count) => count + 1);
+
+    /// <summary>Sets <see cref="ShardsPerCollection"/>, unless it is known.</summary>
+    public void ExpectShardsPerCollection(int count) => Interlocked.CompareExchange(ref shardsPerCollection, count, 0);
 }

@@ -15,8 +15,11 @@ internal sealed record SimulationOptions
     /// <summary>The number of collections that the first gateway creates.</summary>
     public int Collections { get; init; } = 1;
 
-    /// <summary>The expected number of shards per collection.</summary>
-    public int ExpectedShardsPerCollection { get; init; } = 16;
+    /// <summary>The number of shards to ask for in each collection; 0 leaves that to the cluster's setting.</summary>
+    public int RequestedShardsPerCollection { get; init; }
+
+    /// <summary>The expected number of shards per collection; 0 for as many as the first one gets.</summary>
+    public int ExpectedShardsPerCollection { get; init; }
 
     /// <summary>The number of components in each vector.</summary>
     public int Dimension { get; init; } = 128;

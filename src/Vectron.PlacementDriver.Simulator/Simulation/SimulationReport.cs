@@ -51,7 +51,7 @@ internal sealed record SimulationReport
         }
 
         var remainingCollections = Options.Collections - CollectionsDeleted;
-        var expectedShards = remainingCollections * Options.ExpectedShardsPerCollection;
+        var expectedShards = remainingCollections * Math.Max(1, Counters.ShardsPerCollection);
         if (Shards != expectedShards)
         {
             yield return $"found {Plural.Of(Shards, "shard")}, expected {expectedShards}";

@@ -232,8 +232,7 @@ internal sealed class SimulationRun : IAsyncDisposable
 
     private async Task RecordTimeToLeadersAsync(CancellationToken stopToken)
     {
-        var expectedShards = options.Collections * options.ExpectedShardsPerCollection;
-        while (Counters.ShardsWithLeader < expectedShards)
+        while (Counters.ShardsWithLeader < options.Collections * Math.Max(1, Counters.ShardsPerCollection))
         {
             await Task.Delay(PollInterval, time, stopToken);
         }

@@ -31,7 +31,7 @@ public sealed class ClusterFixture : IAsyncLifetime
     {
         // With short election timeouts, a busy machine causes elections and "disk-slow" findings during the tests.
         cluster = await ProcessCluster.StartLightweightAsync(
-            3, "-unhealthy-after", "1h", "-shards-per-collection", "4",
+            3, "-unhealthy-after", "1h", "-shards-per-collection", "4", "-first-shard-id", "1",
             "-election-timeout-min", "30s", "-election-timeout-max", "40s");
         for (var i = 1; i <= WorkerCount; i++)
         {

@@ -24,6 +24,8 @@ trap '[[ $? =~ ^(0|77)$ ]] || tail -n 5 ./*.log' EXIT
 # On a busy machine, workers must stay healthy and leaders must stay in office. A leader starts no moves by itself before
 # it has led for UNHEALTHY_AFTER, so sessions that wait for moves unset that variable.
 export VECTRON_PD_UNHEALTHY_AFTER=10m VECTRON_PD_ELECTION_TIMEOUT_MIN=2s VECTRON_PD_ELECTION_TIMEOUT_MAX=3s
+# The manual's examples have short shard ids and several shards, and their moves do not wait for gateways.
+export VECTRON_PD_FIRST_SHARD_ID=1 VECTRON_PD_SHARDS_PER_COLLECTION=16 VECTRON_PD_ROUTE_GRACE=2s
 export VECTRON_PD_LOG_FORMAT=text cli_timeout=1m
 export DOTNET_TieredPGO=0 DOTNET_EnableDiagnostics=0
 
@@ -62,7 +64,7 @@ await_ready() {
   for address; do await curl --silent --fail "$address/readyz"; done
 }
 
-await_newest_level() { await prints 'feature level 11' vectron-pd status; }
+await_newest_level() { await prints 'feature level 12' vectron-pd status; }
 
 # send SIGNAL NAME
 send() { kill "-$1" "$(cat "$2.pid")"; }

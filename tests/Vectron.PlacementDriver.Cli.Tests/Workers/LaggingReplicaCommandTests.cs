@@ -35,7 +35,7 @@ public sealed class LaggingReplicaCommandTests : IAsyncLifetime
             replication.Apply(new RecordHeartbeat(id, WorkerLoad.None, [], [], [], []));
         }
 
-        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine));
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 1 });
         Report(index: 800, 1, 2);
         Report(index: 500, 3);
     }

@@ -52,7 +52,9 @@ public sealed class ReleasedStateTests
             JsonSubset.RemoveProperty(releasedResponses, "text");
         }
 
-        RemoveRoutesToStoppedReplicas(releasedResponses!, state);
+        // New clusters now get one shard for each collection. The stored value must still be the same.
+        releasedResponses!["GetSettings { }"]!["settings"]![0]!["defaultValue"] = "1";
+        RemoveRoutesToStoppedReplicas(releasedResponses, state);
         var differences = JsonSubset.FindDifferences(releasedResponses, responses).ToArray();
         differences.Should().BeEmpty("data written by the released program must be read without any loss");
     }

@@ -24,7 +24,7 @@ internal static class SettingsSurface
     /// <summary>Describes the replicated cluster settings, which operators change by name.</summary>
     public static IEnumerable<(string Name, string Description)> DescribeClusterSettings() => SettingCatalog.All.Select(setting => (
         setting.Name,
-        $"{setting.Unit}, {setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}, by default {setting.Read(ClusterSettings.Default)}"));
+        $"{setting.Unit}, {setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}, by default {setting.GetDefault(ClusterSettings.Default)}"));
 
     /// <summary>Describes the structure of the appsettings.json that ships with the program.</summary>
     public static IEnumerable<(string Name, string Description)> DescribeAppSettingsFile()

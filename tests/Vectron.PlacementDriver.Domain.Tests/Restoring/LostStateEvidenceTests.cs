@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Restoring;
@@ -239,9 +240,12 @@ public sealed partial class LostStateEvidenceTests
         return id;
     }
 
+    // The cluster counts from 1, as older ones do, so that only the signs keep its ids apart from the old ones.
     private ulong CreateFirstShard()
     {
-        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
+        var firstId = LostState.KeepsIdsDistinct(cluster.Current) ? 1UL : (ulong?)null;
+        var creation = new CreateCollection("docs", 4, Distance.Cosine);
+        cluster.Apply(creation with { FirstShardId = firstId }).IsAccepted.Should().BeTrue();
         return cluster.Current.Shards.Keys.Min();
     }
 

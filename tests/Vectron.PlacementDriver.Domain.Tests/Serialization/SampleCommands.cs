@@ -100,6 +100,8 @@ internal static class SampleCommands
         ["AddRestorePart"] = new AddRestorePart(18_446_744_073_709_551_615, 3, [0x1f, 0x8b, 0xff, 0x00]),
         ["FinishRestore"] = new FinishRestore(12, 4, new string('c', 64)),
         ["AbandonRestore"] = new AbandonRestore(12, 4, "its sender gave up"),
+        ["RecordNewerBackup"] = new RecordNewerBackup(2, 4, 512_345_017),
+        ["CreateFirstCollection"] = new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 7001 },
         ["RecordOldBackup"] = new RecordOldBackup(2, "10.0.0.3:9191", 3, 16),
         ["AdvanceClock"] = new AdvanceClock(),
         ["PauseScheduling"] = new PauseScheduling(SchedulingKind.LeaderBalance, "night shift"),

@@ -61,6 +61,8 @@ public sealed class StoredPropertyTests
             NeverLedShards = [9],
             ReservedWorkerIds = [40],
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
+            FirstShardId = 1,
+            NewerBackupIds = new(8, 9),
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };
     }

@@ -123,7 +123,7 @@ public sealed partial class BackupScheduleTests
         await RunForAsync(schedule, seconds: 30);
         var onlyRecord = ExtraFiles.Single();
 
-        replication.Restore(olderState with { AppliedIndex = replication.Current.AppliedIndex + 1 });
+        replication.Restore(olderState with { AppliedIndex = replication.Current.AppliedIndex });
         time.Advance(Hour);
         using var restarted = await StartScheduleAsync();
 
@@ -253,7 +253,8 @@ public sealed partial class BackupScheduleTests
     private void ChangeShard(Func<Shard, Shard> change)
     {
         var state = replication.Current;
-        replication.Restore(state with { Shards = state.Shards.SetItem(1, change(state.Shards[1])) });
+        var id = state.Shards.Keys.First();
+        replication.Restore(state with { Shards = state.Shards.SetItem(id, change(state.Shards[id])) });
     }
 
     private void ChangeDocs(Func<Collection, Collection> change)

@@ -215,17 +215,16 @@ public sealed partial class BackupScheduleTests
     }
 
     [Fact]
-    public async Task Run_WhenTheReviewOfOldBackupsThrows_WarnsAndSaves()
+    public async Task Run_BesideAMarkerThatCannotBeRead_KeepsItsBackupAndSaves()
     {
         await TakeBackupsAsync(replication, count: 1);
-        var marker = Path.Combine(BackupDirectory, $".{Path.GetFileNameWithoutExtension(BackupFiles[0])}.keep");
+        var marked = BackupFiles[0];
+        var marker = Path.Combine(BackupDirectory, $".{Path.GetFileNameWithoutExtension(marked)}.keep");
         await using var lockedMarker = File.Open(marker, FileMode.CreateNew, FileAccess.Write, FileShare.None);
-        using var schedule = CreateSchedule(replication);
 
-        await RunAfterAsync(schedule, Hour);
+        await TakeBackupsAsync(replication, count: 5);
 
-        BackupFiles.Should().HaveCount(2);
-        log.Lines.Should().Contain(line => line.Message.EndsWith("the node runs on", StringComparison.Ordinal));
+        BackupFiles.Should().HaveCount(4).And.Contain(marked);
     }
 
     [Fact]

@@ -29,20 +29,20 @@ public sealed partial class BackupScheduleTests
         await TakeBackupsAsync(replication, count: 6);
 
         BackupFiles.Should().HaveCount(4).And.Contain(newer);
-        notices.GetRecent().Should().ContainSingle().Which.Should().ContainAll(newer, "Create no collection");
+        notices.GetRecent().Should().ContainSingle().Which.Should().ContainAll(newer, "Restore that backup");
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task NewerBackup_IsReported_UntilIdsAreSkippedOrItIsMoved(bool isMoved)
+    public async Task NewerBackup_IsReported_UntilAFreezeEndsOrItIsMoved(bool isMoved)
     {
         var newer = await ResetToOlderDataAsync();
         using var schedule = await StartScheduleAsync();
         await RunForAsync(schedule, seconds: 2);
         notices.GetRecent().Should().ContainSingle().Which.Should().Contain(newer);
         log.Lines.Should().ContainSingle(line => line.Level == LogLevel.Error).Which.Message.Should()
-            .ContainAll(newer, "Create no collection");
+            .ContainAll(newer, "Restore that backup");
 
         if (isMoved)
         {
@@ -59,6 +59,21 @@ public sealed partial class BackupScheduleTests
         await TakeBackupsAsync(replication, count: 6);
         notices.GetRecent().Should().BeEmpty();
         File.Exists(newer).Should().Be(!isMoved);
+    }
+
+    [Fact]
+    public async Task NewerBackup_FoundBeforeTheFirstTick_HasItsIdsSkippedAndStaysReported()
+    {
+        var newer = await ResetToOlderDataAsync();
+        var lostNextId = BackupOutline.ReadTotals(newer).NextShardId;
+        using var schedule = CreateSchedule(replication);
+
+        await schedule.ReviewOnceAsync();
+        CreateDocs();
+        await RunForAsync(schedule, seconds: 2);
+
+        replication.Current.Shards.Keys.Should().NotBeEmpty().And.OnlyContain(id => id > lostNextId);
+        notices.GetRecent().Should().ContainSingle().Which.Should().Contain(newer);
     }
 
     [Fact]

@@ -28,11 +28,11 @@ public sealed class GoCompatibilityTests
     [Theory]
     [InlineData("VECTRON_REPLICATION_FACTOR", "2", "an odd number from 1 to 7; a new cluster uses 3")]
     [InlineData("VECTRON_REPLICATION_FACTOR", "9", "an odd number from 1 to 7; a new cluster uses 3")]
-    [InlineData("VECTRON_DEFAULT_SHARDS", "0", "a whole number from 1 to 4096; a new cluster uses 16")]
-    [InlineData("VECTRON_DEFAULT_SHARDS", "many", "a whole number from 1 to 4096; a new cluster uses 16")]
+    [InlineData("VECTRON_DEFAULT_SHARDS", "0", "a whole number from 1 to 4096; a new cluster uses 1")]
+    [InlineData("VECTRON_DEFAULT_SHARDS", "many", "a whole number from 1 to 4096; a new cluster uses 1")]
     public void Read_UnusableGoVariable_WarnsAndUsesTheDefault(string name, string value, string rule)
     {
-        TestSettingsReader.Read(errors, "", $"{name}={value}").Seed.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", $"{name}={value}").Seed.Should().Be(ClusterSettings.OfNewCluster);
 
         errors.HasErrors.Should().BeFalse();
         errors.Doubts.Select(doubt => doubt.Problem)
@@ -42,7 +42,7 @@ public sealed class GoCompatibilityTests
     [Fact]
     public void Read_EmptyGoVariable_CountsAsNotSet()
     {
-        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").Seed.Should().Be(ClusterSettings.Default);
+        TestSettingsReader.Read(errors, "", "VECTRON_DEFAULT_SHARDS=").Seed.Should().Be(ClusterSettings.OfNewCluster);
 
         errors.Warnings.Should().BeEmpty();
     }

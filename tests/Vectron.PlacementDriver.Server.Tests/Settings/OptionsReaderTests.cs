@@ -41,7 +41,7 @@ public sealed class OptionsReaderTests
             NodeId = 1UL,
             ClusterId = 1UL,
             DataDirectory = "pd-data",
-            Seed = ClusterSettings.Default,
+            Seed = ClusterSettings.OfNewCluster,
         });
         options.InitialMembers.Should().Equal(new Member(1, new HostPort("localhost", 7001)));
         options.NodeDirectory.Should().Be(Path.Combine("pd-data", "node-1"));

@@ -31,6 +31,7 @@ internal static class RepeatedCommands
 {
     private static readonly Type AdvanceClock = FindInternalCommand("AdvanceClock");
     private static readonly Type RecordOldBackup = FindInternalCommand("RecordOldBackup");
+    private static readonly Type RecordNewerBackup = FindInternalCommand("RecordNewerBackup");
 
     /// <summary>The commands that change nothing when they are repeated.</summary>
     public static readonly Type[] WithoutEffect = [typeof(InitializeCluster), typeof(RaiseFeatureLevel), AdvanceClock];
@@ -58,6 +59,7 @@ internal static class RepeatedCommands
         new(FailSplit, typeof(StartReshapes), typeof(ReviewReshapes)),
         new(ReplaceTenant, typeof(CreateCollection), typeof(DeleteCollection)),
         new(ChangeRules, typeof(SetCollectionPlacement), typeof(SetDeleteProtection)),
+        new(FindNewerBackup, RecordNewerBackup),
         new(ReplaceUnledShard, typeof(ReplaceUnledShards)) { NeedsNewCluster = true },
         new(Import, typeof(ImportCluster)) { NeedsNewCluster = true },
         new(FailRestore, typeof(BeginRestore), typeof(AddRestorePart), typeof(AbandonRestore))
@@ -296,6 +298,12 @@ internal static class RepeatedCommands
         cluster.Time.Advance(TimeSpan.FromHours(1));
         cluster.Apply(
             (Command)Activator.CreateInstance(RecordOldBackup, 1UL, $"{cluster.Text()}:2", highestId, highestId)!);
+    }
+
+    private static void FindNewerBackup(RepeatingCluster cluster)
+    {
+        var nextShardId = cluster.State.NextShardId + (ulong)cluster.Round;
+        cluster.Apply((Command)Activator.CreateInstance(RecordNewerBackup, 1UL, 1UL, nextShardId)!);
     }
 
     private static Type FindInternalCommand(string name) =>

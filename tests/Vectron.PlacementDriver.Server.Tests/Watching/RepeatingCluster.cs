@@ -48,7 +48,7 @@ internal sealed class RepeatingCluster
     public int Round { get; set; }
 
     /// <summary>A shard that no earlier round has used.</summary>
-    public Shard Shard => State.Shards[(ulong)Round];
+    public Shard Shard => State.Shards[State.FirstShardId!.Value + (ulong)Round - 1];
 
     /// <summary>The worker that has no replica of <see cref="Shard"/>.</summary>
     public ulong SpareId => State.Workers.Keys.Except(Shard.Replicas).First();

@@ -26,7 +26,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     private static readonly string[] CountedRest =
     [
         "Identity", "Settings", "Pauses", "Freeze", "SkippedShardIds", "ReservedWorkerIds", "LostStateSigns",
-        "FirstDay",
+        "FirstDay", "FirstShardId", "NewerBackupIds",
     ];
 
     private static readonly string[] LeftOut =

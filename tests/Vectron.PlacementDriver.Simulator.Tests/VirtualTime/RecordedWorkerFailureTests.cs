@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -71,6 +72,16 @@ public sealed class RecordedWorkerFailureTests
         {
             timeline.Schedule(call.At, () =>
             {
+                if (call.Request is CreateCollectionRequest creation)
+                {
+                    // The recorded workers report the recorded driver's shard ids.
+                    driver.Apply(new CreateCollection(creation.Name, creation.Dimension, Distance.Cosine)
+                    {
+                        FirstShardId = 1,
+                    });
+                    return;
+                }
+
                 var (response, _, _) = driver.Call(workerIdMap.Translate(call.Request));
                 if (call.Request is RegisterWorkerRequest)
                 {

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -65,7 +66,7 @@ public sealed class StateInvariantsTests
             driver.Call(new HeartbeatRequest { WorkerId = $"{number}" });
         }
 
-        driver.Call(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        driver.Apply(new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 1 });
         var created = driver.Current;
         return created with { Shards = created.Shards.Keys.Where(id => id != 1).Aggregate(created.Shards, (shards, id) => shards.Remove(id)) };
     }

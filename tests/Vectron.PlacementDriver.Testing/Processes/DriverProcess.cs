@@ -15,6 +15,10 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>The path of the server program from the current build.</summary>
     public static readonly string CurrentProgram = TestedPrograms.Server;
 
+    // Most tests need several shards, and cannot wait for the gateways' caches.
+    private static readonly (string Flag, string Text)[] TestFirstValues =
+        [("-shards-per-collection", "16"), ("-route-grace", "2s")];
+
     private readonly IReadOnlyList<string> arguments;
     private readonly HttpClient httpClient;
     private readonly string scheme;
@@ -72,6 +76,9 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>The program to run on the next start.</summary>
     public string Program { get; set; } = CurrentProgram;
 
+    /// <summary>Whether a new cluster gets the product's shard count and route grace, and not the tests'.</summary>
+    public bool UsesProductDefaults { get; set; }
+
     /// <summary>Extra environment variables for the next start, in addition to those of the test process.</summary>
     public IDictionary<string, string> Environment { get; } = new Dictionary<string, string>(StringComparer.Ordinal);
 
@@ -107,7 +114,7 @@ public sealed class DriverProcess : IAsyncDisposable
 
     public void Start()
     {
-        string[] command = [TestedPrograms.GetLauncher(Program), Program, .. arguments];
+        string[] command = [TestedPrograms.GetLauncher(Program), Program, .. ListArguments()];
         if (ReplacedFiles.Count > 0)
         {
             var mounts = string.Concat(ReplacedFiles.Select(file => $"mount --bind '{file.Value}' '{file.Key}' && "));
@@ -140,8 +147,18 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>Starts the node in the test process. It runs until it is disposed, and takes no signals.</summary>
     public Task StartInProcessAsync()
     {
-        inProcessNode = InProcessNode.Build([.. arguments], line => RecordOutput(CurrentProgram, line));
+        inProcessNode = InProcessNode.Build([.. ListArguments()], line => RecordOutput(CurrentProgram, line));
         return inProcessNode.StartAsync();
+    }
+
+    // Released programs lack one of the flags, and have these values as their defaults.
+    private IEnumerable<string> ListArguments()
+    {
+        var firstValues = Program == CurrentProgram && !UsesProductDefaults ? TestFirstValues : [];
+        return firstValues
+            .Where(value => !arguments.Contains(value.Flag))
+            .SelectMany(value => new[] { value.Flag, value.Text })
+            .Concat(arguments);
     }
 
     public void SendSignal(int signal) => Signals.Send(ProcessId, signal);

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -31,7 +32,8 @@ internal static class CreateCollectionCommand
 
     private static readonly Option<int?> Shards = new("--shards")
     {
-        Description = "Number of shards, 1 to 4096 (default: shards_per_collection)",
+        Description = "Number of shards, 1 to 4096; with more than one, gateways need fan-out "
+            + "(default: shards_per_collection)",
     };
 
     private static readonly Option<bool> Protect = new("--protect")
@@ -126,9 +128,11 @@ internal static class CreateCollectionCommand
         }
 
         var collectionName = session.GetRequired(Name);
+        var reminder = session.Get(Shards) > 1 ? $". {FanOut.Reminder}" : "";
         var finalMessage = $"{collectionName} is created, and all its shards have a leader";
         return new ChangeCommand.Result(
-            Message: $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'",
+            Message: $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'"
+                + reminder,
             ProgressLabel: $"shards of {collectionName} without a leader",
             CountRemaining: picture => CountLeaderlessShards(picture, collectionName))
         {

@@ -29,12 +29,25 @@ public static class LostState
     /// </summary>
     public static string? ExplainRefusal(PlacementSnapshot state, RecordHeartbeat heartbeat)
     {
-        // Until ids are given out or skipped, all lists are empty, and the epoch is low.
-        var mayHarmOldWorkers = state.LostStateSigns is not null && !IsPossible(state);
-        return mayHarmOldWorkers && LostShards.Of(state).FindIn(heartbeat) is { } shardId
+        return FindLostShard(state, heartbeat) is { } shardId
             ? MessageCode.HeartbeatOfLostState.With(heartbeat.WorkerId, shardId).ToString()
             : null;
     }
+
+    /// <summary>
+    /// Returns the command that makes the cluster skip the ids of a backup that is ahead of it; null if the cluster
+    /// knows of those ids, or cannot record them.
+    /// </summary>
+    public static Command? PlanNewerBackupRecord(
+        PlacementSnapshot state, ulong nodeId, ulong nextWorkerId, ulong nextShardId)
+    {
+        var record = new RecordNewerBackup(nodeId, nextWorkerId, nextShardId);
+        return record.IsNewsTo(state) ? record : null;
+    }
+
+    /// <summary>Whether the cluster's feature level lets it choose its first shard id, and skip a backup's.</summary>
+    public static bool KeepsIdsDistinct(PlacementSnapshot state) =>
+        state.FeatureLevel >= FeatureLevels.DistinctShardIds;
 
     /// <summary>Whether the cluster's feature level lets the state machine act on the signs of a loss.</summary>
     public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= FeatureLevels.LostStates;
@@ -100,4 +113,20 @@ public static class LostState
     // False while a backup is being received, because the restore that the advice asks for has already begun.
     internal static bool IsCauseOfFreeze(PlacementSnapshot state) =>
         state is { Freeze: not null, IncomingBackup: null } && IsEvident(state);
+
+    private static ulong? FindLostShard(PlacementSnapshot state, RecordHeartbeat heartbeat)
+    {
+        var ids = LostShards.Of(state);
+
+        // Until ids are given out or skipped, all lists are empty, and the epoch is low.
+        if (state.LostStateSigns is not null && !IsPossible(state))
+        {
+            return ids.FindIn(heartbeat);
+        }
+
+        // A single worker of another cluster leaves no sign, and its id's owner may have reported just after it.
+        var getsList = state.Freeze is null
+            && state.FindWorker(heartbeat.WorkerId) is { AreAssignmentsWithheld: false };
+        return getsList && ids.HasDistinctIds ? ids.FindForeignIn(heartbeat) : null;
+    }
 }

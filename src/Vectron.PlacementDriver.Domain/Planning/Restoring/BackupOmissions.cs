@@ -26,6 +26,11 @@ public static class BackupOmissions
             }
         }
 
+        if (formatLevel < FeatureLevels.DistinctShardIds && state.NewerBackupIds is not null)
+        {
+            yield return "the ids of a newer backup, which the cluster has yet to skip";
+        }
+
         var laterSettings = SettingCatalog.All.Where(setting => setting.SinceFeatureLevel > formatLevel);
         foreach (var setting in laterSettings.Where(setting => !setting.IsDefault(state.Settings)))
         {

@@ -25,15 +25,27 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     /// </summary>
     public CollectionOptions? Options { get; init; }
 
+    /// <summary>
+    /// The id of the first shard, if this is the cluster's first collection. If null, that id follows from the
+    /// cluster's random id.
+    /// </summary>
+    public ulong? FirstShardId { get; init; }
+
     /// <inheritdoc/>
     public override string? Validate() =>
         CollectionRule.ValidateCollectionName(Name)
         ?? CollectionRule.ValidateDimension(Dimension)
         ?? ValidateDistance()
+        ?? FirstShardIdRule.Validate(FirstShardId)
         ?? Options?.Validate();
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
+    public override int GetRequiredFeatureLevel() => this switch
+    {
+        { FirstShardId: not null } => FeatureLevels.DistinctShardIds,
+        { Options: not null } => FeatureLevels.CollectionOptions,
+        _ => FeatureLevels.First,
+    };
 
     /// <inheritdoc/>
     public override int EstimateBytes()
@@ -92,7 +104,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
         }
 
-        LostStateEvidence.PrepareForCollection(draft);
+        LostStateEvidence.PrepareForCollection(draft, FirstShardId);
         Create(draft, replicaSets);
         return CommandOutcome.Accepted();
     }

@@ -57,6 +57,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(FinishRestore), "finishRestore")]
 [JsonDerivedType(typeof(AbandonRestore), "abandonRestore")]
 [JsonDerivedType(typeof(RecordOldBackup), "recordOldBackup")]
+[JsonDerivedType(typeof(RecordNewerBackup), "recordNewerBackup")]
 [JsonDerivedType(typeof(AdvanceClock), "advanceClock")]
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
 [JsonDerivedType(typeof(ResumeScheduling), "resumeScheduling")]

@@ -54,6 +54,12 @@ internal static partial class EnglishMessages
         (MessageCode.LostIdsSkipped,
             "the ids that the workers' disks may hold were skipped: "
             + "the next worker id is {0}, and the next shard id is {1}"),
+        (MessageCode.OwnBackupAhead,
+            "node {0} has a backup that is newer than the state, so the nodes were probably reset to older data: "
+            + "new shards get ids far above the backup's next one, {1}"),
+        (MessageCode.BackupIdsSkipped,
+            "the ids of a backup that is newer than the state were skipped: "
+            + "the next worker id is {0}, and the next shard id is {1}"),
         (MessageCode.NoIdForUsedDisk,
             "the worker at {0} gets no new id, because its disk has held shards (has_data), and this cluster has no "
             + "worker with that raft address and disk. If the driver has lost its state, or was restored from too "

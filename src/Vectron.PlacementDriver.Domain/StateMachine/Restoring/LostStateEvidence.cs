@@ -13,16 +13,13 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// </remarks>
 internal static class LostStateEvidence
 {
-    /// <summary>The next shard id of a cluster that has never given out or skipped one.</summary>
-    public const ulong FirstShardId = 1;
-
     // A worker repeats a failed heartbeat within 45 s.
     private const long MaxRepeatDelayMs = 60_000;
 
     /// <summary>Whether a cluster has never given out or skipped a shard id, so that any sign counts.</summary>
     /// <remarks>An import raises the counters only with its last part.</remarks>
     public static bool IsPossible(ulong nextShardId, ClusterFreeze? freeze) =>
-        nextShardId == FirstShardId && freeze?.Import is null;
+        nextShardId == LostShards.LowestId && freeze?.Import is null;
 
     /// <summary>Records a heartbeat with shards that cannot come from this cluster.</summary>
     /// <returns>A rejection if an old worker has sent it, under an id that this cluster has given to another.</returns>
@@ -118,13 +115,16 @@ internal static class LostStateEvidence
     }
 
     /// <summary>Prepares for a new collection. If it gets the first ids, the <see cref="FirstDay"/> begins.</summary>
-    public static void PrepareForCollection(PlacementDraft draft)
+    public static void PrepareForCollection(PlacementDraft draft, ulong? requestedFirstShardId)
     {
         SkipIdsIfNeeded(draft);
+        NewerBackupIds.SkipIfRecorded(draft);
         if (IsRefined(draft) && IsUnskipped(draft))
         {
             draft.SetFirstDay(new FirstDay(draft.ClockUnixMs));
         }
+
+        FirstShardIdRule.ChooseIfNeeded(draft, requestedFirstShardId);
     }
 
     private static bool IsUnskipped(PlacementDraft draft) =>

@@ -132,6 +132,8 @@ internal sealed class SnapshotBuilder
             SkippedShardIds = globalValues.SkippedShardIds,
             LostStateSigns = globalValues.LostStateSigns,
             FirstDay = globalValues.FirstDay,
+            FirstShardId = globalValues.FirstShardId,
+            NewerBackupIds = globalValues.NewerBackupIds,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

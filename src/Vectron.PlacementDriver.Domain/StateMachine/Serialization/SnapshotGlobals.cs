@@ -48,6 +48,12 @@ internal sealed record SnapshotGlobals
     [SinceLevel(FeatureLevels.RefinedLostStates)]
     public FirstDay? FirstDay { get; init; }
 
+    [SinceLevel(FeatureLevels.DistinctShardIds)]
+    public ulong? FirstShardId { get; init; }
+
+    [SinceLevel(FeatureLevels.DistinctShardIds)]
+    public NewerBackupIds? NewerBackupIds { get; init; }
+
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
     public IncomingBackup? Incoming { get; init; }
 }

@@ -91,6 +91,8 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         StrangerIds = snapshot.ReservedWorkerIds,
         LostStateSigns = snapshot.LostStateSigns,
         FirstDay = snapshot.FirstDay,
+        FirstShardId = snapshot.FirstShardId,
+        NewerBackupIds = snapshot.NewerBackupIds,
         Incoming = snapshot.IncomingBackup,
     };
 

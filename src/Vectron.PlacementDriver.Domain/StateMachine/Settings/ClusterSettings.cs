@@ -8,8 +8,14 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// </summary>
 public sealed record ClusterSettings
 {
-    /// <summary>The built-in values.</summary>
+    /// <summary>The values of a state that is not initialized. Old logs replay with them, so they never change.</summary>
     public static ClusterSettings Default { get; } = new();
+
+    /// <summary>
+    /// The values that a new cluster gets. A collection has one shard, because Vectron's gateway searches only one
+    /// unless it is told otherwise.
+    /// </summary>
+    public static ClusterSettings OfNewCluster { get; } = new() { ShardsPerCollection = 1 };
 
     /// <summary>Number of shards in a new collection, 1 to 4,096.</summary>
     public int ShardsPerCollection { get; init; } = 16;

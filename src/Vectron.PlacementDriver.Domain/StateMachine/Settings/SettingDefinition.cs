@@ -42,7 +42,7 @@ public sealed record SettingDefinition(
 
     /// <summary>The value that the setting has if nobody has changed it.</summary>
     public long GetDefault(ClusterSettings settings) =>
-        DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
+        DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.OfNewCluster);
 
     /// <summary>Whether setting this value would change the settings.</summary>
     internal bool IsChangedBy(ClusterSettings settings, long value)

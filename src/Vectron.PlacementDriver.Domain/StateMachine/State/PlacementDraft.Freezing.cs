@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.Restoring;
 
 namespace Vectron.PlacementDriver.Domain;
 
@@ -41,7 +42,7 @@ internal sealed partial class PlacementDraft
         SkipIds(newNextWorkerId, newNextShardId);
         if (discardsLostShards)
         {
-            SkippedShardIds = [];
+            SkippedShardIds = LostShards.Of(this).ListForeignIds(FeatureLevel);
         }
 
         AssignmentsEpoch = FreezeMargins.GetRaisedAssignmentsEpoch(this, AssignmentsEpoch);

@@ -15,7 +15,7 @@ internal sealed partial class PlacementDraft
     public IncomingBackup? IncomingBackup { get; private set; }
 
     /// <summary>
-    /// Shard ids that a restore skipped, because they may have been assigned after the backup was taken.
+    /// Shard ids that this cluster has skipped, because another state may have used them.
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; private set; }
 
@@ -30,6 +30,12 @@ internal sealed partial class PlacementDraft
 
     /// <inheritdoc cref="PlacementSnapshot.FirstDay"/>
     public FirstDay? FirstDay { get; private set; }
+
+    /// <inheritdoc cref="PlacementSnapshot.FirstShardId"/>
+    public ulong? FirstShardId { get; private set; }
+
+    /// <inheritdoc cref="PlacementSnapshot.NewerBackupIds"/>
+    public NewerBackupIds? NewerBackupIds { get; private set; }
 
     public bool HasRetiredWorkerAt(string raftAddress) =>
         workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker))
@@ -48,6 +54,25 @@ internal sealed partial class PlacementDraft
         NextWorkerId = newNextWorkerId;
         NextShardId = newNextShardId;
         FirstDay = null;
+        hasChanges = true;
+    }
+
+    /// <summary>Stores the first shard id, and skips the ids below it. A counter that is higher already stays.</summary>
+    public void BeginShardIdsAt(ulong firstId)
+    {
+        FirstShardId = firstId;
+        if (firstId > NextShardId)
+        {
+            SkippedShardIds = IdRange.Add(SkippedShardIds, first: NextShardId, end: firstId);
+            NextShardId = firstId;
+        }
+
+        hasChanges = true;
+    }
+
+    public void SetNewerBackupIds(NewerBackupIds? ids)
+    {
+        NewerBackupIds = ids;
         hasChanges = true;
     }
 

@@ -23,6 +23,8 @@ internal sealed partial class PlacementDraft
         ReservedWorkerIds = state.ReservedWorkerIds;
         LostStateSigns = state.LostStateSigns;
         FirstDay = state.FirstDay;
+        FirstShardId = state.FirstShardId;
+        NewerBackupIds = state.NewerBackupIds;
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
         history = state.History;
@@ -59,6 +61,8 @@ internal sealed partial class PlacementDraft
         ReservedWorkerIds = ReservedWorkerIds,
         LostStateSigns = LostStateSigns,
         FirstDay = FirstDay,
+        FirstShardId = FirstShardId,
+        NewerBackupIds = NewerBackupIds,
         Reshapes = Reshapes,
         NextRerankerId = NextRerankerId,
         SearchOnlyWorkerIds = SearchOnlyWorkerIds,

@@ -298,7 +298,12 @@ internal sealed partial class PlacementDraft : IPlacementState
         hasChanges = true;
     }
 
-    public ulong AllocateShardId() => NextShardId++;
+    public ulong AllocateShardId()
+    {
+        // Splits and replaced shards need this as much as new collections do.
+        Restoring.NewerBackupIds.SkipIfRecorded(this);
+        return NextShardId++;
+    }
 
     public void Put(Collection collection)
     {

@@ -100,9 +100,9 @@ public sealed record PlacementSnapshot : IPlacementState
     public IncomingBackup? IncomingBackup { get; init; }
 
     /// <summary>
-    /// Shard ids that a restore skipped, ascending. Shards with these ids may have been created after the backup was
-    /// taken, so they are not treated as deleted. A worker that runs such a shard keeps its data until an operator
-    /// discards the shard.
+    /// Shard ids that this cluster has skipped, ascending. Another state may have used them, such as the one that went
+    /// on after a restored backup, so they are not treated as deleted. A worker that runs such a shard keeps its data
+    /// until an operator discards the shard. The ids below <see cref="FirstShardId"/> are never discarded.
     /// </summary>
     public ImmutableArray<IdRange> SkippedShardIds { get; init; } = [];
 
@@ -117,6 +117,15 @@ public sealed record PlacementSnapshot : IPlacementState
 
     /// <summary>Set by the first collection of a new cluster, and cleared when ids are skipped.</summary>
     internal FirstDay? FirstDay { get; init; }
+
+    /// <summary>The ids that the cluster must skip before it creates the next shard; null for none.</summary>
+    internal NewerBackupIds? NewerBackupIds { get; init; }
+
+    /// <summary>
+    /// The id that the cluster chose with its first collection. No shard of this cluster has a lower one. Null before
+    /// that, and in imported and older clusters, which count from 1.
+    /// </summary>
+    public ulong? FirstShardId { get; init; }
 
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     public ImmutableSortedSet<ulong> MovingShards { get; init; } = [];

@@ -256,7 +256,7 @@ internal sealed class OperationsService(
             return shard;
         }
 
-        var hasExisted = shardId > 0 && shardId < snapshot.NextShardId;
+        var hasExisted = shardId >= (snapshot.FirstShardId ?? 1) && shardId < snapshot.NextShardId;
         if (hasExisted)
         {
             throw RpcStatus.NotFound($"shard {shardId} is gone: "

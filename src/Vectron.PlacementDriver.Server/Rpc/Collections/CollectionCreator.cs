@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Shared;
 
@@ -10,7 +11,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>Creates collections for the calls of gateways and operators.</summary>
 internal sealed class CollectionCreator(
-    StateReader reader, CommandProposer proposer, IReplicationHost replication, FirstRoutes firstRoutes)
+    StateReader reader, CommandProposer proposer, IReplicationHost replication, FirstRoutes firstRoutes,
+    ShardIdGuard shardIds)
 {
     /// <summary>
     /// Creates a collection. If workers still run a deleted collection of the same name, the answer is delayed (see
@@ -22,7 +24,7 @@ internal sealed class CollectionCreator(
 
         // Check before the command runs. Afterwards its idempotency key is stored, so a first call looks like a retry.
         var mayPause = !DryRunContext.IsDryRun(call) && !IsRetryOfCommittedCall(call);
-        await proposer.ProposeOrThrowAsync(command, request, call);
+        await proposer.ProposeOrThrowAsync(await shardIds.PrepareAsync(command, call), request, call);
         if (mayPause)
         {
             await firstRoutes.PauseCreationAsync(command.Name, call);

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
@@ -62,7 +63,13 @@ internal sealed class CollectionService(
         var command = new CreateCollection(request.Name, request.Dimension, distance) { Options = options };
         validator.EnsureValid(command);
         await collectionCreator.CreateAsync(command, request, context);
-        return new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
+        var response = new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
+        if (request.Shards > 1)
+        {
+            response.Warnings.Add(FanOut.Reminder);
+        }
+
+        return response;
     }
 
     /// <inheritdoc/>

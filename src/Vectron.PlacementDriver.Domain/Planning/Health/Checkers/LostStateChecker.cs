@@ -83,7 +83,8 @@ internal sealed class LostStateChecker : ClusterChecker
     // Names the collections that were created before the ids were skipped, without an article; null if there are none.
     private static string? DescribeEarlyCollections(PlacementSnapshot state)
     {
-        if (state.LostStateSigns!.LateSkipUnixMs is not { } skipUnixMs)
+        // Only a cluster that counts its shards from 1 can have given out the lost state's ids.
+        if (state.LostStateSigns!.LateSkipUnixMs is not { } skipUnixMs || LostShards.Of(state).HasDistinctIds)
         {
             return null;
         }

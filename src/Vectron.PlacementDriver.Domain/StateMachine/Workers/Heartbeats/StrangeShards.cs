@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Restoring;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
@@ -34,7 +35,7 @@ internal static class StrangeShards
             return true;
         }
 
-        var wasIdIssued = shardId > 0 && shardId < draft.NextShardId;
+        var wasIdIssued = shardId >= LostShards.Of(draft).FirstId && shardId < draft.NextShardId;
         if (!wasIdIssued)
         {
             return false;

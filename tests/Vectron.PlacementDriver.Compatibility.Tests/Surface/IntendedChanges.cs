@@ -1,0 +1,19 @@
+namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
+
+/// <summary>
+/// The released lines that this build changes on purpose, each with the line that replaces it. The changelog has an
+/// upgrade step for each.
+/// </summary>
+internal static class IntendedChanges
+{
+    private static readonly Dictionary<string, string> CurrentByReleased = new(StringComparer.Ordinal)
+    {
+        // A gateway searches only one shard by default.
+        ["flag -shards-per-collection: value, by default '16'"] = "flag -shards-per-collection: value, by default '1'",
+        ["shards_per_collection: Count, 1 to 4096, by default 16"] =
+            "shards_per_collection: Count, 1 to 4096, by default 1",
+    };
+
+    /// <summary>Returns the line that this build must have in place of a released one.</summary>
+    public static string Apply(string releasedLine) => CurrentByReleased.GetValueOrDefault(releasedLine, releasedLine);
+}
