@@ -47,6 +47,23 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
+    /// <summary>
+    /// Declares that a worker which is refused for no longer announcing <c>has_data</c> still has its data, so that it
+    /// may register again. The call carries an idempotency key.
+    /// </summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<DeclareDiskSoundResponse>> DeclareDiskSoundAsync(
+        DeclareDiskSoundRequest request,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.DeclareDiskSound),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.DeclareDiskSoundAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
     /// <summary>Lists workers with all known details, one page at a time.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<DescribeWorkersResponse>> DescribeWorkersAsync(

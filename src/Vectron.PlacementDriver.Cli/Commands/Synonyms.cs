@@ -51,7 +51,7 @@ internal static class Synonyms
         ($"collections {Show}", "collections"),
 
         // Translate the other verbs.
-        ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|confirm)", "worker $1"),
+        ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|disk-sound|confirm)", "worker $1"),
         ("worker uncordon", "worker undrain"),
         ("(members|worker) (?:delete|rm)", "$1 remove"),
         ("collections (?:remove|rm)", "collections delete"),

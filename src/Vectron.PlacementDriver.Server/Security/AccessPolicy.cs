@@ -67,6 +67,7 @@ internal static class AccessPolicy
                 ("UndrainWorker", new(Role.Operator, IsAudited: true)),
                 ("SetMaintenance", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskLost", new(Role.Operator, IsAudited: true)),
+                ("DeclareDiskSound", new(Role.Operator, IsAudited: true)),
                 ("DescribeWorkers", new(Role.Operator)),
                 ("DescribeCopies", new(Role.Operator)),
                 ("MarkCopies", new(Role.Operator, IsAudited: true)),

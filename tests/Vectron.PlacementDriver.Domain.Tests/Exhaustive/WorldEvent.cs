@@ -170,6 +170,6 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     {
         worker.HasLostDisk = true;
         Stop(world, worker);
-        world.Apply(new DeclareDiskLost(worker.Id));
+        world.Apply(new DeclareDiskLost(worker.Id).ForcedAt(world.State.FeatureLevel));
     }
 }

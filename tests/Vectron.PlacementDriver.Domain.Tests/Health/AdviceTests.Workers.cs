@@ -34,8 +34,10 @@ public sealed partial class AdviceTests
         new("worker-down", "worker disk-lost 1", () => Stop(Running(), 1), fleet => Apply(fleet, new DeclareDiskLost(1))),
         new("worker-down", "remove it", () => Stop(Start("a a a a"), 1), fleet => Apply(fleet, new RemoveWorker(1))),
         new("worker-retired", "it gets a new id", () => Run(Apply(Stop(Running("a a a"), 1), new DeclareDiskLost(1)), 2), ReplaceRetiredWorker),
-        new("worker-data-missing", "mount the volume and start it again", WithEmptyDisk,
-            fleet => fleet.StartWorkers(1), Extended),
+        new("worker-data-missing", "mount its volume and start it again", WithEmptyDisk,
+            MountVolume, Extended),
+        new("worker-data-missing", "worker disk-sound 1", WithEmptyDisk,
+            fleet => Apply(fleet, new DeclareDiskSound(1)).StartWorkers(1), Extended),
         new("worker-data-missing", "worker disk-lost 1", WithEmptyDisk,
             fleet => Apply(fleet, new DeclareDiskLost(1)), Extended),
         new("worker-joining", "should send a heartbeat", () => Register(Running(), 1, "a"), fleet => fleet.Workers.SendHeartbeat(1)),
@@ -129,7 +131,18 @@ public sealed partial class AdviceTests
         fleet.StartWorkers([.. fleet.State.Workers.Keys.Where(id => explanation.Split('\n').Any(line => line.Contains($"orker {id}", StringComparison.Ordinal) && line.Contains("silent", StringComparison.Ordinal)) && fleet.Workers.DeadWorkers.Contains(id))]);
     }
 
-    private Fleet WithEmptyDisk() => Stop(Register(MissingDataTests.StartWithData(Start("a a a")), 1, "a"), 1);
+    private Fleet WithEmptyDisk()
+    {
+        var fleet = MissingDataTests.StartWithData(Start("a a a"));
+        fleet.Cluster.Register(1, "a", fleet.Workers.Capabilities).IsAccepted.Should().BeFalse();
+        return Stop(fleet, 1);
+    }
+
+    private static void MountVolume(Fleet fleet)
+    {
+        fleet.Workers.Capabilities = [.. fleet.Workers.Capabilities, WorkerCapability.HasData];
+        fleet.StartWorkers(1);
+    }
 
     private Fleet RunningAnotherWorkersShard()
     {

@@ -91,7 +91,7 @@ public sealed class ReplacedDiskTests
     private static void Retire(Fleet fleet, params ulong[] workerIds)
     {
         fleet.StopWorkers(workerIds);
-        Array.ForEach(workerIds, id => fleet.Cluster.Apply(new DeclareDiskLost(id)));
+        Array.ForEach(workerIds, id => fleet.Cluster.Apply(new DeclareDiskLost(id) { Force = true }));
     }
 
     private static void TakeAddress(Fleet fleet, RegisterWorker registration) =>

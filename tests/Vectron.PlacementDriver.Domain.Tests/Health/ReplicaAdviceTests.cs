@@ -78,7 +78,8 @@ public sealed class ReplicaAdviceTests
 
     [Fact]
     public void LostDisk_WithTheOnlyReplica_PromisesNoReplacement() =>
-        new Fleet("a", kind: FleetKind.FullSnapshots).CreateCollection().ApplyAndGetWarnings(new DeclareDiskLost(1))
+        new Fleet("a", kind: FleetKind.FullSnapshots).CreateCollection()
+            .ApplyAndGetWarnings(new DeclareDiskLost(1) { Force = true })
             .Should().ContainMatch("*only replica cannot be replaced*");
 
     [Fact]

@@ -72,6 +72,8 @@ internal static class SampleCommands
         ["SetWorkerMaintenance"] = new SetWorkerMaintenance(3, 1_795_424_969_000),
         ["RemoveWorker"] = new RemoveWorker(3),
         ["DeclareDiskLost"] = new DeclareDiskLost(3),
+        ["DeclareDiskLostByForce"] = new DeclareDiskLost(3) { Force = true },
+        ["DeclareDiskSound"] = new DeclareDiskSound(3),
         ["RegisterReranker"] = new RegisterReranker(
             "10.0.1.1:9190", ["gpu"], new WorkerResources(8, 1_024, 2_048), new WorkerLocation("rack-1", "zone-1", "region-1")),
         ["RecordRerankerHeartbeat"] = new RecordRerankerHeartbeat(2, new WorkerLoad(0, 0, 1, 2, 3, 4, 0)),

@@ -9,7 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 /// <summary>A worker announces has_data whenever its data directory is not empty at its start.</summary>
 public sealed class MissingDataTests
 {
+    private const int LastLevelThatOnlyReports = FeatureLevels.GuardedDisks - 1;
+
     [Theory]
+    [InlineData(LastLevelThatOnlyReports, true)]
     [InlineData(FeatureLevels.MissingData, true)]
     [InlineData(FeatureLevels.MissingData - 1, null)]
     public void Registration_WithoutHasData_IsAcceptedAndRecorded(int featureLevel, bool? isRecorded)
@@ -25,7 +28,7 @@ public sealed class MissingDataTests
     [Fact]
     public void Record_OutlastsRestartsWithHasData_UntilAReplicaNamesALeader()
     {
-        var cluster = StartWithData(new Fleet("a a a")).Cluster;
+        var cluster = StartWithData(new Fleet("a a a", LastLevelThatOnlyReports)).Cluster;
         cluster.Register(1, "a");
         cluster.SendHeartbeat(1);
 
@@ -73,7 +76,7 @@ public sealed class MissingDataTests
     [Fact]
     public void Finding_AdvisesTheMount_AndDiskLostOnlyIfTheDiskIsGone()
     {
-        var cluster = StartWithData(new Fleet("a a a")).Cluster;
+        var cluster = StartWithData(new Fleet("a a a", LastLevelThatOnlyReports)).Cluster;
 
         cluster.Register(1, "a");
 

@@ -55,6 +55,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/UndrainWorker"] = "o",
         [AdminPrefix + "WorkerService/SetMaintenance"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskLost"] = "o",
+        [AdminPrefix + "WorkerService/DeclareDiskSound"] = "o",
         [AdminPrefix + "WorkerService/DescribeWorkers"] = "o",
         [AdminPrefix + "WorkerService/DescribeCopies"] = "o",
         [AdminPrefix + "WorkerService/MarkCopies"] = "o",

@@ -43,6 +43,7 @@ internal static class RepeatedCommands
         new(ReplaceNode, typeof(RegisterPeer)),
         new(RegisterInALoop, typeof(RegisterWorker)),
         new(RestartWorker, typeof(RegisterWorker), typeof(RecordHeartbeat)),
+        new(ReturnToOlderBuild, typeof(DeclareDiskSound)),
         new(RestartSearchOnlyWorker, typeof(RegisterWorker), typeof(RecordHeartbeat)),
         new(ReportLoads, typeof(RecordSteadyBeats)),
         new(LoseWorker, typeof(MarkWorkersSuspect), typeof(MarkWorkersUnhealthy), typeof(MarkWorkersDown)),
@@ -101,6 +102,15 @@ internal static class RepeatedCommands
         var registration = RepeatingCluster.CreateRegistration("worker-1");
         cluster.Apply(registration with { Capabilities = [.. registration.Capabilities, .. CreateTexts(cluster, 30)] });
         cluster.Beat(1);
+    }
+
+    private static void ReturnToOlderBuild(RepeatingCluster cluster)
+    {
+        var registration = RepeatingCluster.CreateRegistration("worker-1");
+        cluster.Apply(registration with { Capabilities = [.. registration.Capabilities, WorkerCapability.HasData] });
+        cluster.Beat(1);
+        cluster.Apply(registration);
+        cluster.Apply(new DeclareDiskSound(1));
     }
 
     private static void RestartSearchOnlyWorker(RepeatingCluster cluster)
@@ -230,7 +240,7 @@ internal static class RepeatedCommands
     {
         var options =
             new CollectionOptions(Shards: 16, ReplicationFactor: 3, CollectionPlacement.Anywhere, false, false);
-        cluster.Apply(new CreateCollection(cluster.Text()[^100..], 4, Distance.Dot) { Options = options });
+        cluster.Apply(new CreateCollection(cluster.Text()[^100..], 4, Distance.Cosine) { Options = options });
         cluster.BeatAll();
         cluster.Apply(new DeleteCollection(cluster.Text()[^100..]));
         cluster.BeatAll();
@@ -250,7 +260,7 @@ internal static class RepeatedCommands
         cluster.Apply(new RecordHeartbeat(workerId, WorkerLoad.None, [], [], [], []));
         var options =
             new CollectionOptions(Shards: 4, ReplicationFactor: 1, CollectionPlacement.Anywhere, false, false);
-        cluster.Apply(new CreateCollection("docs", 4, Distance.Dot) { Options = options });
+        cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options });
         cluster.Apply(new ReplaceUnledShards([.. cluster.State.NeverLedShards]));
         cluster.Apply(new MarkWorkersDown([cluster.Silence(workerId)]));
     }

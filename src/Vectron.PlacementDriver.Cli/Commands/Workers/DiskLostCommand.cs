@@ -16,12 +16,19 @@ internal static class DiskLostCommand
     public static Command Build()
     {
         var id = WorkerReference.CreateArgument();
-        DryRunRequest BuildRequest(Session session) =>
-            new() { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Retire a running worker even if a shard loses its majority or its last complete copy",
+        };
+        DryRunRequest BuildRequest(Session session) => new()
+        {
+            DeclareDiskLost = new() { WorkerId = session.GetRequired(id), Force = session.Get(force) },
+        };
         var command = new Command(
             "disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced")
         {
             id,
+            force,
         };
         return new ChangeCommand
         {

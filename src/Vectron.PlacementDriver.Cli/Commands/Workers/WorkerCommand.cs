@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
-/// <summary><c>worker drain|undrain|maintenance|remove|disk-lost|confirm ID</c>: changes the state of one worker.</summary>
+/// <summary><c>worker drain|undrain|maintenance|... ID</c>: changes the state of one worker.</summary>
 /// <remarks>
 /// A <see cref="DryRunRequest"/> only wraps a change. With <c>--dry-run</c> the change is simulated. Otherwise
 /// <see cref="ChangeCommand.Execute"/> unwraps it and carries it out.
@@ -22,6 +22,7 @@ internal static class WorkerCommand
         BuildRemove(),
         MaintenanceCommand.Build(),
         DiskLostCommand.Build(),
+        DiskSoundCommand.Build(),
         ConfirmCommand.Build(),
     };
 

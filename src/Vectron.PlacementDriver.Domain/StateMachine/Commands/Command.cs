@@ -43,6 +43,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(SetWorkerMaintenance), "setWorkerMaintenance")]
 [JsonDerivedType(typeof(RemoveWorker), "removeWorker")]
 [JsonDerivedType(typeof(DeclareDiskLost), "declareDiskLost")]
+[JsonDerivedType(typeof(DeclareDiskSound), "declareDiskSound")]
 [JsonDerivedType(typeof(MarkCopies), "markCopies")]
 [JsonDerivedType(typeof(ConfirmCopies), "confirmCopies")]
 [JsonDerivedType(typeof(RecordScrub), "recordScrub")]

@@ -18,6 +18,7 @@ internal static class ChangeKinds
         MessageCode.WorkerRelocated => "worker-relocated",
         MessageCode.WorkerResized => "worker-resized",
         MessageCode.WorkerRetired => "worker-retired",
+        MessageCode.DiskDeclaredSound => "disk-declared-sound",
         MessageCode.WorkerRemoved => "worker-removed",
         MessageCode.CopiesConfirmed => "copies-confirmed",
         MessageCode.SchedulingPaused or MessageCode.SchedulingPausedBecause => "scheduling-paused",

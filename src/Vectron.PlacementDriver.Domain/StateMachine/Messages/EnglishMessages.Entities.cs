@@ -10,6 +10,11 @@ internal static partial class EnglishMessages
         "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: "
         + "it leaves the list once its replicas are replaced";
 
+    // Appended to both refusals to declare a disk lost. {0} is the worker's id.
+    private const string WrongWorkerAdvice =
+        "Check the id with 'vectron-pd workers'. If worker {0} has only just stopped, try again once it is suspect. "
+        + "To retire it all the same, add --force";
+
     private static (MessageCode Code, string Template)[] Entities =>
     [
         // Collections.
@@ -46,6 +51,16 @@ internal static partial class EnglishMessages
         (MessageCode.RetiredWorkerForgotten, "worker {0} was forgotten: it holds no replicas and its id is retired"),
         (MessageCode.DiskLossNotDeclared, "the disk of worker '{0}' cannot be declared lost"),
         (MessageCode.DiskDeclaredLost, "an operator declared the disk of worker {0} lost"),
+        // In the next two messages, {1} is the number of such shards, and {2} is one of them.
+        (MessageCode.DiskLostCostsMajority,
+            "the disk of worker {0} cannot be declared lost: the worker still takes part in {1:shard} that would have "
+            + "no majority without it, including shard {2}. " + WrongWorkerAdvice),
+        (MessageCode.DiskLostCostsLastCopy,
+            "the disk of worker {0} cannot be declared lost: the worker still runs the last complete copy of "
+            + "{1:shard}, including shard {2}. " + WrongWorkerAdvice),
+        (MessageCode.DiskDeclaredSound, "an operator declared the disk of worker {0} sound"),
+        (MessageCode.DiskNotInQuestion,
+            "the disk of worker {0} is not in question: the worker is not being refused for lack of has_data"),
         // {1} is the cause, such as the next message.
         (MessageCode.WorkerRetired, "worker {0} is retired: {1}; its {2:replica} will be replaced"),
         // {0} is a Raft address. {1} and {2} are the ids of the new and the old data directory.
@@ -104,6 +119,11 @@ internal static partial class EnglishMessages
         (MessageCode.WorkerRegisteredAgain, "worker {0} registered again: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAndBack, "worker {0} registered again and is back: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredElsewhere, "worker {0} registered again: gRPC {1} (previously {3}), raft {2}"),
+        (MessageCode.RegistrationWithoutData,
+            "worker {0} at raft_address {1:q} is refused: it holds written replicas, but no longer announces has_data, "
+            + "so its disk may be empty. Mount its volume, and start it again. "
+            + "If the disk is sound, as after going back to an older build, run 'vectron-pd worker disk-sound {0}'. "
+            + "Only if the disk is gone, run 'vectron-pd worker disk-lost {0}'"),
         // A worker that holds replicas tried to register as search-only. {2} is the name of that capability.
         (MessageCode.WorkerCannotBecome, "worker {0} holds {1:replica} and cannot become {2}: start it without that capability, and drain it first"),
 

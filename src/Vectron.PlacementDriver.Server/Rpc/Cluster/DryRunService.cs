@@ -43,6 +43,7 @@ internal sealed class DryRunService(
         Change.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         Change.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
+        Change.DeclareDiskSound => workers.DeclareDiskSound(request.DeclareDiskSound, context),
         Change.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         Change.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),

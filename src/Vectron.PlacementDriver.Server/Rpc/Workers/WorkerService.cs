@@ -38,8 +38,24 @@ internal sealed class WorkerService(
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new DeclareDiskLost(validator.ParseWorkerId(request.WorkerId)));
+        if (request.Force)
+        {
+            var snapshot = await reader.ReadAsync(context);
+            command = command.ForcedAt(snapshot.FeatureLevel);
+        }
+
         await proposer.ProposeOrThrowAsync(command, request, context);
         return new DeclareDiskLostResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<DeclareDiskSoundResponse> DeclareDiskSound(
+        DeclareDiskSoundRequest request, ServerCallContext context)
+    {
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(new DeclareDiskSound(validator.ParseWorkerId(request.WorkerId)));
+        await proposer.ProposeOrThrowAsync(command, request, context);
+        return new DeclareDiskSoundResponse();
     }
 
     /// <inheritdoc/>

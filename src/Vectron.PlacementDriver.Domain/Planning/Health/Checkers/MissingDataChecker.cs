@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Shared.Health;
@@ -15,6 +16,18 @@ internal sealed class MissingDataChecker : WorkerChecker
         if (!hasReturnedWithoutData || !MissingData.HasWrittenReplica(context.Snapshot, worker))
         {
             return null;
+        }
+
+        if (context.Snapshot.FeatureLevel >= FeatureLevels.GuardedDisks)
+        {
+            return CreateViolation(
+                Severity.Error,
+                $"{DescribeWorker(worker)} is refused, because it started with an empty disk or an older build: "
+                    + "it no longer announces has_data",
+                worker,
+                id => "mount its volume and start it again. If its disk is sound, as after going back to an older "
+                    + $"build, run 'vectron-pd worker disk-sound {id}'. "
+                    + context.Advice.AdviseIfDiskIsGone(worker, id));
         }
 
         return CreateViolation(

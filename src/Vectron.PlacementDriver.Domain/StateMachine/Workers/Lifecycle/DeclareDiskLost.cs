@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
@@ -9,11 +10,22 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// ordinary restart, and this command is needed.
 /// </summary>
 /// <remarks>
-/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Has no effect if the disk is already
-/// declared lost.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if <see cref="DiskLossGuard"/> objects. Has no effect if the disk
+/// is already declared lost.
 /// </remarks>
 public sealed record DeclareDiskLost(ulong WorkerId) : Command
 {
+    /// <summary>True to retire the worker even if <see cref="DiskLossGuard"/> objects; otherwise null.</summary>
+    public bool? Force { get; init; }
+
+    /// <summary>Returns the forced command for a feature level. A level without the guard needs no force.</summary>
+    public DeclareDiskLost ForcedAt(int featureLevel) =>
+        featureLevel >= FeatureLevels.GuardedDisks ? this with { Force = true } : this;
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => Force is null ? FeatureLevels.First : FeatureLevels.GuardedDisks;
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var worker = draft.FindWorker(WorkerId) ?? draft.FindAbsentWorker(WorkerId)?.Worker;
@@ -26,6 +38,11 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
         {
             // A disk cannot be declared lost while the cluster is frozen.
             return freeze.Reject(MessageCode.DiskLossNotDeclared.With(WorkerId));
+        }
+
+        if (Force != true && DiskLossGuard.FindObjection(draft, worker) is { } objection)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, objection);
         }
 
         if (!worker.IsRetired)

@@ -20,7 +20,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// retired: see <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker
 /// would exceed the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
 /// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
-/// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>.
+/// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>. A known worker that has
+/// stopped announcing it may be rejected in the same way: see <see cref="MissingData"/>.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -89,6 +90,11 @@ public sealed record RegisterWorker(
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,
                 MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly));
+        }
+
+        if (MissingData.RefuseAndRecord(draft, known, this) is { } refusal)
+        {
+            return refusal;
         }
 
         if (Capabilities.Contains(WorkerCapability.HasData))

@@ -1,20 +1,52 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
-/// <summary>Keeps <see cref="Worker.ReturnedWithoutData"/> up to date.</summary>
+/// <summary>
+/// Refuses a worker that returns without its data, and keeps <see cref="Worker.ReturnedWithoutData"/> up to date.
+/// </summary>
 /// <remarks>
 /// A worker that stops announcing <see cref="WorkerCapability.HasData"/> has an empty disk or an older build. The
-/// driver cannot tell which, so no decision depends on this.
+/// driver cannot tell which, and with an empty disk the worker would vote although it has forgotten its logs. Below
+/// <see cref="FeatureLevels.GuardedDisks"/>, the worker is only reported.
 /// </remarks>
 internal static class MissingData
 {
-    /// <summary>Returns the flag after a registration.</summary>
+    /// <summary>Refuses a known worker's registration, and records that; null if the worker may register.</summary>
+    public static CommandOutcome? RefuseAndRecord(PlacementDraft draft, Worker known, RegisterWorker registration)
+    {
+        var isRecorded = known.ReturnedWithoutData == true;
+        var hasAnnounced = isRecorded || known.Capabilities.Contains(WorkerCapability.HasData);
+        var hasStoppedAnnouncing = hasAnnounced && !registration.Capabilities.Contains(WorkerCapability.HasData);
+        if (draft.FeatureLevel < FeatureLevels.GuardedDisks || !hasStoppedAnnouncing || !HasWrittenReplica(draft, known))
+        {
+            return null;
+        }
+
+        var refusal = MessageCode.RegistrationWithoutData.With(known.Id, known.RaftAddress);
+        if (!isRecorded)
+        {
+            draft.Put(known with { ReturnedWithoutData = true });
+            draft.AddHistoryEntry(HistorySubject.Worker, refusal, known.Id);
+        }
+
+        return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
+    }
+
+    /// <summary>Returns the flag after an accepted registration.</summary>
     public static bool? UpdateOnRegistration(IPlacementState state, Worker before, RegisterWorker registration)
     {
+        // A refused worker starts no shard, so its directory stays empty, and has_data shows that its disk is back.
+        if (state.FeatureLevel >= FeatureLevels.GuardedDisks)
+        {
+            return null;
+        }
+
         var hasStoppedAnnouncing = before.Capabilities.Contains(WorkerCapability.HasData)
             && !registration.Capabilities.Contains(WorkerCapability.HasData);
         if (state.FeatureLevel >= FeatureLevels.MissingData && hasStoppedAnnouncing && HasWrittenReplica(state, before))
