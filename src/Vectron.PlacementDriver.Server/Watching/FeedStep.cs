@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -30,6 +31,8 @@ internal sealed class FeedStep
     {
         Changes = changes;
         UnixMs = after.ClockUnixMs;
+        var hasNewDefaults = SettingCatalog.AtLevel(before.FeatureLevel) != SettingCatalog.AtLevel(after.FeatureLevel);
+        NewSettings = changes.Settings is not null || hasNewDefaults ? StateMessages.SettingsOf(after) : null;
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
 
@@ -49,6 +52,9 @@ internal sealed class FeedStep
 
     /// <summary>What the entry changed.</summary>
     public StateChanges Changes { get; }
+
+    /// <summary>All settings if the entry changed one, or a default through the feature level; otherwise null.</summary>
+    public Dictionary<string, long>? NewSettings { get; }
 
     /// <summary>The entry's time, by the cluster clock.</summary>
     public long UnixMs { get; }
@@ -84,7 +90,7 @@ internal sealed class FeedStep
 
     private long EstimateChangeBytes() => RetainedMemory.Estimate(Changes)
         + Changes.Workers.Sum(EstimateNewHeartbeatData)
-        + (Changes.Settings is null ? 0 : BytesPerSettingsChange);
+        + (NewSettings is null ? 0 : BytesPerSettingsChange);
 
     // A routine heartbeat makes no step. So no later step counts the data that such a heartbeat replaces.
     private static long EstimateNewHeartbeatData(EntityChange<Worker> change) =>

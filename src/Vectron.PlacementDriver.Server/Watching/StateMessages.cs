@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
@@ -117,8 +118,9 @@ internal static class StateMessages
     };
 
     /// <summary>Converts the settings to a dictionary keyed by setting name.</summary>
-    public static Dictionary<string, long> Of(ClusterSettings settings) =>
-        SettingCatalog.All.ToDictionary(setting => setting.Name, setting => setting.Read(settings), StringComparer.Ordinal);
+    public static Dictionary<string, long> SettingsOf(PlacementSnapshot state) =>
+        SettingCatalog.AtLevel(state.FeatureLevel)
+            .ToDictionary(setting => setting.Name, setting => setting.Read(state.Settings), StringComparer.Ordinal);
 
     private static ShardView CreateBaseView(Shard shard) => new()
     {

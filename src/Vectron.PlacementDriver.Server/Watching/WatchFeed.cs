@@ -137,7 +137,7 @@ internal sealed class WatchFeed
         }
 
         var step = new FeedStep(latestState, snapshot, stateChanges);
-        var isVisibleToWatchers = stateChanges.Count > 0 || !step.ChangedRoutes.IsEmpty;
+        var isVisibleToWatchers = stateChanges.Count > 0 || step.NewSettings is not null || !step.ChangedRoutes.IsEmpty;
         if (isVisibleToWatchers)
         {
             AppendStep(step, snapshot);

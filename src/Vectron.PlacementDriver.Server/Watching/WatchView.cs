@@ -76,9 +76,9 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         {
             AddChanges(changes.Shards, ToShardView, view.Shards, removed => view.RemovedShardIds.Add(removed.Id));
             AddChanges(changes.Peers, StateMessages.Of, view.Nodes, removed => view.RemovedNodeIds.Add(removed.NodeId));
-            if (changes.Settings?.After is { } newSettings)
+            if (step.NewSettings is { } newSettings)
             {
-                view.Settings.Add(StateMessages.Of(newSettings));
+                view.Settings.Add(newSettings);
             }
         }
 
@@ -106,7 +106,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         if (!ShowsOnlyRoutes)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
-            lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
+            lastPart.Settings.Add(StateMessages.SettingsOf(snapshot));
         }
 
         return lastPart;

@@ -12,6 +12,10 @@ internal static class IntendedChanges
         ["flag -shards-per-collection: value, by default '16'"] = "flag -shards-per-collection: value, by default '1'",
         ["shards_per_collection: Count, 1 to 4096, by default 16"] =
             "shards_per_collection: Count, 1 to 4096, by default 1",
+
+        // A gateway keeps routes for 30 s by default.
+        ["route_grace_ms: Milliseconds, 0 to 600000, by default 2000"] =
+            "route_grace_ms: Milliseconds, 0 to 600000, by default 32000",
     };
 
     /// <summary>Returns the line that this build must have in place of a released one.</summary>

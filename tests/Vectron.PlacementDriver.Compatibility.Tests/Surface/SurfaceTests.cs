@@ -14,7 +14,11 @@ public sealed class SurfaceTests
 {
     // The full names of public types that Domain or Replication has gained since the newest release, each with a
     // comment that says why it cannot be internal.
-    private static readonly string[] AllowedNewPublicTypes = [];
+    private static readonly string[] AllowedNewPublicTypes =
+    [
+        // The server proposes this command.
+        "Vectron.PlacementDriver.Domain.Workers.Lifecycle.DeclareDiskSound",
+    ];
 
     [Fact]
     public void ReleasedProtocol_IsStillSupported() =>

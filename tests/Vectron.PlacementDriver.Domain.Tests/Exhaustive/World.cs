@@ -27,6 +27,7 @@ internal sealed class World
         UnhealthyAfterMs = 10_000,
         MovePatienceMs = 15_000,
         CatchUpIdleMs = 15_000,
+        RouteGraceMs = 2_000,
         DownAfterMs = LongestTimeoutMs,
     };
 

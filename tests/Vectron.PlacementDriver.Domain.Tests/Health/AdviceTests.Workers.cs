@@ -96,31 +96,13 @@ public sealed partial class AdviceTests
             fleet => fleet.AddWorkers("c"), Extended),
         new("rack-spread", "add workers to the other racks", () => AfterALongOutage("a/1 a/2 a/3 a/1 a/2", 3),
             fleet => fleet.AddWorkers("a/3"), Extended),
-        new("host-spread", "set VECTRON_RACK",
-            () => RegisterTwoOnEachHost(Start("a"), namesRacks: false).CreateCollection(),
-            fleet => RegisterTwoOnEachHost(fleet, namesRacks: true), Moving),
+        new("host-spread", "add workers on a third host", () => Start("a@x a@x a@y").CreateCollection(),
+            fleet => fleet.AddWorkers("a@z"), Moving),
         new("collection-spread", "vectron-pd rebalance", () => Running("a a a").AddWorkers("a a a"), Rebalance),
         new("balancing-waits", "vectron-pd rebalance",
             () => Run(Set(Running("a a a"), "newcomer_wait_ms", 3_600_000).AddWorkers("a"), 1), Rebalance, Moving),
         new("paused", "scheduling resume rebalance", () => Apply(Running(), new PauseScheduling(SchedulingKind.Rebalance, "")), fleet => Apply(fleet, new ResumeScheduling(SchedulingKind.Rebalance))),
     ];
-
-    private static Fleet RegisterTwoOnEachHost(Fleet fleet, bool namesRacks)
-    {
-        foreach (var number in Enumerable.Range(2, 6))
-        {
-            var host = $"host-{number / 2}";
-            Apply(fleet, TestCluster.Registration(number, "a", fleet.Workers.Capabilities) with
-            {
-                RaftAddress = $"{host}:{9191 + number}",
-                Location = new WorkerLocation(namesRacks ? host : "default-rack", "a", ""),
-                Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes),
-            });
-            fleet.Workers.SendHeartbeat((ulong)number);
-        }
-
-        return fleet;
-    }
 
     private static void Rebalance(Fleet fleet) =>
         Apply(fleet, MovePlanner.CreateRebalanceCommand(fleet.State) is { } command ? [command] : []);

@@ -162,7 +162,7 @@ public sealed class GracePeriodTests
 
         // The earlier drain and the two minutes after it must not affect the estimate.
         fleet.Cluster.Apply(new DrainWorker(1));
-        RunUntilReplicaCountDropsTo(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 4);
+        RunUntilReplicaCountDropsTo(fleet, 1, fleet.Cluster.Worker(1).Shards.Count - 5);
         var (estimateMs, startUnixMs) = (MoveProgress.Of(fleet.State).RemainingMs, fleet.Cluster.UnixMs);
         RunUntilReplicaCountDropsTo(fleet, 1, remainingReplicas: 0);
 

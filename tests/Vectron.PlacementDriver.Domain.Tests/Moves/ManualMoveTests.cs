@@ -53,7 +53,7 @@ public sealed class ManualMoveTests
         }
 
         cluster.Apply(new CancelMove(1)).Should().Be(CommandOutcome.Accepted(hasTargetJoined ? target : 0));
-        workers.RunFor(300_000);
+        workers.RunFor(300_000 + RouteGrace.DefaultMs);
 
         cluster.ShouldBeHealthy(workers);
         cluster.Shard(1).Replicas.Should().Contain(source).And.NotContain(target);

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Workers;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -52,7 +53,11 @@ public sealed class RemovalDuringLagTests
         // Removals also wait for workers that have just started, so let that time pass.
         var fixture = new LagFixture(featureLevel);
         fixture.Round(groupIndex: 500, thirdIndex: 500, afterMs: fixture.State.Settings.CatchUpIdleMs);
-        fixture.Cluster.Apply(new SetCollectionPlacement("docs", 2, CollectionPlacement.Anywhere, Forced: true));
+        fixture.Cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 2_000)]));
+
+        // No scrub can read a replica that is behind.
+        var change = new SetCollectionPlacement("docs", 2, CollectionPlacement.Anywhere, Forced: true);
+        fixture.Cluster.Apply(change with { AcceptsLoss = true });
         return fixture;
     }
 

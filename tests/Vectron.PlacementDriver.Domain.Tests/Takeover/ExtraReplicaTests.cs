@@ -69,7 +69,7 @@ public sealed class ExtraReplicaTests
         group.Scrub([4], new CopyFinding(4, CopyVerdict.Lacking, 95));
 
         group.AcceptLoss();
-        group.Run(seconds: 300);
+        group.Run(seconds: 340);
 
         group.Members.Should().Equal(1UL, 2UL, 3UL);
     }

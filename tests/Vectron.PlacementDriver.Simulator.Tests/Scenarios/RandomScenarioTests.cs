@@ -125,7 +125,10 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_OlderStateThatForgetsAMovesTarget_EndsOnceThatWorkerIsRestarted()
     {
-        var verdict = PlayWithOperator(RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots));
+        // The state must be put back at a certain step of the drain, and the grace decides when that comes.
+        var incident = RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots).WithSetting("route_grace_ms", 2_000);
+
+        var verdict = PlayWithOperator(incident);
 
         verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.EventLog.Should().ContainMatch("*the operator starts worker 4");
@@ -135,7 +138,10 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_BackupThatMissesTheRemovalOfAMovesTarget_RollsTheMoveBack()
     {
-        var verdict = PlayWithOperator(RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots));
+        // The target must be removed before the restore, which leaves no time for the default grace.
+        var incident = RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots).WithSetting("route_grace_ms", 2_000);
+
+        var verdict = PlayWithOperator(incident);
 
         verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.Tally.FailedChanges.Should().BePositive();

@@ -44,12 +44,12 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
         }
 
         var settings = snapshot.Settings;
-        if (running.Total >= settings.MaxMoves)
+        if (running.UsedSlots >= settings.MaxMoves)
         {
             yield return InvariantText.Of($"max_moves={settings.MaxMoves}");
         }
 
-        if (AreManyWaitingFor(waitingByLeader, id => running.CountForLeader(id) >= settings.MaxMovesPerLeader))
+        if (AreManyWaitingFor(waitingByLeader, id => running.CountSlotsOfLeader(id) >= settings.MaxMovesPerLeader))
         {
             yield return InvariantText.Of($"max_moves_per_leader={settings.MaxMovesPerLeader}");
         }
@@ -65,11 +65,11 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
         }
     }
 
-    // More moves can run than the setting says, because slow repairs get extra slots.
+    // More moves can run than the setting says, because slow repairs get extra slots, and the route grace needs none.
     private static int CountWaves(SortedDictionary<ulong, int> waiting, Func<ulong, int> countRunning, int setting) =>
         waiting.Select(entry => entry.Value / Math.Max(setting, countRunning(entry.Key))).DefaultIfEmpty(0).Max();
 
-    private bool IsWorkerFull(ulong id) => running.CountForWorker(id) >= snapshot.Settings.MaxMovesPerWorker;
+    private bool IsWorkerFull(ulong id) => running.CountSlotsOfWorker(id) >= snapshot.Settings.MaxMovesPerWorker;
 
     private bool AreManyWaitingFor(SortedDictionary<ulong, int> waitingByWorker, Func<ulong, bool> isFull)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -161,8 +162,17 @@ public sealed record MoveProgress(
     }
 
     /// <summary>Describes what a shard's move is waiting for.</summary>
-    public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
-        MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
+    public static string DescribeWait(PlacementSnapshot snapshot, Shard shard)
+    {
+        var obstacle = MoveObstacle.Find(snapshot, shard);
+        if (obstacle?.Code == MessageCode.SourceInCachedRoutes)
+        {
+            var secondsLeft = (RouteGrace.GetTimeLeftMs(snapshot, shard.Move!) + 999) / 1000;
+            return InvariantText.Of($"{obstacle}, for another {secondsLeft} s");
+        }
+
+        return obstacle ?? "the next heartbeat of the shard's leader";
+    }
 
     private string Summarize(PlacementSnapshot snapshot, bool hasFindingThatNeedsMove)
     {

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.History;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
@@ -25,7 +26,8 @@ internal static class MoveTimeEstimator
     // A move is "held up" once it has taken twice the typical duration plus this time.
     private const long HeldUpSlackMs = 15_000;
 
-    // Even a tiny replica can need this long, so a first wave that was no slower has not been held up.
+    // Even a tiny replica can need this long besides the route grace, so a first wave that was no slower has not been
+    // held up.
     private const long MaxQuickMoveMs = 90_000;
 
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
@@ -50,7 +52,7 @@ internal static class MoveTimeEstimator
         }
 
         var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
-        if (!HasOnlyQuickMoves(series) && !IsWellPastFirstWave(series))
+        if (!HasOnlyQuickMoves(series, RouteGrace.GetDurationMs(snapshot)) && !IsWellPastFirstWave(series))
         {
             return Unknown;
         }
@@ -139,9 +141,9 @@ internal static class MoveTimeEstimator
         return new Series(earliestStartSoFarUnixMs, movesNewestFirst);
     }
 
-    private static bool HasOnlyQuickMoves(Series series) =>
+    private static bool HasOnlyQuickMoves(Series series, long routeGraceMs) =>
         series.MovesNewestFirst.Count >= SampleSize
-        && series.MovesNewestFirst.TrueForAll(move => move.DurationMs <= MaxQuickMoveMs);
+        && series.MovesNewestFirst.TrueForAll(move => move.DurationMs <= MaxQuickMoveMs + routeGraceMs);
 
     // The first wave consists of the moves that started before any move of the series had ended. They may be unusually
     // slow, so most of the moves in the median must have started after them.

@@ -59,7 +59,8 @@ public static class SettingWarnings
         "newcomer_wait_ms" when settings.NewcomerWaitMs == 0 && settings.ReserveSpareWorker != 1 =>
             "balancing uses a new worker at once, even if a shard then has no spare worker left for a repair",
         "route_grace_ms" when settings.RouteGraceMs < RouteGrace.DefaultMs =>
-            "calls fail if a gateway's cached route still leads to a replica that a move has removed",
+            "searches fail or miss vectors if a gateway's cached route still leads to a replica that a move has "
+            + "removed. Vectron's gateways keep routes for 30 s by default",
         _ => null,
     };
 

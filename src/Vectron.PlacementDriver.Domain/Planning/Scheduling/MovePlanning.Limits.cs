@@ -18,7 +18,7 @@ internal sealed partial class MovePlanning
 
     // Balancing and other optional moves stop at half of the cluster's limit, to leave room for necessary moves.
     private bool IsHalfOfClusterLimitReached =>
-        !IsForecast && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
+        !IsForecast && Context.InFlight.UsedSlots >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
     public bool IsClusterLimitReached(MoveKind kind) =>
@@ -44,7 +44,7 @@ internal sealed partial class MovePlanning
 
         var moves = Context.InFlight;
         var settings = Snapshot.Settings;
-        var hasRoom = moves.Total + MovesPerSwap <= settings.MaxMoves
+        var hasRoom = moves.UsedSlots + MovesPerSwap <= settings.MaxMoves
             && CanTakePartInSwap(firstWorker)
             && CanTakePartInSwap(secondWorker);
         if (!hasRoom)
@@ -54,11 +54,11 @@ internal sealed partial class MovePlanning
 
         var haveSameLeader = firstShard.LeaderId == secondShard.LeaderId;
         return !haveSameLeader
-            || moves.CountForLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
+            || moves.CountSlotsOfLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
     }
 
     private bool CanTakePartInSwap(Worker worker) =>
-        Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
+        Context.InFlight.CountSlotsOfWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
         && HasZoneRoomForBothMoves(worker);
 
     // This is cautious: both moves enter the same zone only if the two workers of the swap share it.

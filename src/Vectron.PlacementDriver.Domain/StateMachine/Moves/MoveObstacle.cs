@@ -32,6 +32,7 @@ public static class MoveObstacle
             MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
                 ?? FindLeaderObstacle(state, shard)
+                ?? MovesInFlight.FindLimitOnRemoval(state, shard, move)
                 ?? (move.RemovesFirst ? LeaderIndexRule.FindObstacle(state, shard, move.HasTarget) : null),
 
             // The only phase left is Removing.

@@ -9,12 +9,16 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>
 /// The moves in progress: what they mean for each worker, and whether they leave room for another. Not thread-safe.
 /// </summary>
-/// <remarks>A move is <em>optional</em> if it is only for balance or placement rules.</remarks>
+/// <remarks>
+/// A move is <em>optional</em> if it is only for balance or placement rules. A move holds no slots during its
+/// <see cref="RouteGrace"/>. Afterwards it claims them again, so that its removal goes ahead of new moves.
+/// </remarks>
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
     private readonly bool reservesRepairSlots;
     private readonly MoveCounts all;
+    private readonly MoveCounts withSlots;
     private readonly SortedSet<ulong> slowTargetIds = [];
 
     // Null if no move is stalled.
@@ -25,10 +29,14 @@ public sealed class MovesInFlight
         this.state = state;
         this.reservesRepairSlots = reservesRepairSlots;
         all = new MoveCounts(state);
+        withSlots = new MoveCounts(state);
     }
 
     /// <summary>The number of moves in progress.</summary>
     public int Total => all.Total;
+
+    /// <summary>The number of moves that hold or claim slots.</summary>
+    internal int UsedSlots => withSlots.Total;
 
     /// <summary>Counts the moves in progress in a state.</summary>
     /// <param name="state">The state.</param>
@@ -47,6 +55,33 @@ public sealed class MovesInFlight
         return moves;
     }
 
+    /// <summary>
+    /// Finds a limit that keeps a move from taking its slots again after its grace period; null if there is none.
+    /// </summary>
+    /// <remarks>Stalled moves do not count, because they could keep the source out of the routes for days.</remarks>
+    internal static CodedMessage? FindLimitOnRemoval(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!RouteGrace.HasReleasedSlots(state, move))
+        {
+            return null;
+        }
+
+        var running = new MoveCounts(state);
+        foreach (var id in state.MovingShards)
+        {
+            if (state.FindShard(id) is { Move: { } other } otherShard
+                && !RouteGrace.HasReleasedSlots(state, other)
+                && !StalledMoves.IsStalled(state, other))
+            {
+                running.Add(otherShard, other.Kind, other.SourceId, other.TargetId, isLeaving: false, isArriving: false);
+            }
+        }
+
+        var isOptional = MoveCounts.IsOptional(move.Kind);
+        var slots = new MoveSlots(state, running, stalledToBypass: null, isOptional, reservesRepairSlots: false);
+        return slots.FindReachedLimit(shard.LeaderId, move.SourceId, state.FindWorker(move.TargetId));
+    }
+
     /// <summary>The number of moves to or from a worker. Moves away from an unhealthy worker do not count.</summary>
     public int CountForWorker(ulong workerId) => all.GetWorkerCounts(workerId).Moves;
 
@@ -56,8 +91,14 @@ public sealed class MovesInFlight
     /// <summary>The number of moving shards whose leader is the given worker.</summary>
     public int CountForLeader(ulong workerId) => all.GetLeaderCounts(workerId).Moves;
 
-    /// <summary>The number of moves into a zone.</summary>
-    public int CountIntoZone(WorkerLocation location) => all.CountIntoZone(location);
+    /// <summary>The used slots of <c>max_moves_per_worker</c>.</summary>
+    internal int CountSlotsOfWorker(ulong workerId) => withSlots.GetWorkerCounts(workerId).Moves;
+
+    /// <summary>The used slots of <c>max_moves_per_leader</c>.</summary>
+    internal int CountSlotsOfLeader(ulong workerId) => withSlots.GetLeaderCounts(workerId).Moves;
+
+    /// <summary>The used slots of <c>max_moves_per_zone</c>.</summary>
+    public int CountIntoZone(WorkerLocation location) => withSlots.CountIntoZone(location);
 
     /// <summary>
     /// The number of replicas that a worker will hold once all moves are complete. This is the length of its assignment
@@ -84,13 +125,16 @@ public sealed class MovesInFlight
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
         var stalledToBypass = MayBypassStalledMoves(kind, target) ? stalled : null;
-        var slots = new MoveSlots(state, all, stalledToBypass, MoveCounts.IsOptional(kind), reservesRepairSlots);
+        var slots = new MoveSlots(state, withSlots, stalledToBypass, MoveCounts.IsOptional(kind), reservesRepairSlots);
         return slots.FindReachedLimit(leaderId, sourceId, target);
     }
 
     /// <summary>Counts a move that has just been planned or begun, so its replicas have yet to move.</summary>
-    internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
+    internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId)
+    {
         all.Add(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+        withSlots.Add(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+    }
 
     // Stalled moves must not block repairs, so a repair may exceed a limit that they have used up.
     private bool MayBypassStalledMoves(MoveKind? kind, Worker? target)
@@ -111,6 +155,12 @@ public sealed class MovesInFlight
         var isLeaving = shard.IsHost(move.SourceId);
         var isArriving = move.HasTarget && !shard.IsHost(move.TargetId);
         all.Add(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
+        if (RouteGrace.HasReleasedSlots(state, move) && RouteGrace.GetTimeLeftMs(state, move) > 0)
+        {
+            return;
+        }
+
+        withSlots.Add(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
             stalled ??= new MoveCounts(state);

@@ -12,8 +12,11 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 internal static class RouteGrace
 {
-    /// <summary>The default of <c>route_grace_ms</c>: twice the cache time that the manual recommends for gateways.</summary>
-    public const long DefaultMs = 2_000;
+    /// <summary>The default of <c>route_grace_ms</c>. It outlasts the 30 s for which gateways keep routes.</summary>
+    public const long DefaultMs = 32_000;
+
+    /// <summary>The default below <see cref="FeatureLevels.LongRouteGrace"/>.</summary>
+    public const long FormerDefaultMs = 2_000;
 
     /// <summary>
     /// Takes the source out of the routes once its removal is safe, which starts the grace period. Puts the source back
@@ -44,9 +47,19 @@ internal static class RouteGrace
             return null;
         }
 
-        var unroutedMs = move.UnroutedSinceUnixMs is { } sinceUnixMs ? state.ClockUnixMs - sinceUnixMs : 0;
-        return unroutedMs < GetDurationMs(state) ? MessageCode.SourceInCachedRoutes.With(move.SourceId) : null;
+        return GetTimeLeftMs(state, move) > 0 ? MessageCode.SourceInCachedRoutes.With(move.SourceId) : null;
     }
+
+    /// <summary>How much of a move's grace period is left. That is all of it while routes name the source.</summary>
+    public static long GetTimeLeftMs(IPlacementState state, ShardMove move)
+    {
+        var unroutedMs = move.UnroutedSinceUnixMs is { } sinceUnixMs ? state.ClockUnixMs - sinceUnixMs : 0;
+        return Math.Max(GetDurationMs(state) - unroutedMs, 0);
+    }
+
+    /// <summary>Whether a move has given up its slots for the grace period, and has not taken them again.</summary>
+    public static bool HasReleasedSlots(IPlacementState state, ShardMove move) =>
+        move.UnroutedSinceUnixMs is not null && state.FeatureLevel >= FeatureLevels.LongRouteGrace;
 
     // Only a live source needs a grace period. Routes already avoid any other source where they can.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move)
@@ -56,5 +69,7 @@ internal static class RouteGrace
     }
 
     /// <summary>How long a source stays out of the routes before it leaves.</summary>
-    public static long GetDurationMs(IPlacementState state) => state.Settings.RouteGraceMs ?? DefaultMs;
+    public static long GetDurationMs(IPlacementState state) =>
+        state.Settings.RouteGraceMs
+        ?? (state.FeatureLevel >= FeatureLevels.LongRouteGrace ? DefaultMs : FormerDefaultMs);
 }

@@ -19,6 +19,11 @@ internal static class StalledMoves
             allowedMs += Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs);
         }
 
+        if (RouteGrace.HasReleasedSlots(state, move))
+        {
+            allowedMs += RouteGrace.GetDurationMs(state);
+        }
+
         var timeInPhaseMs = state.ClockUnixMs - move.PhaseSinceUnixMs;
         return timeInPhaseMs >= allowedMs;
     }

@@ -8,7 +8,9 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// <summary>Lists all cluster settings with their bounds, so that they can be read, changed and validated by name.</summary>
 public static class SettingCatalog
 {
-    /// <summary>All settings, in the order in which they are shown.</summary>
+    private const string RouteGraceName = "route_grace_ms";
+
+    /// <summary>All settings at the newest feature level, in the order in which they are shown.</summary>
     public static ImmutableArray<SettingDefinition> All { get; } =
     [
         // Each entry has a name, a unit, the lowest and highest value, a description, a getter and a setter.
@@ -138,18 +140,28 @@ public static class SettingCatalog
             (settings, value) =>
                 settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.ResetToDerivedDefault) })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
-        new("route_grace_ms", SettingUnit.Milliseconds, 0, 600_000,
-            "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",
-            settings => settings.RouteGraceMs ?? RouteGrace.DefaultMs,
-            (settings, value) => settings with { RouteGraceMs = NullIfDefault(value, RouteGrace.DefaultMs) })
-        { SinceFeatureLevel = FeatureLevels.Participation },
+        DefineRouteGrace(RouteGrace.DefaultMs),
     ];
+
+    private static readonly ImmutableArray<SettingDefinition> WithShortRouteGrace =
+        [.. All.Select(each => each.Name == RouteGraceName ? DefineRouteGrace(RouteGrace.FormerDefaultMs) : each)];
 
     private static readonly ImmutableSortedDictionary<string, SettingDefinition> ByName =
         All.ToImmutableSortedDictionary(setting => setting.Name, setting => setting, StringComparer.Ordinal);
 
     /// <summary>Finds a setting by name; null when there is none.</summary>
     public static SettingDefinition? Find(string name) => ByName.GetValueOrDefault(name);
+
+    /// <summary>Like <see cref="All"/>, but with the defaults that apply at a feature level.</summary>
+    public static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) =>
+        featureLevel >= FeatureLevels.LongRouteGrace ? All : WithShortRouteGrace;
+
+    private static SettingDefinition DefineRouteGrace(long defaultMs) =>
+        new(RouteGraceName, SettingUnit.Milliseconds, 0, 600_000,
+            "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",
+            settings => settings.RouteGraceMs ?? defaultMs,
+            (settings, value) => settings with { RouteGraceMs = NullIfDefault(value, defaultMs) })
+        { SinceFeatureLevel = FeatureLevels.Participation };
 
     private static long? NullIfDefault(long value, long defaultValue) => value == defaultValue ? null : value;
 }

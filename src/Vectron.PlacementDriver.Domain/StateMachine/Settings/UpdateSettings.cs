@@ -16,12 +16,21 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     /// <summary>The maximum number of entries in the settings history. The oldest are evicted first.</summary>
     public const int MaxHistoryEntries = 100;
 
-    /// <summary>Returns what the command would change, in the order of <see cref="SettingCatalog"/>. The command must be valid.</summary>
+    /// <summary>Returns what the valid command would change, in the order of <see cref="SettingCatalog"/>.</summary>
     /// <param name="settings">The current settings.</param>
-    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings)
+    /// <param name="featureLevel">The cluster's feature level, on which a default may depend.</param>
+    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings, int featureLevel) =>
+        Evaluate(settings, featureLevel).Changes;
+
+    /// <summary>Returns what the valid command would change at the newest feature level.</summary>
+    public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings) =>
+        GetChanges(settings, FeatureLevels.Newest);
+
+    private (ClusterSettings Settings, ImmutableArray<SettingChange> Changes) Evaluate(
+        ClusterSettings settings, int featureLevel)
     {
         var changes = ImmutableArray.CreateBuilder<SettingChange>();
-        foreach (var setting in SettingCatalog.All)
+        foreach (var setting in SettingCatalog.AtLevel(featureLevel))
         {
             var requested = Values.FirstOrDefault(value => value.Name == setting.Name);
             if (requested is not null && setting.IsChangedBy(settings, requested.Value))
@@ -33,7 +42,7 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
             }
         }
 
-        return changes.ToImmutable();
+        return (settings, changes.ToImmutable());
     }
 
     /// <inheritdoc/>
@@ -45,16 +54,10 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var changes = GetChanges(draft.Settings);
+        var (settings, changes) = Evaluate(draft.Settings, draft.FeatureLevel);
         if (changes.IsEmpty)
         {
             return CommandOutcome.Accepted();
-        }
-
-        var settings = draft.Settings;
-        foreach (var change in changes)
-        {
-            settings = SettingCatalog.Find(change.Name)!.WithValue(settings, change.To);
         }
 
         var revision = draft.ChangeSettings(settings, changes, By);

@@ -43,7 +43,7 @@ internal sealed class ClusterService(
         var snapshot = await reader.ReadAsync(context);
         snapshot = await levelRaiser.PredictLevelAsync(snapshot, FeatureLevels.Newest, context);
         var response = new GetSettingsResponse { Revision = snapshot.Revision };
-        response.Settings.AddRange(SettingCatalog.All
+        response.Settings.AddRange(SettingCatalog.AtLevel(snapshot.FeatureLevel)
             .Where(setting => setting.SinceFeatureLevel <= snapshot.FeatureLevel)
             .Select(setting => SettingDescription.Of(setting, snapshot.Settings)));
         return response;
@@ -58,8 +58,7 @@ internal sealed class ClusterService(
         var author = CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By;
         var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], author));
         var snapshot = await reader.ReadAsync(context);
-        var changes = command.GetChanges(snapshot.Settings);
-        ValidateTimeoutOrder(snapshot.Settings, changes);
+        ValidateTimeoutOrder(snapshot.Settings, command.GetChanges(snapshot.Settings));
         if (request.DryRun)
         {
             snapshot = await levelRaiser.PredictLevelAsync(snapshot, command.GetRequiredFeatureLevel(), context);
@@ -68,6 +67,7 @@ internal sealed class ClusterService(
                 throw RpcStatus.Rejected(refusal);
             }
 
+            var changes = command.GetChanges(snapshot.Settings, snapshot.FeatureLevel);
             return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes, snapshot);
         }
 
