@@ -1,12 +1,12 @@
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// The released lines that this build changes on purpose, each with the line that replaces it. The changelog has an
-/// upgrade step for each.
+/// The released lines that this build changes on purpose, each with the line that replaces it, or null. The changelog
+/// has an upgrade step for each.
 /// </summary>
 internal static class IntendedChanges
 {
-    private static readonly Dictionary<string, string> CurrentByReleased = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string?> CurrentByReleased = new(StringComparer.Ordinal)
     {
         // A gateway searches only one shard by default.
         ["flag -shards-per-collection: value, by default '16'"] = "flag -shards-per-collection: value, by default '1'",
@@ -16,8 +16,12 @@ internal static class IntendedChanges
         // A gateway keeps routes for 30 s by default.
         ["route_grace_ms: Milliseconds, 0 to 600000, by default 2000"] =
             "route_grace_ms: Milliseconds, 0 to 600000, by default 32000",
+
+        // A node no longer warns of a volume without locks, but refuses it.
+        ["event 2118: DirectoryNotLocked"] = null,
     };
 
-    /// <summary>Returns the line that this build must have in place of a released one.</summary>
-    public static string Apply(string releasedLine) => CurrentByReleased.GetValueOrDefault(releasedLine, releasedLine);
+    /// <summary>Returns the lines that this build must have in place of the released ones.</summary>
+    public static IEnumerable<string> Apply(IEnumerable<string> releasedLines) =>
+        releasedLines.Select(line => CurrentByReleased.GetValueOrDefault(line, line)).OfType<string>();
 }

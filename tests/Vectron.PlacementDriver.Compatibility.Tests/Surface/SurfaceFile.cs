@@ -40,7 +40,7 @@ internal static class SurfaceFile
         }
 
         var releasedLines = GoldenFiles.ReadText(path).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
-        var differences = Compare(releasedLines.Select(IntendedChanges.Apply), lines);
+        var differences = Compare(IntendedChanges.Apply(releasedLines), lines);
         Assert.True(differences.Length == 0, $"""
             The released interface has changed (Golden/{release.Commit}/surface/{name}.txt):
             {differences}

@@ -16,6 +16,9 @@ public sealed class SurfaceTests
     // comment that says why it cannot be internal.
     private static readonly string[] AllowedNewPublicTypes =
     [
+        // It is a member of a command that the server proposes.
+        "Vectron.PlacementDriver.Domain.Collections.NamedRules",
+
         // The server proposes this command.
         "Vectron.PlacementDriver.Domain.Workers.Lifecycle.DeclareDiskSound",
     ];

@@ -245,8 +245,9 @@ public sealed partial class BackupScheduleTests
     private void CreateDocs()
     {
         var state = replication.Current;
-        var worker = state.Workers[1] with { State = WorkerState.Ready, Healthy = true };
-        replication.Restore(state with { Workers = state.Workers.SetItem(1, worker) });
+        var readyWorkers = state.Workers.Values.Select(
+            worker => KeyValuePair.Create(worker.Id, worker with { State = WorkerState.Ready, Healthy = true }));
+        replication.Restore(state with { Workers = state.Workers.SetItems(readyWorkers) });
         replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
     }
 
