@@ -52,7 +52,8 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
         if (lowCounts.Length > 0)
         {
             yield return $"shards with fewer than {namedFactor} replicas: {lowCounts.Length}; once repair is resumed, "
-                + $"they get new replicas, which start empty on unchanged workers. {AdviseLowerFactor(lowCounts.Min())}";
+                + "they get new replicas, which start empty on unchanged workers. "
+                + AdviseLowerFactor(lowCounts.Min());
         }
     }
 
@@ -66,7 +67,7 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
         }
     }
 
-    // A factor above the fewest replicas adds empty ones, and one below the most original members removes complete ones.
+    // A factor above the fewest replicas adds empty ones. One below the most original members removes complete ones.
     private IEnumerable<string> FindUnclearFactors()
     {
         foreach (var collection in cluster.Collections.Where(collection => collection.Shards.Count > 0))
@@ -84,7 +85,8 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
 
     private IEnumerable<string> CheckLevelForExtras()
     {
-        if (featureLevel < LevelForExtraReplicas && FindShardsWithExtras().FirstOrDefault() is ({ } example, var factor))
+        var allowsExtras = featureLevel >= LevelForExtraReplicas;
+        if (!allowsExtras && FindShardsWithExtras().FirstOrDefault() is ({ } example, var factor))
         {
             yield return $"shard {example.ShardId} has {example.Replicas.Count} replicas instead of {factor}. Extra "
                 + $"replicas need feature level {LevelForExtraReplicas}, but the new cluster is at level "

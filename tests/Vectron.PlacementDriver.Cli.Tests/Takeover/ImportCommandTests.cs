@@ -46,7 +46,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
         await using var oldDriver = await RecordedDriver.StartAsync(AfterWorkerDeathMs);
         await using var cluster = await ProcessCluster.StartLightweightAsync(1);
 
-        var run = await RunAsync(cluster.Nodes[0], "import", oldDriver.Address);
+        var run = await RunAsync(cluster.Nodes[0], "import", oldDriver.Address, "--replication-factor", "3");
 
         GoldenOutput.ShouldEqual("import-refused", MaskAddress(run, oldDriver), sharedCluster);
         (await cluster.Nodes[0].Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Should().BeEmpty();

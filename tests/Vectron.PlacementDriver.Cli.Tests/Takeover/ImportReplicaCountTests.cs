@@ -22,8 +22,11 @@ public sealed class ImportReplicaCountTests
         await using var oldDriver = await StartWithAddedWorkersAsync("write");
         await using var cluster = await ProcessCluster.StartLightweightAsync(1);
 
-        var run = await RunAsync(cluster, "import", oldDriver.Address);
+        var unclear = await RunAsync(cluster, "import", oldDriver.Address);
+        var run = await RunAsync(cluster, "import", oldDriver.Address, "--replication-factor", "3");
 
+        unclear.ExitCode.Should().Be((int)ExitCode.Refused);
+        unclear.Output.Should().Contain("the replication factor of 'products' is unclear");
         run.ExitCode.Should().Be(0, run.ToString());
         run.Output.Should().Contain("will be removed after a scrub", Exactly.Once());
         (await RunAsync(cluster, "doctor")).Output.Should()
@@ -56,7 +59,7 @@ public sealed class ImportReplicaCountTests
             new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Addresses.Grpc] });
         var part = ImportRequestBuilder.Build(await ReadAsync(oldDriver), 3, "old")[0];
 
-        var run = await RunAsync(cluster, "import", oldDriver.Address);
+        var run = await RunAsync(cluster, "import", oldDriver.Address, "--replication-factor", "3");
         var refusal = await Assert.ThrowsAnyAsync<PlacementDriverException>(
             async () => await client.Admin.ImportClusterAsync(part, null, CancellationToken.None));
 

@@ -120,7 +120,7 @@ public sealed class AbsentWorkerTests
         return cluster;
 
         ulong[] GetIds(string kinds) =>
-            [.. cluster.Current.Workers.Keys.Where(id => kinds.Contains(workers[(int)id - 1], StringComparison.Ordinal))];
+            [.. cluster.Current.Workers.Keys.Where(id => kinds.AsSpan().Contains(workers[(int)id - 1]))];
 
         void Accept(Command command) => cluster.Apply(command).IsAccepted.Should().BeTrue();
     }

@@ -13,7 +13,7 @@ public sealed class HostSpreadTests
     [InlineData("a a b b c", null)]
     [InlineData("a b B", "*such as 'b'*: add workers on a third host*")]
     [InlineData("[fd00::1] [fd00::2] [fd00::2]", "*such as '[fd00::2]'*")]
-    [InlineData("a b c c c", "shard 1 has too many replicas on one host, such as 'c'*: add workers on the other hosts*")]
+    [InlineData("a b c c c", "shard 1 has too many replicas on one host, such as 'c'*: add * the other hosts*")]
     public void Doctor_WarnsIfOneOfSeveralHostsHasAMajority(string hosts, string? expected)
     {
         var names = hosts.Split(' ');

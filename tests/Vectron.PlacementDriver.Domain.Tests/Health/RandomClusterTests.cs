@@ -159,7 +159,8 @@ public sealed class RandomClusterTests
             if (members.Length <= shard.ReplicationFactor && member.Location.Rack.Length > 0 && currentNeighbours.InRack > 0
                 && nonHosts.Any(other => other.Location.Zone == member.Location.Zone && CountNeighbours(other, member).InRack < currentNeighbours.InRack))
             {
-                yield return ("rack-spread", 0, isIntact && targetsWithSpace.Any(target => IsInEmptierZoneOrRack(target, member)));
+                var hasBetterTarget = targetsWithSpace.Any(target => IsInEmptierZoneOrRack(target, member));
+                yield return ("rack-spread", 0, isIntact && hasBetterTarget);
             }
 
             var maxReplicasPerHost = (int)Math.Ceiling(members.Length / (double)Math.Max(hostCount, 1));

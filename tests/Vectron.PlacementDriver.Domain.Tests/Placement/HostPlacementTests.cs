@@ -117,7 +117,8 @@ public sealed class HostPlacementTests
     {
         var fleet = Create(new Fleet("a@x a@y a@y a@z a@z"), shards: 4);
 
-        fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().ContainMatch("*more replicas in one zone, rack or host*");
+        fleet.ApplyAndGetWarnings(new DrainWorker(1))
+            .Should().ContainMatch("*more replicas in one zone, rack or host*");
         fleet.RunMinutes(20);
 
         fleet.State.Workers[1].Shards.Should().BeEmpty();

@@ -30,16 +30,15 @@ public sealed class ImportedDistanceTests : ServiceFixture
     private static ImportClusterRequest CreateRequest(string distance)
     {
         var worker = new ImportedWorker { WorkerId = 1, GrpcAddress = "w:1", RaftAddress = "w:2", Healthy = true };
+        var shard = new ImportedShard { ShardId = 1, KeyRangeEnd = ulong.MaxValue, Epoch = 1, LeaderId = 1 };
+        shard.Replicas.Add(1);
         var collection = new ImportedCollection
         {
             Name = "docs",
             Dimension = 4,
             Distance = distance,
             ReplicationFactor = 1,
-            Shards =
-            {
-                new ImportedShard { ShardId = 1, KeyRangeEnd = ulong.MaxValue, Epoch = 1, Replicas = { 1 }, LeaderId = 1 },
-            },
+            Shards = { shard },
         };
         return new ImportClusterRequest
         {

@@ -20,8 +20,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record CreateCollection(string Name, int Dimension, Distance Distance) : Command
 {
     /// <summary>
-    /// The operator's options. If null, the cluster's settings apply, and shards get fewer replicas when the cluster has
-    /// too few workers.
+    /// The operator's options. If null, the cluster's settings apply, and shards get fewer replicas when the cluster
+    /// has too few workers.
     /// </summary>
     public CollectionOptions? Options { get; init; }
 

@@ -111,7 +111,7 @@ public sealed class ReplicaPlacer
         return chosen;
     }
 
-    // The pool compares failure domains, shares and loads. WinsTie decides among the candidates that are equal in those.
+    // The pool compares failure domains, shares and loads. WinsTie decides among candidates that are equal in those.
     private Candidate? ChooseNext(List<Candidate> chosen)
     {
         Candidate? best = null;

@@ -69,11 +69,6 @@ internal sealed partial class Topology
         return new Neighbours(inZone, inRack, CountOnHost(state, shard, worker, excludedId, secondExcludedId));
     }
 
-    /// <summary>Counts a shard's replicas in a location's zone and rack, except that on the excluded worker.</summary>
-    public static (int InZone, int InRack) CountNeighbours(
-        IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId) =>
-        CountInZoneAndRack(state, shard, location, excludedId);
-
     /// <summary>The highest number of a shard's replicas on any one host.</summary>
     public static int CountMaxOnHost(IPlacementState state, Shard shard)
     {

@@ -27,7 +27,7 @@ public static class WorkerCapability
     public const string FullSnapshots = "full_snapshots";
 
     /// <summary>
-    /// The worker ranks the distance <c>dot</c> by the dot product. Vectron's workers rank it by the Euclidean distance.
+    /// The worker ranks the distance <c>dot</c> by the dot product. Vectron's workers use the Euclidean distance.
     /// </summary>
     public const string Dot = "dot";
 

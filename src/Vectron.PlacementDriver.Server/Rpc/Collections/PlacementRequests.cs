@@ -28,7 +28,7 @@ internal static class PlacementRequests
         return new(request.Collection, rules.ReplicationFactor, ToPlacement(rules), request.Force);
     }
 
-    // The command holds all rules, because the checks of workers and memory need them, and so do earlier feature levels.
+    // The command holds all rules, because the checks of workers and memory need them, as do earlier feature levels.
     private static SetCollectionPlacement ChangeNamedRules(SetPlacementRequest request, PlacementSnapshot snapshot)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);

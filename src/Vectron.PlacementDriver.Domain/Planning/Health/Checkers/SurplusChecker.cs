@@ -136,7 +136,7 @@ internal sealed class SurplusChecker : ShardChecker
             snapshot.GetReplica(shard, worker).IsBehind,
             worker.IsDraining,
             BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
-            NeighboursInZoneAndRack: Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
+            Neighbours: Topology.CountNeighbours(snapshot, shard, worker, worker.Id),
             ExcessOfCollection: spread?.GetExcess(worker.Id) ?? 0,
             IsFollower: worker.Id != shard.LeaderId,
             ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
