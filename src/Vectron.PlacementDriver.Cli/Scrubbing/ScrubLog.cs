@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Shared;
+using Priority = Vectron.PlacementDriver.Shared.SystemdJournal.Priority;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -45,7 +46,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         else if (isFailing)
         {
             isFailing = false;
-            CommandOutput.WriteError("the driver answers again");
+            CommandOutput.WriteNote("vectron-pd: the driver answers again");
         }
 
         if (!asJson)
@@ -77,7 +78,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         pauses = [.. current];
         foreach (var newPause in pauses.Except(earlier))
         {
-            WriteLine(newPause);
+            WriteWarning(newPause);
         }
 
         var endedPauses = earlier.Except(pauses);
@@ -120,7 +121,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
             if (isNew)
             {
                 var markNote = copy.Marked ? "; it is marked" : "";
-                WriteLine(copy.Describe() + markNote);
+                WriteWarning(copy.Describe() + markNote);
             }
         }
     }
@@ -141,10 +142,10 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
                 + $"copies that were not ok: {totals.Findings}");
         }
 
-        pauses.ForEach(WriteLine);
+        pauses.ForEach(WriteWarning);
         if (IsMemoryFull)
         {
-            WriteLine("warning: the memory for ids is full, so some shards are not searched for older vectors");
+            WriteWarning("warning: the memory for ids is full, so some shards are not searched for older vectors");
         }
     }
 
@@ -161,9 +162,13 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         totals = default;
     }
 
-    private void WriteLine(string line)
+    private void WriteWarning(string line) => WriteLine(line, Priority.Warning);
+
+    private void WriteLine(string line, Priority priority = Priority.Info)
     {
         var writer = asJson ? Console.Error : Console.Out;
-        writer.WriteLine(VisibleText.EscapeMultiline(line));
+        var goesToJournal = asJson ? SystemdJournal.HasStandardError : SystemdJournal.HasStandardOutput;
+        var text = VisibleText.EscapeMultiline(line);
+        writer.WriteLine(goesToJournal ? SystemdJournal.Mark(text, priority) : text);
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Win32.SafeHandles;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
@@ -49,7 +50,8 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream strictOutput, St
             return null;
         }
 
-        return new PipeSink(formatter, output, Console.OpenStandardOutput());
+        var lineFormatter = SystemdJournal.HasStandardOutput ? new JournalFormatter(formatter) : formatter;
+        return new PipeSink(lineFormatter, output, Console.OpenStandardOutput());
     }
 
     /// <inheritdoc/>
