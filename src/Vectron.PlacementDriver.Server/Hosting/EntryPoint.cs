@@ -37,7 +37,8 @@ internal static partial class EntryPoint
 
         var isHealthCheck = firstArgument == HealthCheckCommand;
         var isReadmit = firstArgument == ReadmitCommand.Name;
-        var hasSubcommand = isHealthCheck || isReadmit;
+        var isCheck = firstArgument == CheckCommand.Name;
+        var hasSubcommand = isHealthCheck || isReadmit || isCheck;
         var remainingArguments = hasSubcommand ? args[1..] : args;
         var commandLine = CommandLine.Parse(remainingArguments, takesOperands: isReadmit);
         if (commandLine.Error is { } parseError)
@@ -77,7 +78,14 @@ internal static partial class EntryPoint
             return await HealthProbe.RunAsync(values, output, error);
         }
 
-        return await ValidateAndServeAsync(commandLine, values, appSettings, error);
+        if (await ValidateAsync(commandLine, values, appSettings, error) is not var (options, warnings))
+        {
+            return ServerExitCode.WrongSettings;
+        }
+
+        return isCheck
+            ? await CheckCommand.RunAsync(options, warnings, output, error)
+            : await ServeAsync(options, warnings, error);
     }
 
     private static IConfigurationRoot? ReadAppSettings(out string? readError)
@@ -117,7 +125,8 @@ internal static partial class EntryPoint
         return failure.InnerException?.Message ?? failure.Message;
     }
 
-    private static async Task<ServerExitCode> ValidateAndServeAsync(
+    // Returns null after it has reported wrong settings.
+    private static async Task<(PlacementDriverOptions Options, string[] Warnings)?> ValidateAsync(
         CommandLine commandLine, SettingValues values, IConfigurationRoot appSettings, TextWriter error)
     {
         var errors = new SettingErrors();
@@ -145,10 +154,10 @@ internal static partial class EntryPoint
         {
             var warningLines = string.Concat(warnings.Select(warning => $"\nwarning: {warning}"));
             await error.WriteLineAsync($"{ProgramName} cannot start, {errors}{warningLines}");
-            return ServerExitCode.WrongSettings;
+            return null;
         }
 
-        return await ServeAsync(options with { DoubtfulSettings = [.. errors.Doubts] }, warnings, error);
+        return (options with { DoubtfulSettings = [.. errors.Doubts] }, warnings);
     }
 
     private static Dictionary<string, string> ReadEnvironment()

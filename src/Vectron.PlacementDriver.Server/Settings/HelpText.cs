@@ -16,6 +16,7 @@ internal static class HelpText
 
             Usage:
               vectron-placementdriver [-flag value | -flag=value | --flag value | --flag=value]...
+              vectron-placementdriver check [the same flags]         exits with 0 if the settings and TLS files are valid
               vectron-placementdriver healthcheck [the same flags]   exits with 0 if the node on this machine is ready
               vectron-placementdriver readmit -grpc-addr HOST:PORT NODE_ID INCARNATION
                   readmits a node that lost its data directory. That node logs its INCARNATION while it waits to be
