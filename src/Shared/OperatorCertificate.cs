@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Vectron.PlacementDriver.Shared;
 
@@ -11,7 +10,7 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class OperatorCertificate
 {
-    /// <summary>Whether a PEM file's first certificate names an operator. Only a node checks its validity.</summary>
+    /// <summary>Whether a PEM file's own certificate names an operator. Only a node checks its validity.</summary>
     public static bool IsInFile(string? file)
     {
         if (string.IsNullOrEmpty(file))
@@ -21,10 +20,10 @@ internal static class OperatorCertificate
 
         try
         {
-            using var certificate = X509Certificate2.CreateFromPem(PemFile.Read(file));
+            using var certificate = PemFile.ReadChain(file).FirstOrDefault();
 
             // An operator's URI has the form vectron://CLUSTER/operator/NAME.
-            return SubjectAlternativeNames.GetUris(certificate)
+            return certificate is not null && SubjectAlternativeNames.GetUris(certificate)
                 .Any(uri => uri.Split('/') is ["vectron:", "", _, "operator", _]);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)

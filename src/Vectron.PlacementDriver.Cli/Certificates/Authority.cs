@@ -85,7 +85,7 @@ internal sealed class Authority : IDisposable
         }
 
         var match = CertificateFile.Read(certificatePath).Certificates
-            .Where(CertificateFile.IsAuthority)
+            .Where(PemFile.IsAuthority)
             .OrderByDescending(candidate => candidate.NotAfter)
             .Select(candidate => CertificateFile.TryAttachKey(candidate, keyPem))
             .FirstOrDefault(withKey => withKey is not null)

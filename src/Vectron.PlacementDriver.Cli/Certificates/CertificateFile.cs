@@ -16,7 +16,7 @@ internal sealed record CertificateFile(
 {
     /// <summary>The holder that the first certificate names; null if it names none.</summary>
     public CertificateHolder? Holder =>
-        Certificates is [var first, ..] && !IsAuthority(first) ? CertificateHolder.Read(first) : null;
+        Certificates is [var first, ..] && !PemFile.IsAuthority(first) ? CertificateHolder.Read(first) : null;
 
     /// <summary>Returns the paths of a directory's files that are named like a certificate, in order.</summary>
     /// <exception cref="UsageException">The directory does not exist.</exception>
@@ -67,8 +67,10 @@ internal sealed record CertificateFile(
             throw new InvalidDataException($"{path} is cut off inside a key or a certificate");
         }
 
+        certificates = PemFile.PutOwnFirst(certificates);
+
         // In a file of authorities, the key may belong to any of them.
-        var candidates = certificates.Take(certificates.All(IsAuthority) ? certificates.Count : 1);
+        var candidates = certificates.Take(certificates.All(PemFile.IsAuthority) ? certificates.Count : 1);
         var hasMatchingKey = hasKey && candidates.Any(candidate => HasKeyFor(candidate, text));
         return new CertificateFile(path, [.. certificates], hasKey, hasMatchingKey);
     }
@@ -85,10 +87,6 @@ internal sealed record CertificateFile(
             return null;
         }
     }
-
-    /// <summary>Whether a certificate may sign others.</summary>
-    public static bool IsAuthority(X509Certificate2 certificate) =>
-        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(limits => limits.CertificateAuthority);
 
     /// <summary>Whether signatures lead from the first certificate, expired or not, to one in another file.</summary>
     public bool LeadsTo(CertificateFile authorities)

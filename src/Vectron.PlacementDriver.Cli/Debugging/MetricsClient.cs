@@ -80,10 +80,9 @@ internal sealed class MetricsClient
         var options = new SslClientAuthenticationOptions { CertificateChainPolicy = trust };
         if (security is { CertificateFile: { } certificateFile, KeyFile: { } keyFile })
         {
-            var certificates = PemFile.Read(certificateFile);
-            var issuers = new X509Certificate2Collection(trust.CustomTrustStore);
-            issuers.ImportFromPem(certificates);
-            var leaf = X509Certificate2.CreateFromPem(certificates, PemFile.Read(keyFile));
+            var chain = PemFile.ReadChain(certificateFile);
+            var leaf = PemFile.ReadWithKey(chain, keyFile);
+            X509Certificate2Collection issuers = [.. chain, .. trust.CustomTrustStore];
             options.ClientCertificateContext = SslStreamCertificateContext.Create(leaf, issuers, offline: true);
         }
 

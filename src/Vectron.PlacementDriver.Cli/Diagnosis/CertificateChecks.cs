@@ -51,8 +51,7 @@ internal static class CertificateChecks
 
         try
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPem(PemFile.Read(file));
+            var chain = PemFile.ReadChain(file);
             if (chain.Count == 0)
             {
                 return null;

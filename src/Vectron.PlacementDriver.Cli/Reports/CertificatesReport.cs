@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -82,7 +83,7 @@ internal sealed record CertificatesReport(
     private static IEnumerable<CertificateRow> CreateRows(CertificateFile file, DateTimeOffset now)
     {
         // A file of authorities may hold several. In a holder's file, the others are its issuers.
-        var shown = file.Certificates.All(CertificateFile.IsAuthority) ? file.Certificates : file.Certificates[..1];
+        var shown = file.Certificates.All(PemFile.IsAuthority) ? file.Certificates : file.Certificates[..1];
         return shown.Select(certificate => CreateRow(file, certificate, now));
     }
 
@@ -97,7 +98,7 @@ internal sealed record CertificatesReport(
             holder?.Hosts ?? [],
             expiry.ToUnixTimeMilliseconds(),
             Expired: expiry <= now,
-            CertificateFile.IsAuthority(certificate),
+            PemFile.IsAuthority(certificate),
             file.HasMatchingKey);
     }
 

@@ -167,13 +167,10 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private SslStreamCertificateContext ReadCertificateFiles(string certificateFile)
     {
-        var issuers = new X509Certificate2Collection();
-        issuers.ImportFromPem(PemFile.Read(certificateFile));
-        issuers.ImportFromPem(PemFile.Read(security.CaFile));
-
-        var keyFile = security.KeyFile ?? certificateFile;
-        var leaf = X509Certificate2.CreateFromPem(PemFile.Read(certificateFile), PemFile.Read(keyFile));
-        return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+        var chain = PemFile.ReadChain(certificateFile);
+        var leaf = PemFile.ReadWithKey(chain, security.KeyFile ?? certificateFile);
+        chain.ImportFromPem(PemFile.Read(security.CaFile));
+        return SslStreamCertificateContext.Create(leaf, chain, offline: true);
     }
 
     // While the certificate and its key are being replaced, a file may be missing or partial, or the two may not match.

@@ -44,16 +44,15 @@ internal sealed class TlsMaterial
         return new TlsMaterial(ReadContext(files.Certificate, files.Key, authorities.Intermediates), authorities);
     }
 
-    /// <summary>Reads a certificate, its key, and the intermediate certificates that follow it in its file.</summary>
+    /// <summary>Reads a certificate, its key, and the intermediate certificates in its file.</summary>
     /// <exception cref="CredentialException">
     /// A file cannot be read, or the key does not match the certificate.
     /// </exception>
     public static SslStreamCertificateContext ReadContext(string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
-        // The file's first entry is the certificate itself; the rest are its issuers.
-        var issuersInFile = TrustedAuthorities.ReadCertificates(certificatePath).Skip(1);
-        X509Certificate2Collection issuers = [.. issuersInFile, .. otherIssuers];
-        var certificate = ReadCertificateWithKey(certificatePath, keyPath);
+        var chain = PemFile.PutOwnFirst([.. TrustedAuthorities.ReadCertificates(certificatePath)]);
+        X509Certificate2Collection issuers = [.. chain.Skip(1), .. otherIssuers];
+        var certificate = ReadCertificateWithKey(chain, certificatePath, keyPath);
 
         // Build the chain offline, so that a URL in a certificate cannot trigger a download.
         return SslStreamCertificateContext.Create(certificate, issuers, offline: true);
@@ -82,11 +81,12 @@ internal sealed class TlsMaterial
             .MaxBy(issuer => issuer.NotAfter);
     }
 
-    private static X509Certificate2 ReadCertificateWithKey(string certificatePath, string keyPath)
+    private static X509Certificate2 ReadCertificateWithKey(
+        X509Certificate2Collection chain, string certificatePath, string keyPath)
     {
         try
         {
-            return X509Certificate2.CreateFromPem(PemFile.Read(certificatePath), PemFile.Read(keyPath));
+            return PemFile.ReadWithKey(chain, keyPath);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
