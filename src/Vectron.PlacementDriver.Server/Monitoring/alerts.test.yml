@@ -318,6 +318,20 @@ tests:
               description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
               runbook_url: docs/troubleshooting.md#vectronoverloaded
 
+  - name: more calls than can be carried out, at the default scrape interval
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_rpc_shed_total{job="vectron-pd",instance="pd1:8001",what="reads"}', values: '0+120x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: VectronOverloaded
+        exp_alerts:
+          - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001", what: reads}
+            exp_annotations:
+              summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
+              description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
+              runbook_url: docs/troubleshooting.md#vectronoverloaded
+
   - name: shards with fewer live replicas than asked for
     interval: 15s
     input_series:

@@ -119,7 +119,7 @@ groups:
           runbook_url: docs/troubleshooting.md#vectronwritesrefused
 
       - alert: VectronOverloaded
-        expr: sum by (job, instance, what) (rate(vectron_pd_rpc_shed_total[1m])) > 0
+        expr: sum by (job, instance, what) (rate(vectron_pd_rpc_shed_total[5m])) > 0
         for: 30s
         labels: {severity: critical}
         annotations:
