@@ -74,7 +74,7 @@ internal sealed record AddressFailure(string Address, string Kind, string Detail
         // The client describes the faults that it knows, after the address.
         var prefix = $"{address}: ";
         var isDescribed = detail.StartsWith(prefix, StringComparison.Ordinal);
-        var reason = isDescribed ? detail[prefix.Length..] : causes[^1].Message;
+        var reason = isDescribed ? detail[prefix.Length..] : ConnectionErrors.GetPlainDetail(rpc);
         var isTls = ConnectionErrors.IsServerTlsOnly(rpc) || causes.Any(cause => cause is AuthenticationException);
 
         // A connection that ends during the TLS handshake is reported as a plain IOException.

@@ -115,7 +115,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             NodeCallFailure.Closed => "does not answer: it closed the connection",
             NodeCallFailure.CallerCertificate => $"it refuses the node that answered: {failure.Status.Detail}",
             NodeCallFailure.Unspecified when failure.StatusCode == StatusCode.Unavailable => "does not answer",
-            _ => failure.Status.Detail,
+            _ => ConnectionErrors.GetPlainDetail(failure),
         };
     }
 

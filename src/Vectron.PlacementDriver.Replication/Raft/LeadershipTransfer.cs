@@ -3,6 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
@@ -208,7 +209,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, failure.Status.Detail);
+            ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, ConnectionErrors.GetPlainDetail(failure));
         }
     }
 

@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Shared;
 using Disposable = DotNext.Disposable;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
@@ -348,7 +349,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             cancellationToken.ThrowIfCancellationRequested();
             status.RecordFailure(e);
             _ = Interlocked.Increment(ref failedCallCount);
-            var reason = e is RpcException rpc ? rpc.Status.Detail : e.Message;
+            var reason = e is RpcException rpc ? ConnectionErrors.GetPlainDetail(rpc) : e.Message;
             throw new MemberUnavailableException(this, reason, e);
         }
     }

@@ -79,7 +79,7 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         {
             var reason = PeerCallFailure.FindMisconfiguration(failure)
                 ?? PeerCallFailure.FindTimeout(failure)
-                ?? $"{failure.StatusCode}: {failure.Status.Detail}";
+                ?? $"{failure.StatusCode}: {ConnectionErrors.GetPlainDetail(failure)}";
             TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
         }
     }

@@ -79,8 +79,8 @@ internal static class ReadmitCommand
             return ServerExitCode.Ok;
         }
 
-        var reason = failure.Status.DebugException is { } transportError
-            ? $"no answer from {target.Address}: {transportError.GetBaseException().Message}"
+        var reason = failure.Status.DebugException is not null
+            ? $"no answer from {target.Address}: {ConnectionErrors.GetPlainDetail(failure)}"
             : $"{failure.Status.Detail} ({failure.StatusCode})";
         await error.WriteLineAsync($"{Name}: {reason}");
         var isRequestInvalid = failure.StatusCode == StatusCode.InvalidArgument;
