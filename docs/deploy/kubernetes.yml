@@ -1,4 +1,4 @@
-# Three nodes and a scrubber, for Kubernetes 1.31 or later. Replace the registry, and follow docs/hosts.md.
+# Three nodes and a scrubber with TLS, for Kubernetes 1.31 or later. Replace the registry, and follow docs/hosts.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,6 +12,26 @@ spec:
     - {name: grpc, port: 6001}
     - {name: raft, port: 7001}
     - {name: http, port: 8001}
+---
+# Only the nodes, the scrubber, labelled clients in this namespace and Prometheus may reach the nodes.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: vectron-pd
+spec:
+  podSelector:
+    matchLabels: {app: vectron-pd}
+  ingress:
+    - from:
+        - podSelector: {matchLabels: {app: vectron-pd}}
+    - from:
+        - podSelector: {matchLabels: {app: vectron-pd-scrub}}
+        - podSelector: {matchLabels: {vectron-pd-client: "true"}}
+      # The proxies check the nodes' health on port 8001.
+      ports: [{port: 6001}, {port: 8001}]
+    - from:
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
+      ports: [{port: 8001}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -83,8 +103,9 @@ spec:
             # HAProxy needs the full name. Change cluster.local if your cluster has another domain.
             - name: VECTRON_PD_ADVERTISE_GRPC_ADDR
               value: "vectron-pd-$(NODE).vectron-pd.$(NAMESPACE).svc.cluster.local:6001"
-            # Plain text, for a trusted network. kustomization.yml turns TLS on.
-            - {name: VECTRON_PD_INSECURE, value: "true"}
+            - {name: VECTRON_PD_TLS_CERT, value: "/tls/node-$(NODE).pem"}
+            - {name: VECTRON_PD_TLS_KEY, value: "/tls/node-$(NODE).pem"}
+            - {name: VECTRON_PD_TLS_CA, value: "/tls/ca.pem"}
             - {name: VECTRON_PD_STALE_ROUTES, value: "10m"}
             - {name: VECTRON_PD_BACKUP_DIR, value: "/backups"}
           ports:
@@ -116,8 +137,10 @@ spec:
             - {name: data, mountPath: /data}
             - {name: backups, mountPath: /backups}
             - {name: tmp, mountPath: /tmp}
+            - {name: tls, mountPath: /tls}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - {name: tls, secret: {secretName: vectron-pd-node}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
@@ -158,6 +181,9 @@ spec:
           env:
             - name: VECTRON_PD_ADDRESS
               value: "vectron-pd-1.vectron-pd:6001,vectron-pd-2.vectron-pd:6001,vectron-pd-3.vectron-pd:6001"
+            - {name: VECTRON_PD_TLS_CERT, value: "/tls/operator-scrubber.pem"}
+            - {name: VECTRON_PD_TLS_KEY, value: "/tls/operator-scrubber.pem"}
+            - {name: VECTRON_PD_TLS_CA, value: "/tls/ca.pem"}
           resources:
             requests: {cpu: 100m, memory: 128Mi}
             limits: {memory: 512Mi}
@@ -165,3 +191,7 @@ spec:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: tls, mountPath: /tls}
+      volumes:
+        - {name: tls, secret: {secretName: vectron-pd-operator-scrubber}}

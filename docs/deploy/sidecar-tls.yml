@@ -1,6 +1,9 @@
 # A patch for a StatefulSet of workers that has the sidecar of docs/hosts.md. Follow docs/deploy/README.md.
 spec:
   template:
+    metadata:
+      # The nodes' NetworkPolicy admits pods with this label.
+      labels: {vectron-pd-client: "true"}
     spec:
       initContainers:
         - name: pd-proxy

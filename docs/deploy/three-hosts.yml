@@ -1,4 +1,4 @@
-# One node of three, for Docker Compose. Replace the registry and the host names, and follow docs/hosts.md.
+# One node of three with TLS, for Docker Compose. Replace the registry and the host names, and follow docs/hosts.md.
 services:
   pd:
     image: registry.example.com/vectron-placementdriver:2.0.0
@@ -12,8 +12,11 @@ services:
       VECTRON_PD_RAFT_ADDR: "0.0.0.0:7001"
       VECTRON_PD_HTTP_ADDR: "0.0.0.0:8001"
       VECTRON_PD_ADVERTISE_GRPC_ADDR: "pd${NODE}.example.com:6001"
-      # Plain text, for a trusted network. three-hosts-tls.yml turns TLS on.
-      VECTRON_PD_INSECURE: "true"
+      VECTRON_PD_TLS_CERT: "/etc/vectron/node.pem"
+      VECTRON_PD_TLS_KEY: "/etc/vectron/node.pem"
+      VECTRON_PD_TLS_CA: "/etc/vectron/ca.pem"
+      # Optional, and passed through from .env.
+      VECTRON_PD_AUTH_TOKENS:
       VECTRON_PD_STALE_ROUTES: "10m"
       VECTRON_PD_BACKUP_DIR: "/backups"
       # Passed through if set. See docs/upgrading.md, "Keep the way back open".
@@ -21,6 +24,8 @@ services:
     volumes:
       - data:/data
       - backups:/backups
+      # Mount the directory, because a container does not see when a mounted file is replaced.
+      - /etc/vectron:/etc/vectron:ro
     tmpfs:
       - /tmp:size=256m
     logging:
@@ -45,6 +50,12 @@ services:
     # The manual runs other commands through this service too, so the addresses are in a variable.
     environment:
       VECTRON_PD_ADDRESS: "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"
+      VECTRON_PD_TLS_CERT: "/etc/vectron-scrub/operator-scrubber.pem"
+      VECTRON_PD_TLS_KEY: "/etc/vectron-scrub/operator-scrubber.pem"
+      VECTRON_PD_TLS_CA: "/etc/vectron-scrub/ca.pem"
+    # The scrubber is an operator, so its key is kept from the node.
+    volumes:
+      - /etc/vectron-scrub:/etc/vectron-scrub:ro
     healthcheck: {disable: true}
     logging:
       driver: json-file

@@ -21,6 +21,7 @@ public sealed partial class DeploymentFileTests
             options.RaftAdvertised.Host.Should().Be(host);
             options.GrpcAdvertised.Host.Should().Be(host + grpcDomain);
             options.BackupDirectory.Should().Be("/backups");
+            options.Tls.Should().NotBeNull();
         }
     }
 
@@ -61,11 +62,27 @@ public sealed partial class DeploymentFileTests
         compose[1].Split("build:").Should().HaveCount(2);
     }
 
+    [Theory]
+    [InlineData("docs/deploy/three-hosts.yml")]
+    [InlineData("docs/deploy/kubernetes.yml")]
+    public void FileForSeveralHosts_NeverAllowsPlainText(string path) =>
+        Read(path).Should().NotContain(NodeSettings.Insecure.Variable);
+
+    [Fact]
+    public void Manifest_LimitsWhoReachesTheNodes() =>
+        Read("docs/deploy/kubernetes.yml").Should().ContainAll("\nkind: NetworkPolicy", "vectron-pd-client");
+
+    [Fact]
+    public void Grafana_TakesNoPassword() =>
+        Read("docker-compose.yml").Should()
+            .ContainAll("GF_AUTH_BASIC_ENABLED: \"false\"", "GF_AUTH_DISABLE_LOGIN_FORM: \"true\"");
+
     private static string Read(string path) => File.ReadAllText(Path.Combine(Repository.Root, path));
 
     private static PlacementDriverOptions ReadValidSettings(string text)
     {
         var variables = EnvironmentVariableRegex().Matches(text)
+            .DistinctBy(match => match.Groups[1].Value) // The node's come before the scrubber's.
             .ToDictionary(match => match.Groups[1].Value, match => match.Groups[2].Value);
         var errors = new SettingErrors();
 
@@ -75,8 +92,7 @@ public sealed partial class DeploymentFileTests
         errors.HasErrors.Should().BeFalse(errors.ToString());
         errors.Warnings.Concat(IgnoredSettings.FindInEnvironment(variables)).Should().BeEmpty();
         options.InitialMembers.Should().HaveCount(3);
-        variables.Should().Contain("VECTRON_PD_STALE_ROUTES", "10m")
-            .And.Contain("VECTRON_PD_INSECURE", "true", "these files use plain text");
+        variables.Should().Contain("VECTRON_PD_STALE_ROUTES", "10m");
         return options;
     }
 

@@ -18,19 +18,23 @@ public sealed partial class DeploymentStartTests : IDisposable
     public void Dispose() => node.Dispose();
 
     [IsolatedTheory]
-    [InlineData("docker-compose.yml", "docs/deploy/compose-tls.yml")]
-    [InlineData("docs/deploy/three-hosts.yml", "docs/deploy/three-hosts-tls.yml")]
-    [InlineData("docs/deploy/kubernetes.yml", "docs/deploy/kustomization.yml")]
-    public async Task Container_WithAndWithoutTls_StartsWithoutAWarning(string file, string tlsFile)
+    [InlineData(false, "docker-compose.yml")]
+    [InlineData(true, "docker-compose.yml", "docs/deploy/compose-tls.yml")]
+    [InlineData(true, "docs/deploy/three-hosts.yml")]
+    [InlineData(false, "docs/deploy/three-hosts.yml", "docs/deploy/three-hosts-plain.yml")]
+    [InlineData(true, "docs/deploy/kubernetes.yml")]
+    [InlineData(false, "docs/deploy/kubernetes.yml", "docs/deploy/kubernetes-plain.yml")]
+    public async Task Container_WithAndWithoutTls_StartsWithoutAWarning(bool usesTls, params string[] files)
     {
-        (Read(file) + Read(tlsFile)).Should().NotMatchRegex(
+        string.Concat(files.Select(Read)).Should().NotMatchRegex(
             @"args:|working_?[dD]ir:|command: \[""?-\w", "this test would have to pass those on");
         var workingDirectory = ReadWords("Dockerfile", "WORKDIR ")[0];
-        var variables = ReadVariables("Dockerfile", file);
-        AssertCleanStart(await node.RunAsync([ImageProgram], variables, workingDirectory));
+        var variables = ReadVariables(["Dockerfile", .. files]);
+        if (usesTls)
+        {
+            await WriteCredentialsAsync(variables);
+        }
 
-        variables = ReadVariables("Dockerfile", file, tlsFile);
-        await WriteCredentialsAsync(variables);
         AssertCleanStart(await node.RunAsync([ImageProgram], variables, workingDirectory));
     }
 
@@ -121,7 +125,7 @@ public sealed partial class DeploymentStartTests : IDisposable
 
     // Matches NAME=value, NAME: value, and the name and value of a pod's variable. Comments do not count.
     [GeneratedRegex(
-        """(?<!#.*)(?<name>VECTRON_\w+)(=|: |,?\s+value: )"?(?<value>[^"\s]+)""", RegexOptions.ExplicitCapture)]
+        """(?<!#.*)(?<name>VECTRON_\w+)(=|: |,?\s+value: )"?(?<value>[^"\s]*)""", RegexOptions.ExplicitCapture)]
     private static partial Regex VariableRegex();
 
     // The node's number, and the cluster's.

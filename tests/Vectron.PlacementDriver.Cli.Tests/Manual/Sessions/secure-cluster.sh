@@ -85,7 +85,7 @@ bin/apigateway() { start_client "$host" gateway "${PLACEMENT_DRIVER/127.0.0.1/$h
 # Prints the variables of a Compose service. Those without a value come from .env.
 service_settings() {
   local variables
-  variables=$(sed -n "/^  $1:/,/^$/p" "$deploy"/three-hosts{,-tls}.yml)
+  variables=$(sed -n "/^  $1:/,/^$/p" "$deploy"/three-hosts.yml)
   {
     sed -nE 's/^ *(VECTRON_\w+): "(.*)"$/\1=\2/p' <<<"$variables"
     sed -nE 's/^ *(VECTRON_\w+):$/^\1=/p' <<<"$variables" | grep -f - .env || true
@@ -315,8 +315,8 @@ step 'a node moves to Compose'
 stop pd3
 rm -r pd3/etc/vectron
 copy_files pd3 tls/{tokens,node-3.pem,operator-scrubber.pem}
-printf '%s\n' NODE=3 VECTRON_PD_AUTH_TOKENS=/etc/vectron/tokens >pd3/.env
 on pd3 example hosts.md '/etc/vectron/node.pem'
+on pd3 docker compose up --detach
 await_nodes
 host=pd3 prints 200 http_status /ui/ --user "tom:$(cat tls/tom.token)"
 on pd3 run_scrub_service members
