@@ -26,7 +26,7 @@ internal static class PemFile
     public static X509Certificate2 ReadWithKey(X509Certificate2Collection chain, string keyPath) =>
         X509Certificate2.CreateFromPem(chain.FirstOrDefault()?.ExportCertificatePem(), Read(keyPath));
 
-    /// <summary>Moves the holder's own certificate to the front, because some tools list the authorities first.</summary>
+    /// <summary>Puts the holder's own certificate first, because some tools list the authorities first.</summary>
     public static X509Certificate2Collection PutOwnFirst(X509Certificate2Collection chain)
     {
         var own = chain.FirstOrDefault(certificate => !IsAuthority(certificate) && !IsIssuerIn(chain, certificate));

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using DotNext.Net.Cluster;
-using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Wal;
 using Vectron.PlacementDriver.Shared;
 

@@ -209,7 +209,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, ConnectionErrors.GetPlainDetail(failure));
+            ConsensusLog.SuccessorDoesNotStand(
+                logger, successor.Identity.NodeId, ConnectionErrors.GetPlainDetail(failure));
         }
     }
 

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Wal;

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Wal;

@@ -16,7 +16,7 @@ internal static class HelpText
 
             Usage:
               vectron-placementdriver [-flag value | -flag=value | --flag value | --flag=value]...
-              vectron-placementdriver check [the same flags]         exits with 0 if the settings and TLS files are valid
+              vectron-placementdriver check [the same flags]         exits with 0 if the settings and their files pass
               vectron-placementdriver healthcheck [the same flags]   exits with 0 if the node on this machine is ready
               vectron-placementdriver readmit -grpc-addr HOST:PORT NODE_ID INCARNATION
                   readmits a node that lost its data directory. That node logs its INCARNATION while it waits to be
@@ -63,7 +63,9 @@ internal static class HelpText
         (ServerExitCode.Ok, "stopped on request"),
         (ServerExitCode.Unexpected, "an unexpected error, or the healthcheck or readmit command failed"),
         (ServerExitCode.WrongSettings, "a setting is wrong"),
-        (ServerExitCode.DataDirectoryRefused, "the data directory is in use, damaged, not writable or not lockable, or belongs to another node or the Go driver"),
+        (ServerExitCode.DataDirectoryRefused,
+            "the data directory is in use, damaged, not writable or not lockable, "
+            + "or belongs to another node or the Go driver"),
         (ServerExitCode.AddressUnavailable, "an address to listen on is in use or does not belong to this machine"),
         (ServerExitCode.ShutdownTimedOut, "in-flight work did not finish within -shutdown-timeout"),
         (ServerExitCode.Broken, "the log or the state machine failed"),
