@@ -138,10 +138,10 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_BackupThatMissesTheRemovalOfAMovesTarget_RollsTheMoveBack()
     {
-        // The target must be removed before the restore, which leaves no time for the default grace.
-        var incident = RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots).WithSetting("route_grace_ms", 2_000);
+        // This seed hits the right moment only with the shard ids and the pace of moves of level 11.
+        var incident = RandomIncident.Of(seed: 120405, WorkerKind.FullSnapshots);
 
-        var verdict = PlayWithOperator(incident);
+        var verdict = ScenarioVerdict.Play(incident, hasOperator: true, featureLevel: 11);
 
         verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.Tally.FailedChanges.Should().BePositive();

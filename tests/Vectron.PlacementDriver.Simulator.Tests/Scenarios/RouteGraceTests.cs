@@ -27,14 +27,24 @@ public sealed class RouteGraceTests(ITestOutputHelper output)
             Steps = [new() { At = TimeSpan.FromMinutes(1), Do = StepKind.Drain, Workers = "4" }],
         };
 
+        // Before the upgrade, 2 s would count as unset.
+        var shorten = new ScenarioStep
+        {
+            At = TimeSpan.FromSeconds(30),
+            Do = StepKind.Set,
+            Setting = "route_grace_ms",
+            Value = 2_000,
+        };
+        var withShortGrace = scenario with { Steps = scenario.Steps.Insert(0, shorten) };
+
         var (formerTime, formerGrace) = Drain(scenario, LastLevelWithShortGrace);
-        var (shortGraceTime, _) = Drain(scenario.WithSetting("route_grace_ms", 2_000), FeatureLevels.Newest);
+        var (shortGraceTime, shortGrace) = Drain(withShortGrace, FeatureLevels.Newest);
         var (time, grace) = Drain(scenario, FeatureLevels.Newest);
 
         output.WriteLine($"Former level: {formerTime}; with 2 s: {shortGraceTime}; by default: {time}");
         time.Should().BeLessThanOrEqualTo(formerTime + TimeSpan.FromMinutes(1))
             .And.BeLessThanOrEqualTo(shortGraceTime + TimeSpan.FromMinutes(1));
-        formerGrace.Should().BeLessThan(CachedRoutes.TimeToLive);
+        new[] { formerGrace, shortGrace }.Should().OnlyContain(each => each < CachedRoutes.TimeToLive);
         grace.Should().BeGreaterThan(CachedRoutes.TimeToLive);
     }
 
@@ -45,11 +55,23 @@ public sealed class RouteGraceTests(ITestOutputHelper output)
         TimeSpan? end = null;
         var lastRouted = new Dictionary<ulong, TimeSpan>();
         var lastMember = new Dictionary<ulong, TimeSpan>();
-        var report = VirtualScenario.Play(scenario, Observe, featureLevel);
+
+        // Every run begins at the former level, so that all have the same shard ids, replicas and leaders.
+        var report = VirtualScenario.Play(scenario, Observe, LastLevelWithShortGrace, prepare: UpgradeOnceReady);
 
         report.MissedGoals.Should().BeEmpty();
         lastMember.Should().HaveCount(ReplicaCount);
         return (end!.Value - start!.Value, lastMember.Min(member => member.Value - lastRouted[member.Key]));
+
+        void UpgradeOnceReady(VirtualScenario run) => run.HeartbeatArrived += _ =>
+        {
+            var state = run.Driver.Current;
+            var isReady = state.Collections.Count == scenario.Collections && state.NeverLedShards.IsEmpty;
+            if (isReady && state.FeatureLevel < featureLevel)
+            {
+                run.Driver.Apply(new RaiseFeatureLevel(featureLevel));
+            }
+        };
 
         void Observe(TimeSpan now, PlacementSnapshot state)
         {
