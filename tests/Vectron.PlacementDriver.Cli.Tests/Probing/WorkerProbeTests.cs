@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Probing;
@@ -69,11 +70,11 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     [Fact]
     public async Task SearchOnlyWorker_MayRefuseTheRead_ButMustAnswer()
     {
-        var searcher = await fixture.Workers.AddSearchOnlyAsync();
-        await Eventually.ResultAsync(fixture.GetRoutedWorkerIdsAsync, ids => ids.Contains(searcher.Id));
+        var searcher = await AddRoutedSearchOnlyWorkerAsync();
 
+        var callsOfScrub = searcher.CallCount;
         (await ProbeAsync(_ => { })).Should().BeEmpty();
-        searcher.CallCount.Should().BePositive();
+        searcher.CallCount.Should().BeGreaterThan(callsOfScrub);
 
         (await ProbeAsync(picture => picture.Workers[searcher.Id].GrpcAddress += ":x"))
             .Should().ContainSingle().Which.WorkerIds.Should().Equal(searcher.Id);
@@ -86,8 +87,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     [InlineData(StatusCode.FailedPrecondition, "stale shard epoch (have 1, want 0)")]
     public async Task OtherServerAtASearchOnlyWorkersAddress_IsReported(StatusCode code, string detail)
     {
-        var searcher = await fixture.Workers.AddSearchOnlyAsync();
-        await Eventually.ResultAsync(fixture.GetRoutedWorkerIdsAsync, ids => ids.Contains(searcher.Id));
+        var searcher = await AddRoutedSearchOnlyWorkerAsync();
         await using var other = await FakeWorker.StartAsync(_ => new Status(code, detail));
 
         var findings = await ProbeAsync(picture => picture.Workers[searcher.Id].GrpcAddress = other.Address);
@@ -420,6 +420,16 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     }
 
     // The test's clock runs fast, so any worker may seem slow.
+    private async Task<LiveWorker> AddRoutedSearchOnlyWorkerAsync()
+    {
+        var searcher = await fixture.Workers.AddSearchOnlyAsync();
+        await fixture.Workers.SendHeartbeatsAsync();
+        fixture.Docs.Write(10);
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Contain(searcher.Id);
+        return searcher;
+    }
+
     private static string DescribeReads(ProbeResult result) =>
         PathSamples.Describe(probe: result with { SlowIds = [] })[4];
 

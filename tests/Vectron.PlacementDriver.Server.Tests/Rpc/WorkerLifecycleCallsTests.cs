@@ -142,7 +142,12 @@ public sealed class WorkerLifecycleCallsTests : ServiceFixture
     public async Task ListWorkersForCollection_ListsServingWorkersAndSearchOnlyWorkersThatRunAShard()
     {
         await AddWorkersAsync(4);
-        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "s:1", RaftAddress = "s:2", Capabilities = { "search_only" } });
+        await Client.RegisterWorkerAsync(new RegisterWorkerRequest
+        {
+            GrpcAddress = "s:1",
+            RaftAddress = "s:2",
+            Capabilities = { "search_only", "backfill" },
+        });
         await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "5" });
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         Replication.Apply(new DrainWorker(1));

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -148,6 +149,11 @@ internal sealed partial class SimulatedOperator
             ScrubAndRepair(finding);
         }
 
+        if (advice.Contains("If its shards are meant to be empty", StringComparison.Ordinal))
+        {
+            AcceptLossOfEmptyCollections(finding);
+        }
+
         ulong[] idsToConfirm = [.. Confirm().Matches(advice).SelectMany(match => ParseIds(match))];
         foreach (var id in idsToConfirm.Distinct().Where(State.Workers.ContainsKey))
         {
@@ -183,6 +189,22 @@ internal sealed partial class SimulatedOperator
             .SelectMany(name => State.Collections[name].Routes.ShardIds)
             .Select(id => State.Shards[id]),
     ];
+
+    private void AcceptLossOfEmptyCollections(Finding finding)
+    {
+        foreach (var name in GetCollections(finding))
+        {
+            var collection = State.Collections[name];
+            Shard[] shards = [.. collection.Routes.ShardIds.Select(id => State.Shards[id])];
+            var overfull = shards.Where(shard => shard.Replicas.Length > shard.ReplicationFactor);
+            if (overfull.All(shard => run.GetTruth(shard.Id).IsEmpty))
+            {
+                var change = new SetCollectionPlacement(
+                    name, shards[0].ReplicationFactor, collection.Placement, Forced: false);
+                Apply(change with { AcceptsLoss = true }, $"placement set {name} --accept-loss");
+            }
+        }
+    }
 
     private void DeleteUnknownId(Shard[] shards)
     {

@@ -21,7 +21,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 internal static class RouteRanking
 {
     private static readonly Rank BestPossibleRank =
-        (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false, IsDoubted: false);
+        (RouteTier.Complete, IsBehind: false, IsSuspect: false, IsLeaving: false, MayBeStopped: false,
+            IsDoubted: false);
 
     private static readonly Rank WorstPossibleRank =
         (RouteTier.Removed, IsBehind: true, IsSuspect: true, IsLeaving: true, MayBeStopped: true, IsDoubted: true);
