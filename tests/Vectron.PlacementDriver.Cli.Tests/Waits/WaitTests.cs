@@ -135,19 +135,86 @@ public sealed class WaitTests
     }
 
     [Theory]
-    [InlineData("--replication-factor 5 --force", "scheduling pause repair", "replicas are still missing in 2 shards")]
-    [InlineData("--require gpu --force", "scheduling resume rebalance", "that the collection's rules forbid")]
+    [InlineData("--replication-factor 5 --force", "scheduling pause repair")]
+    [InlineData("--require gpu --force", "scheduling resume rebalance")]
     [Trait("Category", "Long")]
-    public async Task PlacementSet_WhenNoMoveCanStart_SucceedsAndSaysWhatIsLeft(string rules, string first, string left)
+    public async Task PlacementSet_WhenNoWorkerCanMeetTheRules_NeedsTheOperator(string rules, string first)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
         await RunAsync(fixture, first);
 
         var run = await RunAsync(fixture, $"placement set docs {rules} --wait");
 
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().ContainAll("2 shards cannot go on without you", "No eligible worker")
+            .And.NotContain("have finished");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Rebalance_PausedBetweenItsMoves_WaitsOn()
+    {
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "settings set max_moves=1");
+        var line = await PrepareAsync(fixture, "rebalance", isBlocked: false);
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
+        var waiting = await StartWaitingAsync(fixture, $"{line} --wait --wait-timeout 20s");
+
+        await RunAsync(fixture, "scheduling pause rebalance");
+
+        var run = await waiting;
+        run.ExitCode.Should().Be(8, run.ToString());
+        run.Output.Should().Contain("balancing moves: 0 left");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task PlacementSet_OutlastsAPause()
+    {
+        const string Line = "placement set docs --replication-factor 4 --force";
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "scheduling pause repair");
+        var paused = await RunAsync(fixture, $"{Line} --wait --wait-timeout 3s");
+        paused.ExitCode.Should().Be(8, paused.ToString());
+        var waiting = await StartWaitingAsync(fixture, $"{Line} --wait --wait-timeout 50s");
+
+        await RunAsync(fixture, "scheduling resume repair");
+
+        var run = await waiting;
         run.ExitCode.Should().Be(0, run.ToString());
-        run.Output.Should().ContainAll("other moves cannot start", left).And.NotContain("have finished");
-        run.Output.Should().Contain(left, Exactly.Once());
+        fixture.Replication.Current.Workers[4].Shards.Should().NotBeEmpty();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Drain_WhenItsOnlyTargetIsRetired_NeedsTheOperator()
+    {
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "scheduling pause drain");
+        var waiting = await StartWaitingAsync(fixture, "worker drain 1 --wait");
+
+        await CancelAsync(fixture, ["worker disk-lost 4 --yes"]);
+
+        var run = await waiting;
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().ContainAll("do not stop worker 1", "No eligible worker");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_WhenTheNewCopiesMayBeEmpty_NeedsTheOperator_EvenAfterTheRepair()
+    {
+        await using var fixture = await StartAsync(kindOfHosts: WorkerKind.Today);
+        fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        await fixture.ReportWritesAsync();
+        await fixture.Workers[0].StopAsync();
+        await RunAsync(fixture, "worker disk-lost 1 --yes");
+        await WaitForShardsAsync(fixture, shard => shard.Move is null && shard.Replicas.Contains(4UL), count: 2);
+
+        var run = await RunAsync(fixture, "worker disk-lost 1 --yes --wait");
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().Contain("The new copy on worker 4 may be empty").And.NotContain("are replaced");
     }
 
     [Fact]
@@ -183,7 +250,7 @@ public sealed class WaitTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task DiskLost_RepeatedAfterAnotherMemberHasLeft_SucceedsAndSaysWhatIsShort()
+    public async Task DiskLost_RepeatedAfterAnotherMemberHasLeft_SaysWhatIsShort()
     {
         await using var fixture = await StartAsync();
         (await RunAsync(fixture, "worker drain 1 --wait")).ExitCode.Should().Be(0);
@@ -196,10 +263,10 @@ public sealed class WaitTests
         await RunAsync(fixture, "worker disk-lost 5 --yes");
         await WaitForShardsAsync(fixture, shard => shard.Move is null, count: 2);
 
-        var run = await RunAsync(fixture, "worker disk-lost 1 --yes --wait --wait-timeout 30s");
+        var run = await RunAsync(fixture, "worker disk-lost 1 --yes --wait");
 
-        run.ExitCode.Should().Be(0, run.ToString());
-        run.Output.Should().ContainAll("Replicas are still missing", "No eligible").And.NotContain("are replaced");
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().ContainAll("cannot go on without you", "No eligible").And.NotContain("are replaced");
     }
 
     [Theory]

@@ -27,7 +27,7 @@ internal static class PlacementCommand
 
     private static readonly Option<bool> Wait = new("--wait")
     {
-        Description = "Wait for the moves that the rules need, and scrub busy shards again for each removal",
+        Description = "Wait until the rules are met, and scrub busy shards again for each removal",
     };
 
     /// <summary>Builds the command.</summary>
@@ -161,20 +161,15 @@ internal static class PlacementCommand
         var summary = DescribeChange(request, oldRules, endsWaiver);
         if (session.Get(Wait) && code == ExitCode.Done)
         {
-            summary += waitWarnings.Count == 0
-                ? ". No surplus replica is left, and the moves have finished"
-                : ". No surplus replica is left, but other moves cannot start";
+            summary += ". No surplus replica is left, and the moves have finished";
         }
 
-        // The driver's own warning may already name what cannot move.
-        var newWarnings = waitWarnings.Where(
-            warning => !response.Warnings.Any(known => known.Contains(warning, StringComparison.Ordinal)));
         return PlacementReport.Of(request.Collection, summary, rulesNow) with
         {
             ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
-            Warnings = [.. response.Warnings, .. removalScrub.Warnings, .. newWarnings],
+            Warnings = [.. response.Warnings, .. removalScrub.Warnings, .. waitWarnings],
         };
     }
 
@@ -192,7 +187,7 @@ internal static class PlacementCommand
 
         var moves = new RulesWait(session, request, new MoveFollower(session), time);
         var (code, message) = await WaitForPartAsync(moves.ToResult());
-        return (code, code == ExitCode.Done ? moves.Leftovers : [message]);
+        return (code, code == ExitCode.Done ? [] : [message]);
 
         Task<(ExitCode Code, string Message)> WaitForPartAsync(ChangeCommand.Result part)
         {

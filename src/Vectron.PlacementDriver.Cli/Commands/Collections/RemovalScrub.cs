@@ -137,15 +137,22 @@ internal sealed class RemovalScrub(
             }
 
             reportRemaining(shards.Length);
-            blockedRounds = shards.All(IsRemovalBlocked) ? blockedRounds + 1 : 0;
-            var isBlockedTooLong = blockedRounds > MaxBlockedRounds;
-            if (MayHaveCrashedWorker || isBlockedTooLong || await AreRemovalsPausedAsync(cancellationToken))
+
+            // A pause may be lifted, and a silent worker may return.
+            var isPaused = await AreRemovalsPausedAsync(cancellationToken);
+            var hasSilentCopy = shards.Any(shard => shard.Copies.Any(copy => !copy.TakesPart));
+            blockedRounds = !isPaused && !hasSilentCopy && shards.All(IsRemovalBlocked) ? blockedRounds + 1 : 0;
+            if (MayHaveCrashedWorker || blockedRounds > MaxBlockedRounds)
             {
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
             // If this scrub stops early, the next round still looks whether the replicas are gone before it gives up.
-            await RepeatDueScrubsAsync(shards, cancellationToken);
+            if (!isPaused)
+            {
+                await RepeatDueScrubsAsync(shards, cancellationToken);
+            }
+
             await Task.Delay(RoundPause, time, cancellationToken);
         }
     }

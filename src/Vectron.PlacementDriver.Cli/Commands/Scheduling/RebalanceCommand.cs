@@ -24,7 +24,9 @@ internal static class RebalanceCommand
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         if (DescribeRound(response.Started, picture) is not { } roundDescription)
         {
-            return new ChangeCommand.Result(ExplainNotStarted(response));
+            // Moves may still be due, and only wait for others to end.
+            var notStarted = new ChangeCommand.Result(ExplainNotStarted(response), ProgressLabel: "balancing moves");
+            return new BalanceWait(session, new MoveFollower(session)).AddTo(notStarted, picture);
         }
 
         var driverNote = FormatNoteOnNewRound(response);

@@ -23,7 +23,7 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
         return result with
         {
             CountRemaining = picture => FindMovingShards(picture).Length,
-            CheckGoal = (picture, token) => CheckGoalAsync(picture, result.FinalMessage, token),
+            CheckGoal = (picture, token) => CheckGoalAsync(picture, result, token),
         };
     }
 
@@ -31,7 +31,7 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
     private static bool IsBalancing(string? kind) => kind is MoveKinds.Rebalance or MoveKinds.Rule;
 
     private async Task<(ExitCode Code, string Message)?> CheckGoalAsync(
-        ClusterPicture picture, string finalMessage, CancellationToken cancellationToken)
+        ClusterPicture picture, ChangeCommand.Result result, CancellationToken cancellationToken)
     {
         Observe(picture);
         if (follower.HasRunningMoves || await follower.FetchUpcomingIfDueAsync(cancellationToken) is not { } upcoming)
@@ -43,8 +43,9 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
         var needsMoves = upcoming.MayInclude(move => IsBalancing(move.Kind)) || upcoming.Scheduling.Freeze is not null;
         if (needsMoves)
         {
-            return upcoming.FindHold(MoveKinds.Rebalance) is { } hold
-                ? (ExitCode.Refused, $"balancing has not finished: {hold}")
+            // A pause alone may be lifted. Together with a cancellation, it withdraws the round.
+            return lastCancelledShardId is { } cancelledId && upcoming.FindHold(MoveKinds.Rebalance) is { } hold
+                ? (ExitCode.Refused, $"the move of shard {cancelledId} was cancelled, and {hold}")
                 : null;
         }
 
@@ -55,7 +56,18 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
 
         // The plan lacks the moves that have started since this picture.
         var current = await ClusterStateReader.FetchAsync(session, cancellationToken);
-        return FindMovingShards(current).Length == 0 ? (ExitCode.Done, finalMessage) : null;
+        return FindMovingShards(current).Length == 0 ? (ExitCode.Done, DescribeEnd(result)) : null;
+    }
+
+    // A command that has started no round has no final message.
+    private string DescribeEnd(ChangeCommand.Result result)
+    {
+        if (result.FinalMessage.Length > 0)
+        {
+            return result.FinalMessage;
+        }
+
+        return follower.StartedCount > 0 ? "nothing is left to balance" : result.Message;
     }
 
     private void Observe(ClusterPicture picture)

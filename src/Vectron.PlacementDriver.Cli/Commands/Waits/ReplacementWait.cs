@@ -1,24 +1,22 @@
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 
-/// <summary>The goal of <c>worker disk-lost --wait</c>: the worker's shards have their members again.</summary>
-/// <remarks>
-/// A repair removes the dead member before it adds the new one, so an empty worker proves nothing. The goal does not
-/// include verified copies, which workers without full snapshots never get.
-/// </remarks>
+/// <summary>
+/// The goal of <c>worker disk-lost --wait</c>: the worker's shards have their members again, and the new ones are
+/// complete.
+/// </summary>
+/// <remarks>A repair removes the dead member before it adds the new one, so an empty worker proves nothing.</remarks>
 internal sealed class ReplacementWait(Session session, ulong workerId)
 {
     private readonly MoveFollower follower = new(session);
+    private readonly StuckShards stuckShards = new(session);
+    private readonly NewCopies newCopies = new(session, new() { All = true }, TimeProvider.System);
 
     // For each of the worker's shards, the number of members that the shard had with it.
     private readonly Dictionary<ulong, int> memberCounts = [];
-
-    // Short shards that may or may not lack the worker's replica. The wait only reports them.
-    private readonly HashSet<ulong> doubtfulShardIds = [];
 
     /// <summary>Finds the worker's shards and their sizes. Call it before the worker is retired.</summary>
     public static async Task<ReplacementWait> PrepareAsync(
@@ -35,7 +33,7 @@ internal sealed class ReplacementWait(Session session, ulong workerId)
         var worker = before.Workers.GetValueOrDefault(workerId);
         if (worker is null or { State: StatusWords.StateRetired or StatusWords.StateDown })
         {
-            await wait.IncludeLeftShardsAsync(wasDrained: worker is { Draining: true }, cancellationToken);
+            await wait.IncludeLeftShardsAsync(before, cancellationToken);
         }
 
         return wait;
@@ -45,14 +43,7 @@ internal sealed class ReplacementWait(Session session, ulong workerId)
     public ChangeCommand.Result AddTo(ChangeCommand.Result result) => result with
     {
         CountRemaining = picture => FindUnfinished(picture).Length,
-        CheckGoal = async (picture, token) =>
-        {
-            var unfinished = FindUnfinished(picture);
-            follower.Observe(picture, unfinished);
-            return unfinished.Length == 0
-                ? (ExitCode.Done, await DescribeEndAsync(result, picture, token))
-                : await follower.CheckCancelledAsync(unfinished, token);
-        },
+        CheckGoal = (picture, token) => CheckGoalAsync(picture, result, token),
         StallReporter = new(
             async token => await ShortShards.FetchOutlookAsync(session, token) is { Length: > 0 } why ? [why] : [],
             TimeProvider.System),
@@ -61,76 +52,65 @@ internal sealed class ReplacementWait(Session session, ulong workerId)
     private static bool HasWorker(ShardView shard, ulong workerId) =>
         shard.Replicas.Contains(workerId) || shard.Move?.SourceWorkerId == workerId;
 
+    private static bool IsBeingRepaired(ShardView shard) => shard.Move?.Kind is MoveKinds.Repair or MoveKinds.FillUp;
+
     private void Include(ShardView shard) => memberCounts[shard.ShardId] = shard.Replicas.Union([workerId]).Count();
 
-    private async Task IncludeLeftShardsAsync(bool wasDrained, CancellationToken cancellationToken)
+    private async Task IncludeLeftShardsAsync(ClusterPicture picture, CancellationToken cancellationToken)
     {
-        // Read the shards last, so that they show a move that has left the plan by starting.
-        var upcoming = await UpcomingMoves.FetchAsync(session, cancellationToken);
-        var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-        var plannedIds = upcoming.Moves
-            .Where(move => move.Kind == MoveKinds.FillUp)
-            .Select(move => move.ShardId)
-            .ToHashSet();
+        await newCopies.ReadIfDueAsync(cancellationToken);
         var shards = picture.Shards.Values
             .Where(shard => !memberCounts.ContainsKey(shard.ShardId))
-            .Where(shard => ShortShards.IsShort(picture, shard) || IsFillingUp(shard))
+            .Where(shard =>
+                ShortShards.IsShort(picture, shard) || IsBeingRepaired(shard) || newCopies.HasUnproven(shard))
             .ToArray();
         var formerMembers = await ShortShards.FetchFormerMembersAsync(session, shards, cancellationToken);
         foreach (var shard in shards)
         {
-            var formerIds = formerMembers.GetValueOrDefault(shard.ShardId);
-            if (formerIds is not null && !formerIds.Contains(workerId))
-            {
-                continue;
-            }
-
-            // A drain replaces a replica before it removes it, and a member that left later may be the missing one.
-            var lacksThisWorker = !wasDrained && formerIds?[^1] == workerId;
-            if (IsFillingUp(shard) || lacksThisWorker)
+            // If the former members are unknown, the worker may be one of them.
+            if (formerMembers.GetValueOrDefault(shard.ShardId)?.Contains(workerId) != false)
             {
                 Include(shard);
             }
-            else
-            {
-                doubtfulShardIds.Add(shard.ShardId);
-            }
         }
-
-        bool IsFillingUp(ShardView shard) => shard.Move?.Kind == MoveKinds.FillUp || plannedIds.Contains(shard.ShardId);
     }
 
-    private async Task<string> DescribeEndAsync(
-        ChangeCommand.Result result, ClusterPicture picture, CancellationToken cancellationToken)
+    private async Task<(ExitCode Code, string Message)?> CheckGoalAsync(
+        ClusterPicture picture, ChangeCommand.Result result, CancellationToken token)
     {
-        var shortCount = picture.Shards.Values
-            .Count(shard => doubtfulShardIds.Contains(shard.ShardId) && ShortShards.IsShort(picture, shard));
-        if (shortCount == 0)
+        var lacking = FindShards(picture).Where(shard => LacksMembers(picture, shard)).ToArray();
+        follower.Observe(picture, lacking);
+        if (await follower.CheckCancelledAsync(lacking, token) is { } withdrawal)
         {
-            return result.FinalMessage;
+            return withdrawal;
         }
 
-        var outlook = await ShortShards.FetchOutlookAsync(session, cancellationToken);
-        return ($"{result.Message}. Replicas are still missing in {Plural.Of(shortCount, "shard")}, "
-            + $"and may be this worker's. {outlook}").TrimEnd();
+        // The copies are listed only between repairs, because that is costly in a large cluster.
+        var hasReadCopies = !lacking.Any(IsBeingRepaired) && await newCopies.ReadIfDueAsync(token);
+        var unfinished = FindUnfinished(picture);
+        if (unfinished.Length == 0)
+        {
+            return hasReadCopies ? (ExitCode.Done, result.FinalMessage) : null;
+        }
+
+        var copyObstacles = newCopies.FindObstacles(unfinished.Except(lacking));
+        return await stuckShards.CheckAsync(lacking, copyObstacles, token) is { } obstacle
+            ? (ExitCode.No, $"{result.Message}. Not all its replicas have a complete replacement: {obstacle}")
+            : null;
     }
+
+    private IEnumerable<ShardView> FindShards(ClusterPicture picture) => memberCounts.Keys
+        .Select(id => picture.Shards.GetValueOrDefault(id))
+        .OfType<ShardView>()
+        .Where(shard => !shard.Retiring && picture.Collections.ContainsKey(shard.Collection));
 
     private ShardView[] FindUnfinished(ClusterPicture picture) =>
-    [
-        .. memberCounts.Keys.Select(id => picture.Shards.GetValueOrDefault(id)).OfType<ShardView>()
-            .Where(shard => IsUnfinished(picture, shard)),
-    ];
+        [.. FindShards(picture).Where(shard => LacksMembers(picture, shard) || newCopies.HasUnproven(shard))];
 
-    private bool IsUnfinished(ClusterPicture picture, ShardView shard)
+    private bool LacksMembers(ClusterPicture picture, ShardView shard)
     {
-        if (shard.Retiring || !picture.Collections.TryGetValue(shard.Collection, out var collection))
-        {
-            return false;
-        }
-
         // A shard that was already short of its factor need not become better than it was.
-        var lacksMembers = shard.Replicas.Count < Math.Min(memberCounts[shard.ShardId], collection.ReplicationFactor);
-        var isBeingRepaired = shard.Move?.Kind is MoveKinds.Repair or MoveKinds.FillUp;
-        return HasWorker(shard, workerId) || lacksMembers || isBeingRepaired;
+        var wanted = Math.Min(memberCounts[shard.ShardId], picture.Collections[shard.Collection].ReplicationFactor);
+        return HasWorker(shard, workerId) || shard.Replicas.Count < wanted || IsBeingRepaired(shard);
     }
 }

@@ -2,28 +2,24 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 
 /// <summary>
 /// The goal of <c>placement set --wait</c> once the surplus replicas are gone: every shard has its factor, on workers
-/// that the rules allow. If no move can start, the wait succeeds, and <see cref="Leftovers"/> says what is left.
+/// that the rules allow, and its new copies are complete.
 /// </summary>
 internal sealed class RulesWait(Session session, SetPlacementRequest request, MoveFollower follower, TimeProvider time)
 {
-    // Since when work is left, but none of it runs or is planned.
-    private long? idleSinceTimestamp;
-
-    /// <summary>What the driver could not move and why; empty if the goal is reached.</summary>
-    public IReadOnlyList<string> Leftovers { get; private set; } = [];
+    private readonly StuckShards stuckShards = new(session);
+    private readonly NewCopies newCopies = new(session, new() { Collection = request.Collection }, time);
 
     /// <summary>Describes the wait for <see cref="ChangeWaiter"/>.</summary>
     public ChangeCommand.Result ToResult() => new(
         Message: "the rules are set",
-        ProgressLabel: $"moves of {request.Collection}",
-        CountRemaining: picture => GetShards(picture).Count(IsMovingForRules))
+        ProgressLabel: $"shards of {request.Collection} to move or fill",
+        CountRemaining: picture =>
+            GetShards(picture).Count(shard => NeedsMove(picture, shard) || newCopies.HasUnproven(shard)))
     {
         FindAbortReason = picture =>
             picture.Collections.ContainsKey(request.Collection) ? null : $"{request.Collection} was deleted",
@@ -72,13 +68,17 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
             return (ExitCode.Refused, reason);
         }
 
-        if (shards.Any(IsMovingForRules) || HasMoveToStart(shards, upcoming))
+        var needingMoves = Array.FindAll(shards, shard => NeedsMove(picture, shard));
+        var hasReadCopies = !shards.Any(IsMovingForRules) && await newCopies.ReadIfDueAsync(cancellationToken);
+        var copyObstacles = newCopies.FindObstacles(shards.Except(needingMoves));
+        if (needingMoves.Length == 0 && copyObstacles.Length == 0)
         {
-            idleSinceTimestamp = null;
-            return null;
+            return hasReadCopies ? (ExitCode.Done, "") : null;
         }
 
-        return await HasSettledAsync(cancellationToken) ? (ExitCode.Done, "") : null;
+        return await stuckShards.CheckAsync(needingMoves, copyObstacles, cancellationToken) is { } obstacle
+            ? (ExitCode.No, $"the rules are set, but not met: {obstacle}")
+            : null;
     }
 
     // Null if the collection was deleted after the watch had sent its state.
@@ -95,58 +95,22 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
         }
     }
 
-    private static bool HasMoveToStart(ShardView[] shards, UpcomingMoves upcoming)
+    private bool NeedsMove(ClusterPicture picture, ShardView shard)
     {
-        var shardIds = shards.Select(shard => shard.ShardId).ToHashSet();
-        return upcoming.Moves.Any(move =>
-            shardIds.Contains(move.ShardId) && IsForRules(move.Kind) && upcoming.FindHold(move.Kind) is null);
+        // Any other move has an extra replica for a while.
+        var hasSurplus = shard.Move is null && shard.Replicas.Count > request.Rules.ReplicationFactor;
+        return IsMovingForRules(shard)
+            || hasSurplus
+            || shard.Replicas.Count < request.Rules.ReplicationFactor
+            || !shard.Replicas.All(id => picture.Workers.TryGetValue(id, out var worker) && IsAllowed(worker));
     }
 
-    // Whether the goal is reached, or the rest cannot start.
-    private async Task<bool> HasSettledAsync(CancellationToken cancellationToken)
+    private bool IsAllowed(WorkerView worker)
     {
-        // Read the shards last, so that they show every move that the findings count on.
-        var status = await session.FetchStatusAsync(cancellationToken);
-        var shards = GetShards(await ClusterStateReader.FetchAsync(session, cancellationToken));
-        Leftovers = [.. DescribeLeftovers(shards, status.Health?.Findings ?? [])];
-
-        // A shard that moves for another reason may get its move afterwards.
-        if (shards.Any(shard => IsMovingForRules(shard) || (Leftovers.Count > 0 && shard.Move is not null)))
-        {
-            idleSinceTimestamp = null;
-            return false;
-        }
-
-        if (Leftovers.Count == 0 || follower.StartedCount == 0)
-        {
-            return true;
-        }
-
-        // After a move, the shard's next one may need a heartbeat. A cancelled move ends the wait in another way.
-        idleSinceTimestamp ??= time.GetTimestamp();
-        var hasCancelledMove = shards.Any(shard => follower.CancelledShardIds.Contains(shard.ShardId));
-        return !hasCancelledMove && time.GetElapsedTime(idleSinceTimestamp.Value) >= MoveFollower.Patience;
-    }
-
-    private IEnumerable<string> DescribeLeftovers(ShardView[] shards, IEnumerable<HealthFinding> findings)
-    {
-        var shortCount = shards.Count(shard => shard.Replicas.Count < request.Rules.ReplicationFactor);
-        if (shortCount > 0)
-        {
-            var why = findings.FirstOrDefault(finding => finding.Check == Checks.ShardsUnderReplicated.Name)?.Outlook;
-            yield return $"replicas are still missing in {Plural.Of(shortCount, "shard")}. {why}".TrimEnd();
-        }
-
-        var shardIds = shards.Select(shard => shard.ShardId).ToHashSet();
-        var hasRules = request.Rules is not { RequiredCapabilities: [], UseZones: [], AvoidZones: [] };
-        foreach (var finding in findings.Where(finding => finding.Check == Checks.CollectionRules.Name))
-        {
-            var mayOmitShards = hasRules && finding.Count > finding.ShardIds.Count;
-            if (mayOmitShards || shardIds.Overlaps(finding.ShardIds))
-            {
-                yield return $"{finding.Problem}. {finding.Outlook}".TrimEnd();
-            }
-        }
+        var rules = request.Rules;
+        return rules.RequiredCapabilities.All(worker.Capabilities.Contains)
+            && (rules.UseZones.Count == 0 || rules.UseZones.Contains(worker.Zone))
+            && !rules.AvoidZones.Contains(worker.Zone);
     }
 
     private ShardView[] GetShards(ClusterPicture picture) =>

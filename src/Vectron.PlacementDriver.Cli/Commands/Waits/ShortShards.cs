@@ -45,7 +45,7 @@ internal static class ShortShards
         }
         catch (PlacementDriverException)
         {
-            // The wait reports the other shards as unknown. A failed question must not keep the worker from retiring.
+            // The wait includes the other shards. A failed question must not keep the worker from retiring.
         }
 
         return idsByShardId;

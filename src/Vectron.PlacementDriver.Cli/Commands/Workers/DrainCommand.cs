@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -49,7 +50,7 @@ internal static class DrainCommand
         await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
         var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
-        var replicasToMove = CountReplicasToMove(initialPicture, workerId);
+        var replicasToMove = FindShardsToMove(initialPicture, workerId).Length;
 
         // Say it before the wait, while the operator can still undrain.
         CommandOutput.WriteHint(NoWayBack);
@@ -58,21 +59,36 @@ internal static class DrainCommand
             await WarnIfDrainPausedAsync(session, cancellationToken);
         }
 
+        var stuckShards = new StuckShards(session);
         return new ChangeCommand.Result(
             Message: $"worker {idText} is draining (replicas to move: {replicasToMove})",
             ProgressLabel: $"replicas on worker {idText}",
-            CountRemaining: picture => CountHeldReplicas(picture, workerId),
-            FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed. "
-                + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}")
+            CountRemaining: picture => CountHeldReplicas(picture, workerId))
         {
+            CheckGoal = (picture, token) => CheckGoalAsync(picture, workerId, stuckShards, token),
             FindAbortReason = CreateUndrainDetector(workerId),
             StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),
             ShowsEstimate = true,
         };
     }
 
-    private static int CountReplicasToMove(ClusterPicture picture, ulong workerId) =>
-        picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(workerId));
+    private static async Task<(ExitCode Code, string Message)?> CheckGoalAsync(
+        ClusterPicture picture, ulong workerId, StuckShards stuckShards, CancellationToken cancellationToken)
+    {
+        if (CountHeldReplicas(picture, workerId) == 0)
+        {
+            return (ExitCode.Done, $"worker {workerId} no longer holds replicas: it may be stopped and removed. "
+                + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}");
+        }
+
+        var shards = FindShardsToMove(picture, workerId);
+        return await stuckShards.CheckAsync(shards, copyObstacles: [], cancellationToken) is { } obstacle
+            ? (ExitCode.No, $"do not stop worker {workerId}, which is still draining: {obstacle}")
+            : null;
+    }
+
+    private static ShardView[] FindShardsToMove(ClusterPicture picture, ulong workerId) =>
+        [.. picture.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Contains(workerId))];
 
     /// <summary>
     /// Counts the replicas that a worker must drop before it can be removed. This includes replicas of shards that no

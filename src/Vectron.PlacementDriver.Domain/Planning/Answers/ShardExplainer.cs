@@ -58,7 +58,10 @@ public static class ShardExplainer
             decisions = explanation.Decisions;
         }
 
-        return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions);
+        return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions)
+        {
+            OperatorObstacle = OperatorObstacle.Find(snapshot, shard),
+        };
     }
 
     private static string DescribeShard(PlacementSnapshot snapshot, Shard shard)

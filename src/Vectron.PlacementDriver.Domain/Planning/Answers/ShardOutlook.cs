@@ -23,6 +23,10 @@ internal static class ShardOutlook
         return problems.Select(Wording.ToSentence).Concat(outlook);
     }
 
+    /// <summary>Adds the moves that a shard needs to a scratch plan, and returns why the others must wait.</summary>
+    public static Wait[] FindWaits(MovePlanning planning, Shard shard) =>
+        [.. FindWaits(planning, shard, FindViolatedCheckers(planning.Health, shard))];
+
     private static ShardChecker[] FindViolatedCheckers(HealthContext context, Shard shard)
     {
         if (!HealthContext.ShouldCheck(shard))

@@ -28,6 +28,7 @@ internal static class OperationsResponses
         {
             Revision = explanation.Revision,
             FormerMembers = new FormerMembers { WorkerIds = { formerMemberIds } },
+            OperatorObstacle = explanation.OperatorObstacle ?? "",
         };
         response.Sentences.AddRange(explanation.Sentences);
         response.Decisions.AddRange(explanation.Decisions.Select(decision => new Decision

@@ -1,0 +1,75 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Tells a shard that only an operator can help from one whose move may still come.</summary>
+/// <remarks>A pause, a freeze and a silent worker count as passing. In doubt, the move may still come.</remarks>
+internal static class OperatorObstacle
+{
+    /// <summary>Explains why a shard cannot get its move until an operator acts; null if that is not so.</summary>
+    public static string? Find(PlacementSnapshot snapshot, Shard shard)
+    {
+        var isBusy = shard is not { Move: null, ReshapeId: 0, Bootstrapped: true, Retiring: false };
+        var hasSilentMember = shard.Replicas.Any(id => snapshot.Workers[id] is { IsServing: false, IsRetired: false });
+        if (isBusy || hasSilentMember || snapshot.Freeze is not null)
+        {
+            return null;
+        }
+
+        // A shard that is not intact waits for its repair, whose own wait decides.
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        var waits = Array.FindAll(ShardOutlook.FindWaits(planning, shard), wait => wait.Reason != WaitReason.NotIntact);
+        if (waits.Length == 0 || planning.IsPlanned(shard) || !waits.All(wait => Lasts(snapshot, wait)))
+        {
+            return null;
+        }
+
+        return string.Join(' ', waits.Select(wait => WaitExplainer.Explain(snapshot, wait)).Distinct());
+    }
+
+    private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch
+    {
+        WaitReason.NeedsOperator or WaitReason.LeaderIndex or WaitReason.FeatureLevel => true,
+        WaitReason.NoMajority => HasRetiredHalf(snapshot, wait.Shard),
+
+        // A surplus replica is kept only until a scrub, which a running scrubber provides.
+        WaitReason.CopyKept => wait.Shard.Replicas.Length <= wait.Shard.ReplicationFactor,
+        WaitReason.NoTarget =>
+            RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, wait) is not null && !MayGetTarget(snapshot, wait),
+        WaitReason.NoWorkerForThirdReplica => !MayGetTarget(snapshot, wait),
+        _ => false,
+    };
+
+    private static bool HasRetiredHalf(PlacementSnapshot snapshot, Shard shard) =>
+        2 * shard.Replicas.Count(id => snapshot.Workers[id].IsRetired) >= shard.Replicas.Length;
+
+    // Whether a worker is refused only for now.
+    private static bool MayGetTarget(PlacementSnapshot snapshot, Wait wait)
+    {
+        var shard = wait.Shard;
+        var rules = snapshot.Collections[shard.Collection].Placement;
+        var context = new PlacementContext(snapshot, enforcesMoveLimits: false);
+        return snapshot.Workers.Values
+            .Where(worker => worker is { IsRetired: false, IsDraining: false, IsSearchOnly: false })
+            .Where(worker => rules.Allows(worker) && !IsOrWasMember(shard, worker))
+            .Select(worker => new PlacementRequest(context, worker, shard, wait.Kind, wait.WorkerId))
+            .Any(request => IsPassing(DeciderChain.FindObjectingDecider(request)?.ShortReason.Code));
+    }
+
+    private static bool IsOrWasMember(Shard shard, Worker worker) =>
+        shard.IsHost(worker.Id) || shard.FormerHosts.Any(host => host.WasMember && host.WorkerId == worker.Id);
+
+    private static bool IsPassing(MessageCode? refusal) => refusal
+        is MessageCode.WorkersUnhealthy
+        or MessageCode.WorkersJoining
+        or MessageCode.WorkersHanging
+        or MessageCode.WorkersStaying
+        or MessageCode.WorkersUnsteady
+        or MessageCode.WorkersBusy
+        or MessageCode.WorkersThatFailed;
+}
