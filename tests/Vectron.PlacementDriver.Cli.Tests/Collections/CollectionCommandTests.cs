@@ -35,8 +35,8 @@ public sealed class CollectionCommandTests
         (duplicate.ExitCode, invalid.ExitCode, unconfirmed.ExitCode, deletedAgain.ExitCode).Should().Be((5, 2, 9, 4));
         mistyped.ExitCode.Should().Be(4, "an unknown collection fails before the confirmation prompt");
         invalid.Errors.Should().Contain("dimension");
-        unconfirmed.Errors.Should().Contain("permanently deleted");
-        deleted.Output.Trim().Should().Be("docs is deleted; its workers are removing its shards");
+        unconfirmed.Errors.Should().ContainAll("cannot be undone", "keep them on disk");
+        deleted.Output.Trim().Should().Be("docs is deleted; the driver is taking its shards from the workers");
     }
 
     [Fact]
@@ -74,16 +74,18 @@ public sealed class CollectionCommandTests
                 await cluster.AcknowledgeDeletedShardsAsync();
                 return deleteTask.IsCompleted;
             },
-            () => "the delete command should finish once the workers have removed the shards");
+            () => "the delete command should finish once the workers have released the shards");
 
         (await createTask).Output.Trim().Should().Be("notes is created, and all its shards have a leader");
 
-        // Progress goes to standard error. It counts the shards of the collection "notes" that still have no leader.
-        (await createTask).Errors.Should().Match("*shards of notes without a leader: ? left*");
+        // The progress counts the shards of the collection "notes" that still have no leader.
+        (await createTask).Hints.Should().Match("*shards of notes without a leader: ? left*");
         timedOut.ExitCode.Should().Be(8, timedOut.ToString());
-        timedOut.Output.Trim().Should().StartWith("notes is deleted; its workers are removing its shards; ").And.EndWith("; the change continues");
+        timedOut.Output.Trim().Should().StartWith("notes is deleted; the driver is taking its shards from the workers; ")
+            .And.EndWith("; the change continues");
         recreated.ExitCode.Should().Be(0);
-        (await deleteTask).Output.Trim().Should().Be("notes is deleted, and its workers have removed its shards");
+        (await deleteTask).Output.Should().StartWith("notes is deleted, and the driver has released its shards")
+            .And.ContainAll("still runs one of them", "keep them on disk");
     }
 
     private static Task<CliRun> RunAsync(DriverProcess node, params string[] arguments) =>

@@ -10,10 +10,10 @@ namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 public sealed class LowerFactorCommandTests
 {
     [Theory]
-    [InlineData(WorkerKind.Today, true)]
-    [InlineData(WorkerKind.FullSnapshots, false)]
+    [InlineData(WorkerKind.Today)]
+    [InlineData(WorkerKind.FullSnapshots)]
     [Trait("Category", "Long")]
-    public async Task SoundCollection_IsScrubbedIfNecessary_AndNoRemovalWaits(WorkerKind kind, bool scrubs)
+    public async Task SoundCollection_IsScrubbed_AndNoRemovalWaits(WorkerKind kind)
     {
         await using var fixture = await StartAsync(kind);
 
@@ -21,7 +21,7 @@ public sealed class LowerFactorCommandTests
         fixture.Workers[0].CallCount.Should().Be(0);
         var run = await LowerAsync(fixture);
 
-        (run.ExitCode, run.Output.Contains("A scrub compared 20 sampled vectors in 2 shards", StringComparison.Ordinal)).Should().Be((0, scrubs), run.ToString());
+        (run.ExitCode, run.Output.Contains("A scrub compared 20 sampled vectors in 2 shards", StringComparison.Ordinal)).Should().Be((0, true), run.ToString());
         run.Output.Should().NotContain("the removal waits");
         (await fixture.GetShardsAsync()).Should().OnlyContain(shard => shard.RemovalObstacle.Length == 0);
     }

@@ -10,7 +10,6 @@ public sealed class StopOfSmallGroupsTests
 
     [Theory]
     [InlineData(1, 1UL)]
-    [InlineData(2, 1UL)]
     [InlineData(1, 1UL, 2UL)]
     public void Forecast_NamesTheCollection_AndAdvisesNoWait(int factor, params ulong[] workerIds)
     {
@@ -18,6 +17,17 @@ public sealed class StopOfSmallGroupsTests
 
         GetAdvice(workerIds).Should().Contain($"collection 'cache' has the replication factor {factor}")
             .And.NotContainAny("wait until", "after the other");
+    }
+
+    [Fact]
+    public void Forecast_FactorOfTwo_NamesTheCollection()
+    {
+        Create("cache", 3);
+        var shard = cluster.Current.Shards.Values.First();
+        cluster.SetShard(shard with { ReplicationFactor = 2, Replicas = [1, 2], LeaderId = 1 });
+        cluster.ReportLeaders();
+
+        GetAdvice(1).Should().Contain("collection 'cache' has the replication factor 2");
     }
 
     [Fact]

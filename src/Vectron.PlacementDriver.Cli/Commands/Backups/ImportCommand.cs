@@ -157,7 +157,8 @@ internal static class ImportCommand
             revision = response.Value.Revision;
             if (parts.Length > 1)
             {
-                Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} was imported"));
+                CommandOutput.WriteHint(string.Create(
+                    CultureInfo.InvariantCulture, $"part {part.Part + 1} of {parts.Length} was imported"));
             }
         }
 
