@@ -301,6 +301,7 @@ public sealed class WaitTests
         var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kindOfHosts, time: time);
         await RunAsync(fixture, "scheduling pause rebalance");
         await RunAsync(fixture, "settings set catch_up_wait_ms=1s catch_up_idle_ms=1s newcomer_wait_ms=0");
+        await RunAsync(fixture, "settings set route_grace_ms=2s");
         await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
 
         // A new leader starts no move for half a minute.
