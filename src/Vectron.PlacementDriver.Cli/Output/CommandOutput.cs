@@ -65,13 +65,24 @@ internal static class CommandOutput
     /// Writes an error message. Control characters are escaped, because a terminal would interpret them and could hide
     /// part of the message.
     /// </summary>
-    public static void WriteError(string message) => WriteNote($"vectron-pd: {message}");
+    public static void WriteError(string message)
+    {
+        var isWarning = message.StartsWith("warning:", StringComparison.Ordinal);
+        var priority = isWarning ? SystemdJournal.Priority.Warning : SystemdJournal.Priority.Error;
+        WriteToStandardError($"vectron-pd: {message}", priority);
+    }
 
     /// <summary>Writes a warning, or more about an error, to standard error.</summary>
-    public static void WriteNote(string message) => Console.Error.WriteLine(MakeSafe(message));
+    public static void WriteNote(string message) => WriteToStandardError(message, SystemdJournal.Priority.Warning);
 
     /// <summary>Writes progress or a hint to <see cref="Hints"/>.</summary>
     public static void WriteHint(string message) => Hints.WriteLine(MakeSafe(message));
+
+    private static void WriteToStandardError(string message, SystemdJournal.Priority priority)
+    {
+        var text = MakeSafe(message);
+        Console.Error.WriteLine(SystemdJournal.HasStandardError ? SystemdJournal.Mark(text, priority) : text);
+    }
 
     private static string MakeSafe(string message) => VisibleText.EscapeMultiline(SecretText.HidePasswords(message));
 
