@@ -24,6 +24,9 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     /// <summary>How long a lookup may take before the last known addresses are used.</summary>
     public static readonly TimeSpan SlowLookup = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>How long an answer waits if its callers have given up. They may try other servers first.</summary>
+    public static readonly TimeSpan LateAnswerLife = TimeSpan.FromSeconds(10);
+
     // Guards the dictionary and its entries. It has one small entry for each name that was ever dialled.
     private readonly Lock sync = new();
     private readonly Dictionary<string, Entry> entries = new(StringComparer.OrdinalIgnoreCase);
@@ -97,7 +100,13 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
         cancellationToken.ThrowIfCancellationRequested();
 
         // A lookup that has ended has already replaced or kept the last known addresses.
-        return GetLastKnown(entry) ?? await lookup.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var addresses = GetLastKnown(entry) ?? await lookup.WaitAsync(cancellationToken).ConfigureAwait(false);
+        lock (sync)
+        {
+            entry.HasServed = true;
+        }
+
+        return addresses;
     }
 
     private (Entry Entry, Task<IPAddress[]> Lookup, TimeSpan TimeUntilSlow) JoinOrStartLookup(string host)
@@ -109,9 +118,12 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
                 entries[host] = entry = new Entry();
             }
 
-            var isOutdated = entry.Lookup is { IsCompleted: true } && time.GetElapsedTime(entry.EndedAt) >= MinInterval;
+            var isLateAnswer = entry is { Lookup.IsCompletedSuccessfully: true, HasServed: false };
+            var life = isLateAnswer ? LateAnswerLife : MinInterval;
+            var isOutdated = entry.Lookup is { IsCompleted: true } && time.GetElapsedTime(entry.EndedAt) >= life;
             if (entry.Lookup is null || isOutdated)
             {
+                entry.HasServed = false;
                 entry.StartedAt = time.GetTimestamp();
                 entry.Lookup = LookUpAndRecordAsync(host, entry);
             }
@@ -160,6 +172,9 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     private sealed class Entry
     {
         public Task<IPAddress[]>? Lookup { get; set; }
+
+        // Whether a caller has got addresses since the latest lookup began.
+        public bool HasServed { get; set; }
 
         public long StartedAt { get; set; }
 

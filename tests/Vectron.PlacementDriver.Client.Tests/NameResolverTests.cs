@@ -47,6 +47,26 @@ public sealed class NameResolverTests
     }
 
     [Theory]
+    [InlineData(9, 1)]
+    [InlineData(10, 2)]
+    public async Task LateAnswer_WaitsForACallerThatTriesOtherServersFirst(int seconds, int lookupCount)
+    {
+        var answer = new TaskCompletionSource<IPAddress[]>();
+        var count = 0;
+        var resolver = new NameResolver(TimeSpan.Zero, _ => ++count == 1 ? answer.Task : Task.FromResult(New), time);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => resolver.ResolveAsync(Host, new(canceled: true)));
+        answer.SetResult(Old);
+        await Eventually.TrueAsync(() => !resolver.LacksAnswer(Host));
+        time.Advance(TimeSpan.FromSeconds(seconds));
+
+        await ResolveAsync(resolver);
+
+        count.Should().Be(lookupCount);
+        time.Advance(NameResolver.MinInterval);
+        (await ResolveAsync(resolver)).Should().Equal(New);
+    }
+
+    [Theory]
     [InlineData(SocketError.Success)]
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.TryAgain)]
