@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -53,6 +54,20 @@ public sealed class AbsentWorkerTests
         cluster.SendHeartbeat(3);
 
         CountReplicasOfNewShard(cluster).Should().Be(3);
+    }
+
+    [Fact]
+    public void ShardThatNeverStarted_IsPlacedAgainOnlyOnceNobodyIsAwaited()
+    {
+        var cluster = CreateCluster("uuu");
+        cluster.CreateCollection("docs");
+        cluster.MarkUnhealthy(2, 3);
+        cluster.MarkDown(2, 3);
+
+        ShardBootstrap.FindObstacle(cluster.Current, cluster.Shard(1)).Should().Contain("too few workers are up");
+
+        cluster.Apply(new DeclareDiskLost(3)).IsAccepted.Should().BeTrue();
+        ShardBootstrap.FindReplaceableShards(cluster.Current).Should().Equal(1);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -37,6 +38,22 @@ public sealed class DotCollectionTests
         cluster.Current.Shards.Values.Select(shard => string.Join(' ', shard.Replicas.Order()))
             .Should().AllBe(expectedIds);
         cluster.Current.Collections["docs"].Placement.RequiredCapabilities.Should().Equal(WorkerCapability.Dot);
+    }
+
+    [Theory]
+    [InlineData(WorkerCapability.Dot, true)]
+    [InlineData("other", false)]
+    public void SearchOnlyWorker_ThatJoinsLater_IsRoutedOnlyWithDot(string capability, bool isRouted)
+    {
+        var cluster = CreateCluster("WWW");
+        cluster.Apply(Creation);
+        cluster.ReportLeaders();
+
+        cluster.Register(4, "", WorkerCapability.SearchOnly, WorkerCapability.Backfill, capability);
+        cluster.Apply(TestCluster.Heartbeat(4) with { RunningShards = [.. cluster.Current.Shards.Keys] });
+
+        ShardRouter.FindWorkers(cluster.Current, cluster.Current.Collections["docs"]).Any(worker => worker.Id == 4)
+            .Should().Be(isRouted);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ internal static class DotRule
             return null;
         }
 
-        // A search-only worker serves every collection, whatever the rules say.
+        // A search-only worker gets every collection, whatever the rules say.
         var searchOnly = state.AllWorkers.Where(worker => worker is { IsSearchOnly: true, IsRetired: false });
         if (searchOnly.FirstOrDefault(LacksDot) is { } searcher)
         {
@@ -41,6 +41,12 @@ internal static class DotRule
         var suffice = holders.Count(worker => !LacksDot(worker)) >= Math.Min(replicationFactor, holders.Length);
         return suffice ? null : MessageCode.DotNotAnnounced.With(creation.Name, holders.First(LacksDot).Id);
     }
+
+    /// <summary>Whether a worker lacks the capability, although the collection requires it.</summary>
+    public static bool WouldRankWrongly(IPlacementState state, string collection, Worker worker) =>
+        LacksDot(worker)
+        && state.FindCollection(collection) is { Distance: Distance.Dot, Placement: var rules }
+        && rules.RequiredCapabilities.Contains(WorkerCapability.Dot);
 
     private static bool Applies(IPlacementState state, Distance distance) =>
         distance == Distance.Dot && state.FeatureLevel >= FeatureLevels.AnnouncedDot;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -71,7 +72,10 @@ public static class ShardBootstrap
                 + "so data may exist: bring those workers back or delete the collection";
         }
 
-        return null;
+        return WouldReplacementLackReplicas(state, shard)
+            ? InvariantText.Of($"shard {shard.Id} has never had a leader, and too few workers are up to place it ")
+                + "again with all its replicas: bring the absent workers back, or declare their disks lost"
+            : null;
     }
 
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
@@ -108,6 +112,19 @@ public static class ShardBootstrap
                 RecordStart(draft, shard, worker.Id);
             }
         }
+    }
+
+    // The replacement is a new shard, so it waits for absent workers as a new collection does.
+    private static bool WouldReplacementLackReplicas(IPlacementState state, Shard shard)
+    {
+        if (state.FindCollection(shard.Collection) is not { Placement: var rules })
+        {
+            return false;
+        }
+
+        var present = AbsentWorkerRule.FindStaying(state, rules).RemoveAll(worker => !worker.IsServing);
+        var refusal = AbsentWorkerRule.FindRefusal(state, shard.Collection, rules, shard.ReplicationFactor, present);
+        return refusal is not null;
     }
 
     private static int CountAliveInitialMembers(IPlacementState state, Shard shard)
