@@ -13,6 +13,9 @@ internal sealed partial class BackupSchedule
     private string? resetNotice;
     private long? failedReviewTimestamp;
 
+    /// <summary>Whether the first review is still to come. False if the folder has proved unreadable.</summary>
+    public bool IsReviewPending => folder is not null && !hasReviewedFolder && failedReviewTimestamp is null;
+
     /// <summary>
     /// Looks for newer backups, and records their ids in the cluster, unless that has happened since the node started.
     /// Callers share one attempt. Any thread may call this.

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Replication;
@@ -14,24 +15,50 @@ internal sealed class ShardIdGuard(
     IReplicationHost replication,
     DeadlineTokens deadlines,
     PlacementDriverOptions options,
+    TimeProvider time,
     BackupSchedule? backups = null)
 {
+    // A backup volume that hangs must not stop creations for good.
+    private static readonly TimeSpan MaxReviewTime = TimeSpan.FromSeconds(30);
+
+    private readonly Lazy<Task> reviewTimeout = new(() => Task.Delay(MaxReviewTime, time));
+
     /// <summary>Returns the command to propose.</summary>
+    /// <exception cref="RpcException">The cluster has no random id yet.</exception>
     public async ValueTask<CreateCollection> PrepareAsync(CreateCollection creation, ServerCallContext call)
     {
-        // After a reset to older data, a gateway may ask before this node has looked at its backups.
-        if (backups?.ReviewOnceAsync() is { IsCompleted: false } review)
-        {
-            await deadlines.WaitBrieflyAsync(review, call);
-        }
-
-        if (options.FirstShardId is null || LostState.HasHadShard(replication.Current))
+        await WaitForReviewOfBackupsAsync(call);
+        if (LostState.HasHadShard(replication.Current))
         {
             return creation;
         }
 
-        // This node may not have applied the raise of the feature level yet.
-        var state = await replication.ReadAsync(CallDeadline.Of(call), deadlines.GetToken(call));
+        // This node may not have applied the cluster's first entries yet.
+        var state = await ReadAsync(call);
+        if (options.FirstShardId is null && state.Identity is null)
+        {
+            throw RpcStatus.Unavailable("the cluster is being initialized: try again");
+        }
+
         return LostState.KeepsIdsDistinct(state) ? creation with { FirstShardId = options.FirstShardId } : creation;
     }
+
+    // After a reset to older data, a gateway may ask before this node has looked at its backups. A review ends without
+    // a result if the leader is lost meanwhile, so it is repeated.
+    private async ValueTask WaitForReviewOfBackupsAsync(ServerCallContext call)
+    {
+        while (backups is { IsReviewPending: true })
+        {
+            var hasEarlierState = (await ReadAsync(call)).Identity is not null;
+            if (!hasEarlierState || reviewTimeout.Value.IsCompleted)
+            {
+                return;
+            }
+
+            await Task.WhenAny(backups.ReviewOnceAsync(), reviewTimeout.Value).WaitAsync(deadlines.GetToken(call));
+        }
+    }
+
+    private ValueTask<PlacementSnapshot> ReadAsync(ServerCallContext call) =>
+        replication.ReadAsync(CallDeadline.Of(call), deadlines.GetToken(call));
 }

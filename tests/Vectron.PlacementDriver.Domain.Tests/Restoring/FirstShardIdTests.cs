@@ -152,14 +152,16 @@ public sealed class FirstShardIdTests
     }
 
     [Fact]
-    public void NewerBackup_FromBeforeTheFirstCollection_ChangesTheFirstId()
+    public void ResetToBeforeTheFirstCollection_ChangesTheFirstId()
     {
-        var lostFirstId = Create(StartCluster(), "docs");
         var cluster = StartCluster();
+        var olderState = cluster.Current;
+        var lostFirstId = Create(cluster, "docs");
 
-        cluster.Apply(new RecordNewerBackup(NodeId: 1, NextWorkerId: 5, NextShardId: 1));
+        cluster.Machine.Restore(olderState);
+        cluster.UnixMs++;
 
-        Create(cluster, "docs").Should().NotBe(lostFirstId).And.Match(id => id % 1000 == 1);
+        Create(cluster, "docs").Should().NotBe(lostFirstId);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed class RestoreTests
         var usedClusters = new (string ExpectedMessage, Command[] Commands)[]
         {
             ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
-            ("next shard id 799985002", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
+            ("next shard id 651839002", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
         };
         foreach (var (expectedMessage, commands) in usedClusters)
         {

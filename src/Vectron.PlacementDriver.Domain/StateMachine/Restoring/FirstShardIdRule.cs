@@ -38,7 +38,7 @@ internal static class FirstShardIdRule
         }
         else if (draft.Identity is { } identity)
         {
-            draft.BeginShardIdsAt(Derive(identity.Uid, draft.NextShardId));
+            draft.BeginShardIdsAt(Derive(identity.Uid, draft.ClockUnixMs, draft.NextShardId));
         }
     }
 
@@ -46,11 +46,11 @@ internal static class FirstShardIdRule
     public static string? Validate(ulong? id) =>
         id is 0 or >= Limit ? InvariantText.Of($"first shard id {id} must be from 1 to {Limit - 1}") : null;
 
-    // The next id is above 1 after a skip. It is part of the seed, because a cluster that was reset to an older copy
-    // keeps its random id, and must not choose the same first id again.
-    private static ulong Derive(string clusterUid, ulong nextShardId)
+    // The time is part of the seed, because nodes that are reset to a copy from before the first collection keep their
+    // random id, and must not choose the same first id again.
+    private static ulong Derive(string clusterUid, long nowUnixMs, ulong nextShardId)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(InvariantText.Of($"{clusterUid} {nextShardId}")));
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(InvariantText.Of($"{clusterUid} {nowUnixMs}")));
         var steps = BinaryPrimitives.ReadUInt64BigEndian(hash) % ((Limit - Lowest) / Step);
         var derivedId = Lowest + (steps * Step) + 1;
 
