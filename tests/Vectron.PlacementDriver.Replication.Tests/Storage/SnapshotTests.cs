@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Shared;
 

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Tests.Watching;
 using Vectron.PlacementDriver.Testing;
-using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
