@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Shared;
 
@@ -9,13 +10,14 @@ namespace Vectron.PlacementDriver.Shared;
 internal static class DeletedDiskAdvice
 {
     /// <summary>For a drained worker, whose disk may hold what a new replica lacks. Has no final period.</summary>
-    public const string ScrubFirst = "Keep its disk until 'vectron-pd scrub --all' has found the new replicas complete";
+    public static readonly AdviceText ScrubFirst =
+        "Keep its disk until " + ShellCommand.Of("scrub --all") + " has found the new replicas complete";
 
     /// <summary>Returns the advice as a sentence without a final period.</summary>
-    public static string For(ulong workerId) => For(workerId.ToString(CultureInfo.InvariantCulture));
+    public static string For(ulong workerId) => For(workerId.ToString(CultureInfo.InvariantCulture)).Text;
 
     /// <summary>Returns the advice for an id, or for a placeholder.</summary>
-    public static string For(string workerId) =>
-        $"If its disk will be deleted, run 'vectron-pd worker disk-lost {workerId}' once it has stopped, "
+    public static AdviceText For(string workerId) =>
+        "If its disk will be deleted, run " + ShellCommand.Of("worker disk-lost", workerId) + " once it has stopped, "
         + "or a new worker at its address inherits its id and may stay idle";
 }

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Shared.Health;
+
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>What to do about a worker that accepts calls and does not answer them.</summary>
@@ -15,20 +17,20 @@ internal static class HangAdvice
 
     /// <summary>The advice for a worker that sends heartbeats.</summary>
     /// <param name="isUnchanged">Whether the worker lacks the recommended changes.</param>
-    public static string WithHeartbeats(bool isUnchanged) =>
+    public static AdviceText WithHeartbeats(bool isUnchanged) =>
         $"check first whether it has {Setting}. Then {ReadLog}, "
         + "and check its network if many lines say 'Leader updated'. "
         + "Otherwise, if it lacks the setting, it has probably deadlocked: "
         + "restart it with the setting, or the deadlock returns. "
-        + $"If it has the setting, wait {WaitForMerge}, and only then restart it{GetCaution(isUnchanged)}";
+        + $"If it has the setting, wait {WaitForMerge}, and only then restart it" + GetCaution(isUnchanged);
 
     /// <summary>The advice for a silent worker. The deadlock does not explain its silence.</summary>
     /// <param name="isUnchanged">Whether the worker lacks the recommended changes.</param>
-    public static string WithoutHeartbeats(bool isUnchanged) =>
-        $"{ReadLog}. Also wait {WaitForMerge}. Otherwise restart it with its data directory{GetCaution(isUnchanged)}";
+    public static AdviceText WithoutHeartbeats(bool isUnchanged) =>
+        $"{ReadLog}. Also wait {WaitForMerge}. Otherwise restart it with its data directory" + GetCaution(isUnchanged);
 
-    private static string GetCaution(bool isUnchanged) => isUnchanged
+    private static AdviceText GetCaution(bool isUnchanged) => isUnchanged
         ? ". Without full_snapshots, its searches can find nothing after a restart, so make the changes of "
-            + "docs/worker-changes.md at the same restart, and then run 'vectron-pd scrub --all'"
+            + "docs/worker-changes.md at the same restart, and then run " + ShellCommand.Of("scrub --all")
         : "";
 }

@@ -67,7 +67,7 @@ internal static class AvailabilityCheckers
         {
             var finding = Findings.Error(
                 $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",
-                "stop no other node, and bring the missing ones back; see 'vectron-pd members'");
+                "stop no other node, and bring the missing ones back; see " + ShellCommand.Of("members"));
             finding.Summary.Essential = "stop no other node";
             yield return finding;
         }

@@ -14,23 +14,28 @@ internal static class Findings
     private const int MaxPerCheck = 20;
 
     /// <summary>Creates an error.</summary>
-    public static HealthFinding Error(string problem, string advice, params IEnumerable<ulong> nodeIds) => Create(isError: true, problem, advice, nodeIds);
+    public static HealthFinding Error(string problem, AdviceText advice, params IEnumerable<ulong> nodeIds) =>
+        Create(isError: true, problem, advice, nodeIds);
 
     /// <summary>Creates a warning.</summary>
-    public static HealthFinding Warning(string problem, string advice, params IEnumerable<ulong> nodeIds) => Create(isError: false, problem, advice, nodeIds);
+    public static HealthFinding Warning(string problem, AdviceText advice, params IEnumerable<ulong> nodeIds) =>
+        Create(isError: false, problem, advice, nodeIds);
 
     /// <summary>Creates an error or a warning.</summary>
-    public static HealthFinding Create(bool isError, string problem, string advice, params IEnumerable<ulong> nodeIds) => new()
-    {
-        Severity = isError ? ErrorSeverity : WarningSeverity,
-        Degrades = isError,
-        Count = 1,
-        Problem = problem,
-        Advice = advice,
-        NodeIds = { nodeIds },
-        Summary = new SummaryParts(),
-        WarnsAgainstRestart = false,
-    };
+    public static HealthFinding Create(
+        bool isError, string problem, AdviceText advice, params IEnumerable<ulong> nodeIds) =>
+        new()
+        {
+            Severity = isError ? ErrorSeverity : WarningSeverity,
+            Degrades = isError,
+            Count = 1,
+            Problem = problem,
+            Advice = advice.Text,
+            Commands = { advice.Commands },
+            NodeIds = { nodeIds },
+            Summary = new SummaryParts(),
+            WarnsAgainstRestart = false,
+        };
 
     /// <summary>Gives findings the name of their check. If there are many, the last one sums up those that are left out.</summary>
     public static HealthFinding[] OfCheck(CheckDefinition check, params IEnumerable<HealthFinding> findings)

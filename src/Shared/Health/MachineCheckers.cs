@@ -73,12 +73,12 @@ internal static class MachineCheckers
     {
         foreach (var node in status.GetAnsweringMembers().Where(node => node.SlowDisk.Length > 0))
         {
-            string[] steps = [.. AdviseOnSlowDisk(status, node)];
+            AdviceText[] steps = [.. AdviseOnSlowDisk(status, node)];
             var finding = Findings.Warning(
-                $"the disk of {node.Describe()} is slow: {node.SlowDisk}", string.Join(". ", steps), node.NodeId);
+                $"the disk of {node.Describe()} is slow: {node.SlowDisk}", AdviceText.Join(". ", steps), node.NodeId);
 
             // The nodes cannot see a change of the proxies, so that step alone would hide the cure for good.
-            finding.NextStep = node.NodeId == status.LeaderNodeId ? steps[0] : "";
+            finding.NextStep = node.NodeId == status.LeaderNodeId ? steps[0].Text : "";
             yield return finding;
         }
     }
@@ -142,7 +142,7 @@ internal static class MachineCheckers
     }
 
     // The steps that help at once come first. They need another node with a fast disk.
-    private static IEnumerable<string> AdviseOnSlowDisk(GetClusterStatusResponse status, NodeStatus node)
+    private static IEnumerable<AdviceText> AdviseOnSlowDisk(GetClusterStatusResponse status, NodeStatus node)
     {
         const string Cure = "the node's data directory to a faster disk, "
             + "or raise -election-timeout-min and -election-timeout-max on all nodes";
@@ -155,10 +155,11 @@ internal static class MachineCheckers
             return [$"move {Cure}"];
         }
 
-        List<string> steps = [];
+        List<AdviceText> steps = [];
         if (leads)
         {
-            steps.Add($"it leads, so it delays every write: run 'vectron-pd leader transfer {fastNode.NodeId}' now");
+            var transfer = ShellCommand.Of("leader transfer", fastNode.NodeId);
+            steps.Add("it leads, so it delays every write: run " + transfer + " now");
         }
 
         if (isFirstInProxies)

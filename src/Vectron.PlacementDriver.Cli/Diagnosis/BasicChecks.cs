@@ -45,7 +45,7 @@ internal static class BasicChecks
         {
             yield return (Checks.Frozen, Findings.Error(
                 $"the cluster is frozen, and nothing is placed, moved or removed: {freeze.Reason}",
-                "run 'vectron-pd scheduling' for details"));
+                "run " + ShellCommand.Of("scheduling") + " for details"));
         }
 
         if (scheduling.WorkersWithTooLongLists.Count > 0)
@@ -68,7 +68,7 @@ internal static class BasicChecks
 
         foreach (var pause in SchedulingReport.Of(scheduling).Pauses)
         {
-            var advice = $"when the reason no longer applies, run 'vectron-pd scheduling resume {pause.Kind}'";
+            var advice = "when the reason no longer applies, run " + ShellCommand.Of("scheduling resume", pause.Kind);
             yield return (Checks.Paused, Findings.Warning(pause.Describe(), advice));
         }
     }
@@ -92,7 +92,7 @@ internal static class BasicChecks
                 var finding = Findings.Create(
                     check.IsError,
                     $"shards {check.Problem}: {shards.Length}",
-                    "bring the missing workers back; see 'vectron-pd shards --problems'");
+                    "bring the missing workers back; see " + ShellCommand.Of("shards --problems"));
                 finding.Degrades = true;
                 finding.Count = shards.Length;
                 finding.ShardIds.AddRange(shards.Take(MaxShardIds).Select(shard => shard.ShardId));
@@ -141,14 +141,14 @@ internal static class BasicChecks
                 isError: worker.Replicas > 0,
                 $"{subject} is {worker.Health}",
                 "if it runs, check its connection to the driver. Otherwise start it again; "
-                + $"if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'"
+                + "if its disk is lost, run " + ShellCommand.Of("worker disk-lost", worker.WorkerId)
                 + EmptyReplicasNote));
         }
 
         if (worker.Health == StatusWords.WorkerRetired)
         {
             yield return (Checks.WorkerRetired, Findings.Warning(
-                $"{subject} is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"));
+                $"{subject} is retired, and its replicas are not replaced yet", "see " + ShellCommand.Of("moves")));
         }
 
         if (worker.Health == StatusWords.WorkerJoining)
@@ -164,10 +164,12 @@ internal static class BasicChecks
         var runsStrangeShard = worker.StrangeShardId != 0;
         if (worker.ShowsLaterState)
         {
-            var nextStep = isFrozen ? "see 'vectron-pd scheduling'" : "run 'vectron-pd freeze declare'";
+            var nextStep = isFrozen
+                ? "see " + ShellCommand.Of("scheduling")
+                : "run " + ShellCommand.Of("freeze declare");
             yield return (Checks.WorkerLater, Findings.Error(
                 $"{subject} reports a newer state than the driver has, so it gets empty lists",
-                $"mount the right data directory; if the driver was put back to an old state, {nextStep}"));
+                "mount the right data directory; if the driver was put back to an old state, " + nextStep));
         }
         else if (runsStrangeShard)
         {
@@ -194,8 +196,8 @@ internal static class BasicChecks
         {
             yield return (Checks.WorkerDrained, Findings.Warning(
                 $"{subject} is drained",
-                $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'. "
-                + DeletedDiskAdvice.For(worker.WorkerId)));
+                "stop it, and run " + ShellCommand.Of("worker remove", worker.WorkerId) + ". "
+                + DeletedDiskAdvice.For($"{worker.WorkerId}")));
         }
     }
 

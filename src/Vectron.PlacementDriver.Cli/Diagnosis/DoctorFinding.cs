@@ -12,6 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <param name="Remedy">How to fix the problem.</param>
 internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, string What, string Remedy)
 {
+    /// <summary>The commands of the remedy, each ready for a POSIX shell.</summary>
+    public ImmutableArray<string> Commands { get; init; } = [];
+
     /// <summary>What the driver is doing about the problem, or why the driver has to wait; may be empty.</summary>
     public string Outlook { get; init; } = "";
 
@@ -35,6 +38,7 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
         {
             IsRisk = severity == DoctorSeverity.Warning && !finding.Degrades,
             IsHarmless = ClusterVerdict.IsHarmlessRisk(finding),
+            Commands = [.. finding.Commands],
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
             WorkerIds = [.. finding.WorkerIds],

@@ -15,13 +15,13 @@ internal static class ProbeAdvice
         !worker.SearchOnly && !worker.Capabilities.Contains("full_snapshots");
 
     /// <summary>What to do about workers that leave these reads unanswered.</summary>
-    public static string ForHang(IReadOnlyCollection<ProbeRead> reads)
+    public static AdviceText ForHang(IReadOnlyCollection<ProbeRead> reads)
     {
         var isUnchanged = reads.Any(read => IsUnchanged(read.Worker));
         var advice = reads.All(read => read.IsToSilentWorker)
             ? HangAdvice.WithoutHeartbeats(isUnchanged)
-            : $"{HangAdvice.WithHeartbeats(isUnchanged)}. Before a restart, rule out packet loss on the way to it";
-        return reads.Count == 1 ? advice : $"for each: {advice}";
+            : HangAdvice.WithHeartbeats(isUnchanged) + ". Before a restart, rule out packet loss on the way to it";
+        return reads.Count == 1 ? advice : "for each: " + advice;
     }
 
     /// <summary>Changes the texts of the findings. Their checks and severities stay.</summary>
@@ -101,7 +101,7 @@ internal static class ProbeAdvice
         AllowRestart(
             finding,
             "a silent worker that accepts connections and answers no read may be frozen. "
-                + $"If its proxy reaches the driver, {advice}");
+                + "If its proxy reaches the driver, " + advice);
     }
 
     private static void AdaptToHung(HealthFinding finding, ProbeRead[] reads)
@@ -150,16 +150,18 @@ internal static class ProbeAdvice
     private static bool AreAllWorkersOf(HealthFinding finding, int workerCount) =>
         workerCount >= Math.Max(finding.Count, finding.WorkerIds.Count);
 
-    private static void AllowRestart(HealthFinding finding, string advice)
+    private static void AllowRestart(HealthFinding finding, AdviceText advice)
     {
         ReplaceAdvice(finding, advice);
         finding.Summary?.Essential = "";
         finding.WarnsAgainstRestart = false;
     }
 
-    private static void ReplaceAdvice(HealthFinding finding, string advice)
+    private static void ReplaceAdvice(HealthFinding finding, AdviceText advice)
     {
-        finding.Advice = advice;
+        finding.Advice = advice.Text;
+        finding.Commands.Clear();
+        finding.Commands.AddRange(advice.Commands);
         finding.NextStep = "";
         finding.Summary?.GroupStep = "";
     }

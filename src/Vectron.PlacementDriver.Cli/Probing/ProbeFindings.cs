@@ -141,7 +141,7 @@ internal static class ProbeFindings
         _ => $". Workers {WorkerNames.List(ids)} have the same problem",
     };
 
-    private static string Advise(ProbeFailure[] alike)
+    private static AdviceText Advise(ProbeFailure[] alike)
     {
         var failure = alike[0];
         var reads = Array.ConvertAll(alike, each => each.Read);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 
@@ -23,7 +24,7 @@ internal static class UnevenReads
         $"{(ids.Count == 1 ? "its" : "their")} memory, disk, processor and network";
 
     /// <summary>Says what to check. Maintenance is offered only if the other workers could take over.</summary>
-    public static string Advise(ProbeResult probe, IReadOnlyCollection<ulong> ids)
+    public static AdviceText Advise(ProbeResult probe, IReadOnlyCollection<ulong> ids)
     {
         if (FindAffectedIds(probe).Union(ids).Count > 1)
         {
@@ -32,8 +33,8 @@ internal static class UnevenReads
         }
 
         var id = ids.Single();
-        return $"check {NameCauses(ids)}. If clients fail, and 'vectron-pd can-stop {id}' allows it, "
-            + $"take it out of the routes with 'vectron-pd worker maintenance {id} 15m'";
+        return $"check {NameCauses(ids)}. If clients fail, and " + ShellCommand.Of("can-stop", id) + " allows it, "
+            + "take it out of the routes with " + ShellCommand.Of("worker maintenance", id, "15m");
     }
 
     /// <summary>The workers that send heartbeats, and whose reads were slow or ever timed out or broke off.</summary>

@@ -1,5 +1,6 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -8,5 +9,5 @@ internal sealed record RouteReport(string Collection, string Vector, ulong Shard
 {
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console) => console.MarkupLineInterpolated(
-        $"{Collection}/{Vector} is in shard {ShardId} (epoch {ShardEpoch}), served by {GrpcAddress}");
+        $"{Collection}/{VisibleText.Of(Vector)} is in shard {ShardId} (epoch {ShardEpoch}), served by {GrpcAddress}");
 }

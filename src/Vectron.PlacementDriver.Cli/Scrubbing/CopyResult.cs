@@ -82,12 +82,16 @@ internal sealed record CopyResult(
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} {DescribeStatus()}";
 
+    // A vector's id may hold a line break.
+    private string Example => $"'{VisibleText.Of(Examples[0])}'";
+
     private string DescribeStatus() => Status switch
     {
-        CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
+        CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as {Example}",
         CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas may have deleted or changed, "
-            + $"such as '{Examples[0]}'",
-        CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, such as '{Examples[0]}'",
+            + $"such as {Example}",
+        CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, "
+            + $"such as {Example}",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
         CopyStatus.PoorIndex when MissesOldVectors =>
             $"has a poor index: its searches missed {OldVectorCheck.MissesOfPoorIndex} older vectors "

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -197,7 +198,7 @@ internal static class RefillAdvice
                 // A copy that lacks no id can differ only in values.
                 var effect = absences.Contains((shardId, lackingId)) ? "remove" : "change";
                 yield return $"Refilling worker {holderId} from worker {lackingId} "
-                    + $"would {effect} vectors of shard {shardId}, such as '{difference.VectorId}'.";
+                    + $"would {effect} vectors of shard {shardId}, such as '{VisibleText.Of(difference.VectorId)}'.";
             }
         }
     }
@@ -211,7 +212,8 @@ internal static class RefillAdvice
     {
         var lines = disputes.OrderBy(dispute => dispute.ShardId)
             .DistinctBy(describe)
-            .Select(dispute => $"{describe(dispute)}, such as '{dispute.VectorId}' in shard {dispute.ShardId}.")
+            .Select(dispute =>
+                $"{describe(dispute)}, such as '{VisibleText.Of(dispute.VectorId)}' in shard {dispute.ShardId}.")
             .ToList();
         return lines.Count > MaxExampleLines
             ? [.. lines.Take(MaxExampleLines), "Other workers disagree in the same way."]

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Offline;
 
@@ -255,7 +256,7 @@ internal static class OfflineCommands
         WriteBackup(loaded, file);
         await (isEmpty
             ? ReportEmptyNodeAsync(loaded, $"Wrote {file}, but do not restore it", error)
-            : ReportSalvageAsync(loaded, $"Wrote {file}. Next, run 'vectron-pd restore {file}'.", error));
+            : ReportSalvageAsync(loaded, $"Wrote {file}. Next, run {ShellCommand.Of("restore", file)}.", error));
         return ServerExitCode.Ok;
     }
 

@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Problem">What is wrong.</param>
 /// <param name="Outlook">What the driver is doing about the problem, or why it is waiting.</param>
 /// <param name="Advice">What an operator can do.</param>
+/// <param name="Commands">The commands of the advice. Only these get a button that copies them.</param>
 internal sealed record PageFinding(
     string Check,
     string Severity,
@@ -21,9 +22,11 @@ internal sealed record PageFinding(
     IReadOnlyList<ulong> Nodes,
     string Problem,
     string Outlook,
-    string Advice)
+    string Advice,
+    IReadOnlyList<string> Commands)
 {
     /// <summary>Describes a finding.</summary>
     public static PageFinding Of(HealthFinding finding) => new(
-        finding.Check, finding.Severity, finding.Degrades, finding.ShardIds, finding.WorkerIds, finding.NodeIds, finding.Problem, finding.Outlook, finding.Advice);
+        finding.Check, finding.Severity, finding.Degrades, finding.ShardIds, finding.WorkerIds, finding.NodeIds,
+        finding.Problem, finding.Outlook, finding.Advice, finding.Commands);
 }

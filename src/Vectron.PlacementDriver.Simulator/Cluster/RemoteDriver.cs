@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
@@ -46,8 +47,8 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss)
     {
         var option = acceptsLoss ? "--accept-loss" : "--wait";
-        promptUser(FormattableString.Invariant(
-            $"now run 'vectron-pd placement set {collection} --replication-factor {replicationFactor} {option}'"));
+        var options = FormattableString.Invariant($"--replication-factor {replicationFactor} {option}");
+        promptUser($"now run {ShellCommand.Of("placement set", collection, options)}");
     }
 
     private async Task SendAsync(IMessage request, Action<DriverCallResult> onCompleted)

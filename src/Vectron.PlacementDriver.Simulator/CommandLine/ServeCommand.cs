@@ -3,6 +3,7 @@ using System.CommandLine;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
 using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
@@ -170,6 +171,7 @@ internal sealed class ServeCommand
 
         await output.WriteLineAsync(
             $"'{collectionName}' has {parsed.GetValue(vectors)} vectors. "
-            + $"Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try 'vectron-pd scrub {collectionName}'.");
+            + $"Serving for {parsed.GetValue(duration)}, or until Ctrl+C. "
+            + $"Try {ShellCommand.Of("scrub", collectionName)}.");
     }
 }

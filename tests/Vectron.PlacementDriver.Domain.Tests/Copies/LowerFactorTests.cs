@@ -26,7 +26,8 @@ public sealed class LowerFactorTests
     {
         SetFactor(1);
         RunMoves().Should().HaveCount(3);
-        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("waits for a scrub").And.Contain("'docs'");
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain("waits for a scrub")
+            .And.Contain("run 'vectron-pd scrub docs'");
         fixture.State.GetFinding("shards-over-replicated")!.Outlook.Should().Contain("--accept-loss");
         ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BePositive();
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Settings;
@@ -53,6 +54,7 @@ public sealed partial class AdviceTests
         var advice = All.Single(each => each.Check == check && each.Words == words);
         var fleet = advice.Cause();
         HealthReport.Of(fleet.State).Findings.Where(finding => finding.CheckName == check).Select(finding => finding.Advice).Should().ContainMatch($"*{words}*");
+        HealthReport.Of(fleet.State).Findings.Should().AllSatisfy(ShouldCarryItsCommands);
 
         if (fleet.State.GetFindingsText(check).Split(words)[0].Contains("first use workers", StringComparison.Ordinal))
         {
@@ -157,6 +159,16 @@ public sealed partial class AdviceTests
 
     private static Fleet Place(Fleet fleet, int factor, params string[] zones) =>
         Apply(fleet, new SetCollectionPlacement("docs", factor, new CollectionPlacement([], [.. zones], []), Forced: true));
+
+    // The operator must complete a command that has a placeholder, or that lacks its operand.
+    private static void ShouldCarryItsCommands(Finding finding) => finding.Commands.Should().BeEquivalentTo(
+        CommandWithoutPlaceholder().Matches(finding.Advice).Select(match => match.Groups[1].Value)
+            .Except(["vectron-pd placement set", "vectron-pd scrub", "vectron-pd worker maintenance"]),
+        "the advice is: {0}",
+        finding.Advice);
+
+    [GeneratedRegex("'(vectron-pd [^'A-Z]+)'")]
+    private static partial Regex CommandWithoutPlaceholder();
 
     private static void LowerFactorToOne(Fleet fleet) => Place(Set(fleet, "replication_factor", 1), 1);
 

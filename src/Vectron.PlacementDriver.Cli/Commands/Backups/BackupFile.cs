@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
@@ -42,7 +43,7 @@ internal static class BackupFile
         if (!isStandardInput && Directory.Exists(path))
         {
             throw new UsageException(
-                $"{path} is a directory: name one backup in it. 'vectron-pd backup list {path}' shows them, "
+                $"{path} is a directory: name one backup in it. {ShellCommand.Of("backup list", path)} shows them, "
                 + "and with --newest it prints the path of the newest");
         }
 

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -131,7 +132,7 @@ internal static class CreateCollectionCommand
         var reminder = session.Get(Shards) > 1 ? $". {FanOut.Reminder}" : "";
         var finalMessage = $"{collectionName} is created, and all its shards have a leader";
         return new ChangeCommand.Result(
-            Message: $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'"
+            Message: $"{collectionName} is created; to see its shards, run {ShellCommand.Of("shards", collectionName)}"
                 + reminder,
             ProgressLabel: $"shards of {collectionName} without a leader",
             CountRemaining: picture => CountLeaderlessShards(picture, collectionName))

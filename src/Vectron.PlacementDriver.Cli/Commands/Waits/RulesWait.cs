@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 
@@ -60,7 +61,7 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
         if (!StillApply(request.Rules, rules))
         {
             return (ExitCode.Refused, $"somebody else has changed the rules of {request.Collection}: "
-                + $"see 'vectron-pd placement show {request.Collection}'");
+                + $"see {ShellCommand.Of("placement show", request.Collection)}");
         }
 
         if (follower.FindLostMove(shards, upcoming) is { } reason)

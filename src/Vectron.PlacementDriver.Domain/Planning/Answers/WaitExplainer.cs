@@ -195,6 +195,6 @@ internal static class WaitExplainer
     {
         var problem = MessageCode.SecondVoterAlone.With(shard.Id);
         var advice = new ReplicaAdvice(snapshot).AppendObstacle([shard.Id], "start one more worker");
-        return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice)}";
+        return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice.Text)}";
     }
 }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -14,7 +15,7 @@ internal static class RefillLosses
     /// Returns sentences to append to the advice to refill workers; empty if no loss is known. Each begins by ending
     /// the previous sentence: ". Refilling worker 1 from worker 2 would remove vectors of shard 7".
     /// </summary>
-    public static string Describe(PlacementSnapshot snapshot, IEnumerable<ulong> targetIds)
+    public static AdviceText Describe(PlacementSnapshot snapshot, IEnumerable<ulong> targetIds)
     {
         // One example is enough for each pair of workers.
         var losses = targetIds.SelectMany(id => FindRefillLosses(snapshot, id))
@@ -22,7 +23,7 @@ internal static class RefillLosses
             .ToArray();
         var sentences = string.Concat(losses.Take(MaxLossesShown).Select(DescribeLoss));
         return losses.Length > MaxLossesShown
-            ? $"{sentences}. Other refills would remove some too: see 'vectron-pd scrub --all'"
+            ? $"{sentences}. Other refills would remove some too: see " + ShellCommand.Of("scrub --all")
             : sentences;
     }
 

@@ -215,7 +215,7 @@ public static class ChangeWarnings
     }
 
     private static string ToSentences(Violation violation) =>
-        $"{Wording.ToSentence(violation.Problem)} {Wording.ToSentence(violation.Advice)}";
+        $"{Wording.ToSentence(violation.Problem)} {Wording.ToSentence(violation.Advice.Text)}";
 
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {

@@ -25,6 +25,9 @@ public sealed record Finding(
     string Outlook,
     string Advice)
 {
+    /// <summary>The commands of <see cref="Advice"/> that are ready for a shell.</summary>
+    public ImmutableArray<string> Commands { get; init; } = [];
+
     /// <summary>Whether a finding of the check <c>common-cause</c> covers this one completely.</summary>
     public bool HasCommonCause { get; init; }
 

@@ -97,8 +97,10 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             WorkerIds: [.. violation.WorkerIds.Take(MaxListedIds)],
             violation.Problem,
             violation.Outlook,
-            violation.Advice)
+            violation.Advice.Text)
         {
+            Commands = violation.Advice.Commands,
+
             // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
             Progress = violation.Outlook,

@@ -54,7 +54,7 @@ public static class LostState
 
     /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
     public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>
-        LostStateChecker.FindViolation(state) is { } loss ? (loss.Severity, loss.Problem, loss.Advice) : null;
+        LostStateChecker.FindViolation(state) is { } loss ? (loss.Severity, loss.Problem, loss.Advice.Text) : null;
 
     /// <summary>Returns a command if the finding is out of date, because the state's clock has stood still.</summary>
     public static Command? PlanReview(PlacementSnapshot state, long nowUnixMs)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -49,7 +50,7 @@ internal sealed class MissingMembers
     }
 
     /// <summary>Says what to do about shards that need all of their live replicas for a majority.</summary>
-    public string AdviseWithBareMajority()
+    public AdviceText AdviseWithBareMajority()
     {
         if (silentIds.Count > 0)
         {
@@ -58,7 +59,8 @@ internal sealed class MissingMembers
 
         return runningIds.Count > 0
             ? $"stop no other worker; {AdviseWait()}"
-            : "stop no other worker until these shards have all their replicas; 'vectron-pd moves' shows the progress";
+            : "stop no other worker until these shards have all their replicas; " + ShellCommand.Of("moves")
+                + " shows the progress";
     }
 
     private void AddIfMissing(in Replica replica)

@@ -92,7 +92,7 @@ internal static class RefusalAdvice
         && shard.Replicas.Select(id => state.Workers[id]).All(host => host.IsServing && BasicWorkers.IsExtended(host));
 
     private static string WarnOfIncompleteReplacements(PlacementSnapshot state, Worker worker, string reason) =>
-        new ReplicaAdvice(state).AppendObstacle(worker, reason);
+        new ReplicaAdvice(state).AppendObstacle(worker, reason).Text;
 
     // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Both help only if replicas can move.
     private static CodedMessage? FindObstacleToAdvisedMoves(

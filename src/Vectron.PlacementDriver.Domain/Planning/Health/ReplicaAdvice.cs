@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -40,32 +41,32 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         RefusalAdvice.Adapt(command, refusal, state);
 
     /// <summary>Adapts advice that adds replicas to the shards. The result is "ADVICE. But OBSTACLE".</summary>
-    internal string AppendObstacle(IEnumerable<ulong> shardIds, string advice) =>
+    internal AdviceText AppendObstacle(IEnumerable<ulong> shardIds, AdviceText advice) =>
         JoinWithBut(advice, DescribeObstacle(shardIds));
 
     /// <summary>Adapts advice that gives up a worker or its disk. The result is "ADVICE. But OBSTACLE".</summary>
-    internal string AppendObstacle(Worker worker, string advice) =>
+    internal AdviceText AppendObstacle(Worker worker, AdviceText advice) =>
         JoinWithBut(advice, FindObstacleToReplacing(worker));
 
     /// <summary>The sentence that offers <c>disk-lost</c> for a worker, which the command calls by this id.</summary>
-    internal string AdviseIfDiskIsGone(Worker worker, string id) =>
-        AppendObstacle(worker, $"Only if its disk is gone, run 'vectron-pd worker disk-lost {id}'");
+    internal AdviceText AdviseIfDiskIsGone(Worker worker, string id) =>
+        AppendObstacle(worker, "Only if its disk is gone, run " + ShellCommand.Of("worker disk-lost", id));
 
     /// <summary>Adapts advice that prepares for repairs. The result is "first REMEDY, and only then ADVICE".</summary>
-    internal string PrependRemedy(IEnumerable<ulong> shardIds, string advice) => FindObstacle(shardIds) switch
+    internal AdviceText PrependRemedy(IEnumerable<ulong> shardIds, AdviceText advice) => FindObstacle(shardIds) switch
     {
         Obstacle.BasicWorker =>
-            $"first use workers that report members and announce full_snapshots, and only then {advice}. "
-            + $"Until then, no replica can move; {SeeBasicManual}",
+            "first use workers that report members and announce full_snapshots, and only then " + advice
+            + $". Until then, no replica can move; {SeeBasicManual}",
         Obstacle.NoFullSnapshots =>
-            $"first use workers that announce full_snapshots, and only then {advice}. "
-            + "Until then, new replicas start empty, and more workers can leave a refill without a donor; "
+            "first use workers that announce full_snapshots, and only then " + advice
+            + ". Until then, new replicas start empty, and more workers can leave a refill without a donor; "
             + "see docs/vectron-workers.md",
         _ => advice,
     };
 
     /// <summary>Like <see cref="PrependRemedy"/>, but keeps the advice if all the shards can move right now.</summary>
-    internal string PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, string advice) =>
+    internal AdviceText PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, AdviceText advice) =>
         FindUnmovable(shardIds).Any() ? PrependRemedy(shardIds, advice) : advice;
 
     /// <summary>Says what it means that the shards have no spare worker.</summary>
@@ -156,8 +157,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     private IEnumerable<Shard> GetActiveShards(IEnumerable<ulong> shardIds) =>
         shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);
 
-    private static string JoinWithBut(string advice, string? obstacle) =>
-        obstacle is null ? advice : $"{advice}. But {obstacle}";
+    private static AdviceText JoinWithBut(AdviceText advice, string? obstacle) =>
+        obstacle is null ? advice : advice + $". But {obstacle}";
 
     private static bool TakesReplicasWithoutFullSnapshots(Worker worker) =>
         worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false };

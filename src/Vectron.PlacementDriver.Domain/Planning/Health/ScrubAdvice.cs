@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -15,7 +15,7 @@ internal static class ScrubAdvice
     /// <param name="context">The state, and the obstacles to its repairs.</param>
     /// <param name="shardIds">The shards whose copies need a proof.</param>
     /// <param name="advice">The advice for shards that have vectors, and whose replicas can all be read.</param>
-    public static string Adapt(HealthContext context, IReadOnlyList<ulong> shardIds, string advice)
+    public static AdviceText Adapt(HealthContext context, IReadOnlyList<ulong> shardIds, AdviceText advice)
     {
         var state = context.Snapshot;
         Shard[] shards = [.. shardIds.Select(id => state.Shards[id])];
@@ -24,17 +24,17 @@ internal static class ScrubAdvice
         {
             var ifDiskIsGone = context.Advice.AppendObstacle(
                 awayIds.SelectMany(id => state.Workers[id].Shards),
-                $"Only if a disk is gone, run 'vectron-pd worker disk-lost {FormatId(awayIds)}' instead");
-            return $"{adapted}. That works only when all replicas answer, so first bring "
-                + $"{Wording.FormatWorkers(awayIds)} back. {ifDiskIsGone}";
+                "Only if a disk is gone, run " + BuildCommand("worker disk-lost", awayIds) + " instead");
+            return adapted + ". That works only when all replicas answer, so first bring "
+                + $"{Wording.FormatWorkers(awayIds)} back. " + ifDiskIsGone;
         }
 
         return FindWorkerIds(state, shards, replica => WorkerCopies.IsDispensableSource(replica)) is [_, ..] deadIds
-            ? $"{adapted}. The dead copies on {Wording.FormatWorkers(deadIds)} may stay unchecked"
+            ? adapted + $". The dead copies on {Wording.FormatWorkers(deadIds)} may stay unchecked"
             : adapted;
     }
 
-    private static string AdviseIfEmpty(PlacementSnapshot state, Shard[] shards, string advice)
+    private static AdviceText AdviseIfEmpty(PlacementSnapshot state, Shard[] shards, AdviceText advice)
     {
         var maybeEmpty = Array.FindAll(shards, shard => MayBeEmpty(state, shard));
         var workerIds = FindWorkerIds(state, maybeEmpty, AwaitsProof);
@@ -44,10 +44,11 @@ internal static class ScrubAdvice
         }
 
         var confirm = $"If all empty shards of {Wording.FormatWorkers(workerIds)} should be empty, "
-            + $"run 'vectron-pd worker confirm {FormatId(workerIds)} --allow-empty'";
+            + "run " + BuildCommand("worker confirm", workerIds, "--allow-empty");
         return Array.TrueForAll(shards, shard => IsStillEmpty(state, shard))
-            ? $"the last scrub found no vectors, which proves nothing. {confirm}. Otherwise see docs/scrub.md#results"
-            : $"{advice}. A scrub that finds no vectors proves nothing. {confirm}";
+            ? "the last scrub found no vectors, which proves nothing. " + confirm
+                + ". Otherwise see docs/scrub.md#results"
+            : advice + ". A scrub that finds no vectors proves nothing. " + confirm;
     }
 
     // A scrub reports a shard as empty only if every replica has answered, which a dead source never does.
@@ -72,5 +73,7 @@ internal static class ScrubAdvice
             .Order(),
     ];
 
-    private static string FormatId(ulong[] workerIds) => workerIds is [var id] ? InvariantText.Of($"{id}") : "ID";
+    // With a placeholder, a command is only text.
+    private static AdviceText BuildCommand(string verb, ulong[] workerIds, string options = "") =>
+        workerIds is [var id] ? ShellCommand.Of(verb, id, options) : ShellCommand.Of(verb, "ID", options).Text;
 }

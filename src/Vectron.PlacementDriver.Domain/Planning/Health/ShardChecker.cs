@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -59,7 +60,8 @@ internal abstract class ShardChecker : Checker
         shardIds.Count == 1 ? Wording.FormatShards(shardIds) : Plural.Of(shardIds.Count, "shard");
 
     /// <summary>Creates a violation whose problem says what the shards have, such as "no live replica".</summary>
-    protected static Violation ShardsHave(Severity severity, IReadOnlyList<ulong> shardIds, string what, string advice)
+    protected static Violation ShardsHave(
+        Severity severity, IReadOnlyList<ulong> shardIds, string what, AdviceText advice)
     {
         var predicate = shardIds.Count == 1 ? $"has {what}" : $"have {what}";
         return new Violation(severity, $"{Wording.FormatShards(shardIds)} {predicate}", advice)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -7,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Problem">What is wrong, as a sentence without a full stop.</param>
 /// <param name="Advice">What an operator can do.</param>
 /// <param name="DegradesCluster">Whether this violation degrades the cluster even if <see cref="Checker.DegradesCluster"/> is false.</param>
-internal sealed record Violation(Severity Severity, string Problem, string Advice, bool DegradesCluster = false)
+internal sealed record Violation(Severity Severity, string Problem, AdviceText Advice, bool DegradesCluster = false)
 {
     /// <summary>What the driver will do, if no planning is needed to find that out; otherwise empty.</summary>
     public string Outlook { get; init; } = "";

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health;
 
@@ -60,8 +61,8 @@ internal abstract class WorkerChecker : Checker
     /// <param name="worker">The worker.</param>
     /// <param name="advise">Writes the advice for a worker's id, or for <see cref="AnyId"/>.</param>
     protected static Violation CreateViolation(
-        Severity severity, string problem, Worker worker, Func<string, string> advise) =>
-        new(severity, problem, advise(InvariantText.Of($"{worker.Id}"))) { GroupStep = advise(AnyId) };
+        Severity severity, string problem, Worker worker, Func<string, AdviceText> advise) =>
+        new(severity, problem, advise(InvariantText.Of($"{worker.Id}"))) { GroupStep = advise(AnyId).Text };
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
     protected static string? AdviseToKeepDisk(HealthContext context, Worker worker)

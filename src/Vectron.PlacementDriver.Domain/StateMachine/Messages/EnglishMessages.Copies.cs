@@ -42,13 +42,13 @@ internal static partial class EnglishMessages
             + "Check them with 'vectron-pd scrub', then run 'vectron-pd worker confirm ID'"),
         // {1} is the name of the shard's collection.
         (MessageCode.RemovalAwaitsScrub, "shard {0} gives up no replica before a new scrub "
-            + "has compared all its copies. Run 'vectron-pd scrub {1}', "
-            + "or override this with 'vectron-pd placement set {1} --accept-loss'"),
+            + "has compared all its copies. Run {1:vectron-pd scrub NAME}, "
+            + "or override this with {1:vectron-pd placement set NAME --accept-loss}"),
         // {1} is the name of the shard's collection, and {2} the worker whose copy cannot be read.
         (MessageCode.RemovalAwaitsDeadWorker, "shard {0} gives up no replica before a new scrub "
             + "has compared all its copies, but worker {2} sends no heartbeats. Bring it back, "
-            + "or run 'vectron-pd worker disk-lost {2}' if its disk is gone. Then run 'vectron-pd scrub {1}'. "
-            + "Or override this with 'vectron-pd placement set {1} --accept-loss'"),
+            + "or run 'vectron-pd worker disk-lost {2}' if its disk is gone. Then run {1:vectron-pd scrub NAME}. "
+            + "Or override this with {1:vectron-pd placement set NAME --accept-loss}"),
         // Worker {1} would keep its replica of shard {0}, and worker {2} would give its replica up.
         (MessageCode.RemovalWouldLoseVectors, "a scrub found that worker {1} would keep shard {0} but lacks vectors "
             + "that worker {2} holds. Repair the shard as 'vectron-pd doctor' advises, "

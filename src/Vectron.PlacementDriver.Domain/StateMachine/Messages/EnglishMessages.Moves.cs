@@ -137,7 +137,7 @@ internal static partial class EnglishMessages
             + "stay empty. Deleting an id that never existed is enough; see 'Idle shards' in docs/placement.md"),
         (MessageCode.LeaderIndexUnknown, "the leader of shard {0}, worker {1}, has yet to report its applied index"),
         (MessageCode.NewCopyAwaitsScrub, "the new replica of shard {1} on worker {0} is not proven to hold all "
-            + "vectors, so the old one stays. Run 'vectron-pd scrub {2}'; after a clean scrub, the move goes on. "
+            + "vectors, so the old one stays. Run {2:vectron-pd scrub NAME}; after a clean scrub, the move goes on. "
             + "If it does not, 'vectron-pd doctor' says why"),
         (MessageCode.RemovalAwaitsUptime, "worker {0} has started recently, so the removal waits for up to {1} s more"),
         // A sentence fragment that says what is being waited for.

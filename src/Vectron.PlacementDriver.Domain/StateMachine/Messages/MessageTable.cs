@@ -1,18 +1,22 @@
 using System.Collections.Immutable;
 using System.Text;
 using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Stores message templates by code and fills them in, identically on every machine.</summary>
 internal sealed class MessageTable
 {
+    private const string CommandPrefix = "vectron-pd ";
+
     private readonly ImmutableArray<string?> templates;
     private readonly Func<string, string> quote;
 
     /// <summary>
     /// Creates a table of templates. "{0}" is the first argument, "{0:q}" is that argument in quotes, and "{0:shard}"
-    /// is a count with its noun: "1 shard" or "2 shards".
+    /// is a count with its noun: "1 shard" or "2 shards". "{0:vectron-pd scrub NAME}" is that command, with the
+    /// argument as the one word NAME.
     /// </summary>
     public MessageTable(Func<string, string> quote, ReadOnlySpan<(MessageCode Code, string Template)> templates)
     {
@@ -84,8 +88,15 @@ internal sealed class MessageTable
     {
         "" => RenderArgument(argument),
         "q" => quote(RenderArgument(argument)),
+        _ when format.StartsWith(CommandPrefix, StringComparison.Ordinal) => RenderCommand(argument, format),
         _ => RenderCount(argument, noun: format),
     };
+
+    private string RenderCommand(MessageArgument argument, string format)
+    {
+        var around = format[CommandPrefix.Length..].Split("NAME", StringSplitOptions.TrimEntries);
+        return ShellCommand.Of(verb: around[0], RenderArgument(argument), options: around[1]).Text;
+    }
 
     private string RenderCount(MessageArgument argument, string noun) =>
         argument.Number is { } count ? Plural.Of(count, noun) : $"{RenderArgument(argument)} {noun}s";

@@ -70,6 +70,7 @@ internal static class HealthDescription
         Problem = finding.Problem,
         Outlook = finding.Outlook,
         Advice = finding.Advice,
+        Commands = { finding.Commands },
         NextStep = finding.NextStep,
         HasCommonCause = finding.HasCommonCause,
         WarnsAgainstRestart = finding.WarnsAgainstRestart,

@@ -79,6 +79,7 @@ internal static class RefusedWorkers
                 var whose = refusal.ExpiringAuthority.Length == 0 ? "its" : "its authority's";
                 finding.Advice = $"{whose} certificate has expired: renew that, and reload its proxy. "
                     + "Do not restart the worker, because it would exit at its start";
+                finding.Commands.Clear();
                 finding.NextStep = "";
             }
         }

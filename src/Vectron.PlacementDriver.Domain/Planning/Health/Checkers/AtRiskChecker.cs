@@ -30,7 +30,7 @@ internal sealed class AtRiskChecker : ShardChecker
         };
     }
 
-    private static string GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
+    private static AdviceText GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         if (shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2))
         {

@@ -36,7 +36,7 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
             $"{DescribeWorker(worker)} changed its {change}",
             worker,
             id => "if that is a mistake, restart the worker with its former settings; "
-                + $"'vectron-pd history --worker {id}' shows them");
+                + ShellCommand.Of("history --worker", id) + " shows them");
         if (!areMovesOnHold)
         {
             return violation;

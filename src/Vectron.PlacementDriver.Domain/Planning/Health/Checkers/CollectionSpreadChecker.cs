@@ -126,7 +126,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             + InvariantText.Of($"and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}");
         var advice = context.Advice.PrependRemedyIfUnmovable(
             collection.Routes.ShardIds,
-            "run 'vectron-pd rebalance', which evens this out or says why no replica can move");
+            "run " + ShellCommand.Of("rebalance") + ", which evens this out or says why no replica can move");
         return new Violation(Severity.Warning, problem, advice);
     }
 }

@@ -43,7 +43,8 @@ internal sealed class CommonCauseChecker : ClusterChecker
         var advice = $"check {group.WhatToCheck}. Check their load too: {SilenceAdvice.Overload}. "
             + "Their disks are probably intact, so try to bring the workers back, "
             + $"but restart none that runs before you have checked this: {SilenceAdvice.RestartRisk}. "
-            + "'vectron-pd workers' lists them, and 'vectron-pd doctor --verbose' has advice for those that are lost";
+            + ShellCommand.Of("workers") + " lists them, and " + ShellCommand.Of("doctor --verbose")
+            + " has advice for those that are lost";
         ulong[] workerIds = [.. group.Workers.Select(worker => worker.Id).Order()];
         var wait = startingCount > 0 ? "wait two minutes, then " : "";
 
@@ -60,7 +61,7 @@ internal sealed class CommonCauseChecker : ClusterChecker
         };
     }
 
-    private static string AdviseIfDiskIsGone(HealthContext context, SilentGroups.Group group) =>
+    private static AdviceText AdviseIfDiskIsGone(HealthContext context, SilentGroups.Group group) =>
         context.Advice.AppendObstacle(
             group.Workers.SelectMany(worker => worker.Shards),
             "Only if a disk is gone, run 'vectron-pd worker disk-lost ID'");

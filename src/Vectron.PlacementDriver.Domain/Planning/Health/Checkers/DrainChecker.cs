@@ -35,7 +35,7 @@ internal sealed class DrainChecker : WorkerChecker
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
             worker,
-            id => $"keep it running; {wait}. To stop the drain, run 'vectron-pd worker undrain {id}'");
+            id => $"keep it running; {wait}. To stop the drain, run " + ShellCommand.Of("worker undrain", id));
     }
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)

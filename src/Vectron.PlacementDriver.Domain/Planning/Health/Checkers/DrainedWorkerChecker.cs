@@ -22,9 +22,9 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
         return CreateViolation(Severity.Warning, problem, worker, id => keepDisk ?? AdviseToRemoveOrReuse(id));
     }
 
-    private static string AdviseToRemoveOrReuse(string id) =>
-        $"stop it and run 'vectron-pd worker remove {id}'. "
-        + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(id)}. "
+    private static AdviceText AdviseToRemoveOrReuse(string id) =>
+        "stop it and run " + ShellCommand.Of("worker remove", id) + ". "
+        + DeletedDiskAdvice.ScrubFirst + ". " + DeletedDiskAdvice.For(id) + ". "
         + "If you want to reuse the worker instead, stop it, empty its data directory, "
-        + $"run 'vectron-pd worker disk-lost {id}', and start it";
+        + "run " + ShellCommand.Of("worker disk-lost", id) + ", and start it";
 }

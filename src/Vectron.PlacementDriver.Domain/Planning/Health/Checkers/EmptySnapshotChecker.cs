@@ -42,18 +42,19 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",
     };
 
-    private static string GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
+    private static AdviceText GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var state = context.Snapshot;
         if (!shardIds.All(id => CopyProof.HaveAllFullSnapshots(state, state.Shards[id])))
         {
-            return "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'";
+            return "use workers that announce full_snapshots; once all do, run " + ShellCommand.Of("scrub --all");
         }
 
         return ScrubAdvice.Adapt(
             context,
             shardIds,
-            "run 'vectron-pd scrub --all', because only a leader whose copy is proven can fill a new replica");
+            "run " + ShellCommand.Of("scrub --all")
+                + ", because only a leader whose copy is proven can fill a new replica");
     }
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.

@@ -25,12 +25,12 @@ internal sealed class FreezeChecker : ClusterChecker
         }
     }
 
-    private static string GetAdvice(PlacementSnapshot snapshot, ClusterFreeze freeze)
+    private static AdviceText GetAdvice(PlacementSnapshot snapshot, ClusterFreeze freeze)
     {
         var review = FreezeReview.Of(snapshot, freeze);
         if (review.Obstacles.IsEmpty)
         {
-            return "check that every worker is back, then run 'vectron-pd freeze leave'";
+            return "check that every worker is back, then run " + ShellCommand.Of("freeze leave");
         }
 
         var obstacles = string.Join("; ", review.Obstacles);
@@ -44,6 +44,6 @@ internal sealed class FreezeChecker : ClusterChecker
             return $"{obstacles}. Those reports may never come, because {RestartedWorkers.Advice}";
         }
 
-        return $"resolve this before you run 'vectron-pd freeze leave': {obstacles}";
+        return "resolve this before you run " + ShellCommand.Of("freeze leave") + $": {obstacles}";
     }
 }

@@ -33,7 +33,7 @@ internal sealed class HungWorkerChecker : WorkerChecker
                 + $"but does not serve {Wording.FormatShards(hungShardIds)}",
             advice)
         {
-            Essential = advice,
+            Essential = advice.Text,
             WarnsAgainstRestart = isOpening,
         };
     }

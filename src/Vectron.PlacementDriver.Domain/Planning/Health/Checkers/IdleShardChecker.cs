@@ -26,21 +26,23 @@ internal sealed class IdleShardChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var collections = shardIds.Select(id => context.Snapshot.Shards[id].Collection).Distinct().ToArray();
-        var others = collections.Length > 1 ? ", and in the others that 'vectron-pd shards --problems' lists" : "";
-        var advice = $"write once to each shard of collection {QuotedText.Of(collections[0])}{others}. "
+        var others = collections.Length > 1
+            ? ", and in the others that " + ShellCommand.Of("shards --problems") + " lists"
+            : "";
+        var advice = $"write once to each shard of collection {QuotedText.Of(collections[0])}" + others + ". "
             + "Deleting an id that never existed is enough; see 'Idle shards' in docs/placement.md";
         var problem = $"{Wording.FormatShards(shardIds, "needs", "need")} one write before a replica can be added: "
             + "a leader that reports no applied index would leave the new replica empty";
         if (!shardIds.Any(id => HasDeadReplica(context.Snapshot, context.Snapshot.Shards[id])))
         {
-            return new Violation(Severity.Warning, problem, advice) { Essential = advice };
+            return new Violation(Severity.Warning, problem, advice) { Essential = advice.Text };
         }
 
         advice += ". Do it now: after another failure, the write may be impossible";
         return new Violation(Severity.Error, problem, advice)
         {
             Brief = $"the repair of {CountShards(shardIds)} waits for a write",
-            Essential = advice,
+            Essential = advice.Text,
         };
     }
 

@@ -43,7 +43,8 @@ internal sealed class IgnoredListChecker : WorkerChecker
             $"{DescribeWorker(worker)} ignores its assignment lists: for {Wording.FormatDuration(outdatedMs)} "
                 + InvariantText.Of($"it has run shard {shard.Id} at epoch {outdated.Epoch} instead of {shard.Epoch}, ")
                 + "so gets and writes can fail with 'stale shard epoch'",
-            "if the driver was restored or reset, run 'vectron-pd freeze declare' and then 'vectron-pd freeze leave'; "
+            "if the driver was restored or reset, run " + ShellCommand.Of("freeze declare") + " and then "
+                + ShellCommand.Of("freeze leave") + "; "
                 + "otherwise check the worker's log, and restart it as docs/operations.md describes");
     }
 }

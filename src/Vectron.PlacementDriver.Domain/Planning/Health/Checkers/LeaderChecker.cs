@@ -62,17 +62,19 @@ internal sealed class LeaderChecker : ShardChecker
         };
     }
 
-    private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, ulong[] openingIds)
+    private static AdviceText GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, ulong[] openingIds)
     {
-        const string General = "run 'vectron-pd shards --problems' for details; a shard needs a majority of its "
+        var general = "run " + ShellCommand.Of("shards --problems") + " for details; a shard needs a majority of its "
             + "replicas running, and they must reach each other at their raft addresses";
         if (openingIds.Length == 0)
         {
-            return General;
+            return general;
         }
 
         var whileOpening = OpeningReplicas.Advise(snapshot, openingIds);
-        return openingIds.Length == shardIds.Count ? whileOpening : $"{whileOpening}. For the other shards, {General}";
+        return openingIds.Length == shardIds.Count
+            ? whileOpening
+            : $"{whileOpening}. For the other shards, " + general;
     }
 
     private static string GetEssentialAdvice(

@@ -76,17 +76,18 @@ internal sealed class LimitChecker : ClusterChecker
             + $"and takes {FormatShare(use)} of the 4 MiB that its client accepts; ";
         const string FewerShards = "delete collections and lower shards_per_collection for new ones";
         var (consequence, advice) = worker.IsSearchOnly
-            ? ("beyond that limit, search-only workers get no more lists", FewerShards)
+            ? ("beyond that limit, search-only workers get no more lists", (AdviceText)FewerShards)
             : ("collections that would exceed that limit are refused",
-                $"{FewerShards}. {ExplainNewWorkers(context, worker)}");
+                $"{FewerShards}. " + ExplainNewWorkers(context, worker));
         var warning = new Violation(Severity.Warning, problem + consequence, advice) { WorkerIds = [worker.Id] };
         return use with { Warning = warning };
     }
 
     // Every worker gets its share of a new collection, so one full list refuses it, however empty the others are.
-    private static string ExplainNewWorkers(HealthContext context, Worker worker) =>
+    private static AdviceText ExplainNewWorkers(HealthContext context, Worker worker) =>
         "New workers alone do not help. To grow, "
-        + context.Advice.PrependRemedyIfUnmovable(worker.Shards, "add workers and run 'vectron-pd rebalance'");
+        + context.Advice.PrependRemedyIfUnmovable(
+            worker.Shards, "add workers and run " + ShellCommand.Of("rebalance"));
 
     private static long CountEntriesOfNewCollection(HealthContext context, Worker worker)
     {

@@ -34,13 +34,13 @@ internal sealed class LostStateChecker : ClusterChecker
         var recovery = RestoreRule.IsUnused(state) ? LostState.Advice : AdviseUsedCluster(state);
         if (DescribeEarlyCollections(state) is not { } early)
         {
-            return new Violation(severity, problem, $"{recovery}. {AdviseIfNothingIsLost(sign, severity)}");
+            return new Violation(severity, problem, recovery + $". {AdviseIfNothingIsLost(sign, severity)}");
         }
 
         return new Violation(
             severity,
             $"{problem}. The {early} may hold foreign vectors, because the old shard ids were skipped too late",
-            $"{recovery}. If you do not need the old ones, delete what was created too early, and create it again. "
+            recovery + ". If you do not need the old ones, delete what was created too early, and create it again. "
                 + AdviseIfNothingIsLost(sign, Severity.Error));
     }
 
@@ -68,8 +68,8 @@ internal sealed class LostStateChecker : ClusterChecker
             return new Violation(
                 severity,
                 "refused workers either have new Raft addresses, or belong to a state that these nodes lack: " + sign,
-                "first compare the refused workers' Raft addresses with those in 'vectron-pd workers --wide'. "
-                    + "If these are this cluster's own workers, start them with their former addresses. "
+                "first compare the refused workers' Raft addresses with those in " + ShellCommand.Of("workers --wide")
+                    + ". If these are this cluster's own workers, start them with their former addresses. "
                     + $"Otherwise, {readGuide}");
         }
 
@@ -111,16 +111,16 @@ internal sealed class LostStateChecker : ClusterChecker
     }
 
     // Workers crash if they run on under ids that the old state gave to others.
-    private static string AdviseUsedCluster(PlacementSnapshot state)
+    private static AdviceText AdviseUsedCluster(PlacementSnapshot state)
     {
-        const string Steps = "if you need the old collections, "
-            + "stop the workers that 'vectron-pd workers' lists, and keep their disks. "
+        var steps = "if you need the old collections, "
+            + "stop the workers that " + ShellCommand.Of("workers") + " lists, and keep their disks. "
             + "Look for the nodes' old data directories, as on a volume that is not mounted, and start the nodes on "
             + "them. If the data is gone, empty the nodes again, and run 'vectron-pd restore FILE' with the old "
             + "cluster's newest backup. 'vectron-pd backup list DIR' shows each file's cluster, and the very "
             + "newest may belong to this new one. Start those workers last";
         return state.Collections.IsEmpty
-            ? Steps
-            : $"{Steps}. Either way, you lose the {Plural.Of(state.Collections.Count, "collection")} created here";
+            ? steps
+            : steps + $". Either way, you lose the {Plural.Of(state.Collections.Count, "collection")} created here";
     }
 }

@@ -17,11 +17,14 @@ internal sealed class MarkedCopyChecker : ShardChecker
     private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill "
         + "would remove, so load the vectors from their source into a new collection";
 
-    private const string RefillAdvice = "run 'vectron-pd scrub --all' to find a donor. If it names one, "
+    private static readonly AdviceText RefillAdvice = "run " + ShellCommand.Of("scrub --all")
+        + " to find a donor. If it names one, "
         + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
-    private const string NoRefillYetAdvice = "refill nothing yet: a marked worker may hold vectors that others have "
-        + "lost. Run 'vectron-pd scrub --all', which says what to do if they should exist, and if they were deleted. "
+    private static readonly AdviceText NoRefillYetAdvice =
+        "refill nothing yet: a marked worker may hold vectors that others have "
+        + "lost. Run " + ShellCommand.Of("scrub --all")
+        + ", which says what to do if they should exist, and if they were deleted. "
         + "Repair as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
     public override CheckDefinition Definition => Checks.CopiesMarked;
@@ -63,7 +66,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
         var searchOnlyIds = workerIds.Where(snapshot.SearchOnlyWorkerIds.Contains).ToArray();
         var replicaIds = workerIds.Except(searchOnlyIds).ToArray();
-        var advice = new List<string>();
+        var advice = new List<AdviceText>();
         if (replicaIds.Length > 0)
         {
             advice.Add(AdviseRepair(snapshot, replicaIds, hasStaleCopy, lacksDonor: fullyMarkedShardIds.Length > 0));
@@ -75,19 +78,19 @@ internal sealed class MarkedCopyChecker : ShardChecker
                 + "run 'vectron-pd worker remove ID', or load the vectors into a new collection");
         }
 
-        return new Violation(Severity.Error, problem, string.Join("; ", advice));
+        return new Violation(Severity.Error, problem, AdviceText.Join("; ", advice));
     }
 
-    private static string AdviseRepair(
+    private static AdviceText AdviseRepair(
         PlacementSnapshot snapshot, ulong[] workerIds, bool hasStaleCopy, bool lacksDonor)
     {
         // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
         // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
         var lossWarning = RefillLosses.Describe(snapshot, workerIds);
-        var isLossKnown = lossWarning.Length > 0;
+        var isLossKnown = lossWarning.Text.Length > 0;
         var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
         var advice = (mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice) + lossWarning;
-        return lacksDonor ? $"{NoDonorAdvice}. Otherwise {advice}" : advice;
+        return lacksDonor ? $"{NoDonorAdvice}. Otherwise " + advice : advice;
     }
 
     private static string FormatCollections(Shard[] shards)

@@ -26,7 +26,7 @@ internal sealed class MissingDataChecker : WorkerChecker
                     + "it no longer announces has_data",
                 worker,
                 id => "mount its volume and start it again. If its disk is sound, as after going back to an older "
-                    + $"build, run 'vectron-pd worker disk-sound {id}'. "
+                    + "build, run " + ShellCommand.Of("worker disk-sound", id) + ". "
                     + context.Advice.AdviseIfDiskIsGone(worker, id));
         }
 

@@ -22,7 +22,7 @@ internal sealed class NewWorkerChecker : ClusterChecker
                 Severity.Warning,
                 $"balancing does not use up {Wording.FormatWorkers(workerIds)} yet: "
                     + "a new worker that is a shard's last spare worker may be needed to replace an old one",
-                "to replace a worker, drain it now; to grow the cluster, wait or run 'vectron-pd rebalance'")
+                "to replace a worker, drain it now; to grow the cluster, wait or run " + ShellCommand.Of("rebalance"))
             {
                 Outlook = $"Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.",
             };

@@ -20,12 +20,12 @@ internal sealed class NewerStateChecker : WorkerChecker
         }
 
         var restoreAdvice = context.Snapshot.Freeze is null
-            ? "if the driver was restored to an old state, run 'vectron-pd freeze declare'"
-            : "otherwise restore a newer backup into empty nodes, or see 'vectron-pd scheduling'";
+            ? "if the driver was restored to an old state, run " + ShellCommand.Of("freeze declare")
+            : "otherwise restore a newer backup into empty nodes, or see " + ShellCommand.Of("scheduling");
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it reports a worker id, shard id or epoch that is newer than the driver's state, so it gets empty assignment lists",
-            $"{MountAdvice}; {restoreAdvice}")
+            $"{MountAdvice}; " + restoreAdvice)
         {
             Essential = MountAdvice,
         };

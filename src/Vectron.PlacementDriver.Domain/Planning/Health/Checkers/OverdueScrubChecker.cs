@@ -23,15 +23,16 @@ internal sealed class OverdueScrubChecker : ShardChecker
             + "and workers without full_snapshots can miss writes unnoticed",
         GetAdvice(context.Snapshot, shardIds));
 
-    private static string GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    private static AdviceText GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
         if (shardIds.All(id => WasVisitedRecently(snapshot, id)))
         {
             return "their scrubs found a problem or could not reach every replica: "
-                + "run 'vectron-pd scrub --all', and follow its advice";
+                + "run " + ShellCommand.Of("scrub --all") + ", and follow its advice";
         }
 
-        return "keep 'vectron-pd scrub --all --follow' running; if it runs, see whether it reports a pause, "
+        return "keep " + ShellCommand.Of("scrub --all --follow")
+            + " running; if it runs, see whether it reports a pause, "
             + "or else raise its --rate";
     }
 

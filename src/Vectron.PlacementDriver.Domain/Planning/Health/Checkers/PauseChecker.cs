@@ -19,7 +19,7 @@ internal sealed class PauseChecker : ClusterChecker
             var violation = new Violation(
                 Severity.Warning,
                 $"{kind} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{reasonSuffix}",
-                $"when the reason no longer applies, run 'vectron-pd scheduling resume {kind}'");
+                "when the reason no longer applies, run " + ShellCommand.Of("scheduling resume", kind));
 
             // Scripts and metrics rely on a finding for each kind, but an import pauses all kinds for one reason.
             var alike = pauses.Where(other => other.Reason.ToString() == pause.Reason.ToString()).ToArray();

@@ -23,8 +23,8 @@ internal sealed class RemovedReplicaChecker : ShardChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "lists", "each list")} a replica that its group has removed, "
                 + $"on {workers}. Such a replica never runs again",
-            "to drop it and keep every other copy, run 'vectron-pd freeze declare', wait 20 s, and run "
-                + "'vectron-pd freeze leave'; see docs/migration.md");
+            "to drop it and keep every other copy, run " + ShellCommand.Of("freeze declare") + ", wait 20 s, and run "
+                + ShellCommand.Of("freeze leave") + "; see docs/migration.md");
     }
 
     private static string FormatWorkers(IEnumerable<Shard> shards) =>

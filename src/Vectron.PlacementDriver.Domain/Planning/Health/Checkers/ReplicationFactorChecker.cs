@@ -35,7 +35,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
     }
 
-    private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice adviser, int healthyWorkerCount)
+    private static AdviceText GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice adviser, int healthyWorkerCount)
     {
         if (snapshot.Workers.Count == 0)
         {
@@ -55,26 +55,26 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         if (adviser.IsAnyBlockedByBasicWorker(snapshot.Shards.Keys))
         {
             var loweringToOne = AdviseLowering(snapshot, healthyWorkerCount, suggestedFactor: 1);
-            return $"{loweringToOne}; {ReplicaAdvice.SeeBasicManual}";
+            return loweringToOne + $"; {ReplicaAdvice.SeeBasicManual}";
         }
 
         // An even factor survives no more failures than the odd factor below it.
         var oddFactor = int.IsOddInteger(healthyWorkerCount) ? healthyWorkerCount : healthyWorkerCount - 1;
         var lowering = AdviseLowering(snapshot, healthyWorkerCount, oddFactor);
-        return adviser.AppendObstacle(snapshot.Shards.Keys, $"start more workers, or {lowering}");
+        return adviser.AppendObstacle(snapshot.Shards.Keys, "start more workers, or " + lowering);
     }
 
     private static bool IsMissingWithReplicas(Worker worker) =>
         worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false };
 
     // Lists the commands that lower every replication factor which exceeds the number of healthy workers.
-    private static string AdviseLowering(PlacementSnapshot snapshot, int healthyWorkerCount, int suggestedFactor)
+    private static AdviceText AdviseLowering(PlacementSnapshot snapshot, int healthyWorkerCount, int suggestedFactor)
     {
-        var steps = new List<string>();
+        var steps = new List<AdviceText>();
         if (snapshot.Settings.ReplicationFactor > healthyWorkerCount)
         {
-            var command = InvariantText.Of($"'vectron-pd settings set replication_factor={suggestedFactor}'");
-            steps.Add($"{command} for new collections");
+            var command = ShellCommand.Of("settings set", InvariantText.Of($"replication_factor={suggestedFactor}"));
+            steps.Add(command + " for new collections");
         }
 
         // The setting applies only to new collections, so existing collections need their own command.
@@ -89,6 +89,6 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             steps.Add($"{command} for {QuotedText.Of(collections[0].Name)}{others}");
         }
 
-        return $"run {string.Join(", and ", steps)}";
+        return "run " + AdviceText.Join(", and ", steps);
     }
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports workers whose disk is lost, for as long as they remain in the worker list.</summary>
 internal sealed class RetiredWorkerChecker : WorkerChecker
 {
-    private const string FollowRepair = "run 'vectron-pd moves' to follow the repair";
+    private static readonly AdviceText FollowRepair = "run " + ShellCommand.Of("moves") + " to follow the repair";
 
     public override CheckDefinition Definition => Checks.WorkerRetired;
 
@@ -29,12 +29,12 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         return new Violation(Severity.Warning, problem, advice);
     }
 
-    private static string AdviseRepair(HealthContext context, Worker worker)
+    private static AdviceText AdviseRepair(HealthContext context, Worker worker)
     {
         var advice = FindSuccessorId(context.Snapshot, worker) is { } successorId
-            ? InvariantText.Of($"{FollowRepair}. Worker {successorId} has taken its address, ")
+            ? FollowRepair + InvariantText.Of($". Worker {successorId} has taken its address, ")
                 + "so leave the data directory there as it is"
-            : $"{FollowRepair}; if no other worker is eligible, stop this worker, empty its data directory and "
+            : FollowRepair + "; if no other worker is eligible, stop this worker, empty its data directory and "
                 + "start it: it gets a new id and can take the replicas";
 
         // If a basic worker blocks the repair, the operator must deal with that first. Other obstacles are only

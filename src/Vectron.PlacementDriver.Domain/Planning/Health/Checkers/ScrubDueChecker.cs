@@ -24,8 +24,8 @@ internal sealed class ScrubDueChecker : ShardChecker
         var problem = $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, "
             + "so gateways may be using incomplete copies";
         var advice = context.Snapshot.Freeze is null
-            ? "run 'vectron-pd scrub --all'"
-            : "after the freeze has ended, run 'vectron-pd scrub --all'";
+            ? "run " + ShellCommand.Of("scrub --all")
+            : "after the freeze has ended, run " + ShellCommand.Of("scrub --all");
         return new Violation(Severity.Warning, problem, advice + Level4Wording.DescribeScrubLimit(context.Snapshot));
     }
 }

@@ -39,7 +39,7 @@ internal sealed class SearchOnlyChecker : WorkerChecker
                 $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, "
                     + "so those routes leave it out",
                 worker,
-                id => $"run 'vectron-pd worker confirm {id}', which scrubs it. "
+                id => "run " + ShellCommand.Of("worker confirm", id) + ", which scrubs it. "
                     + "If it lacks vectors, stop it or load them into a new collection");
         }
 

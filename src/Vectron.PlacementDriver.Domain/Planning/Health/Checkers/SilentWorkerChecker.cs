@@ -54,7 +54,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
                 Severity.Warning,
                 $"{subject}: {silence}",
                 worker,
-                id => mayDeleteDisk ? $"{advice}. {DeletedDiskAdvice.For(id)}" : advice);
+                id => mayDeleteDisk ? $"{advice}. " + DeletedDiskAdvice.For(id) : advice);
         }
 
         var followerId = SignsOfLife.FindFollower(context.Snapshot, worker);
@@ -75,7 +75,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             Severity.Error,
             $"{subject}: {silence}",
             $"if it runs, check {Connection} before any restart: {SilenceAdvice.RestartRisk}. "
-                + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, {AdviseStart(context, worker)}")
+                + $"Check its load too: {SilenceAdvice.Overload}. If it has stopped, " + AdviseStart(context, worker))
         {
             NextStep = GetNextStep(context, worker, InvariantText.Of($"{worker.Id}")),
             GroupStep = GetNextStep(context, worker, AnyId),
@@ -84,7 +84,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 
     private static string GetNextStep(HealthContext context, Worker worker, string id) =>
         $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}. "
-        + context.Advice.AdviseIfDiskIsGone(worker, id);
+        + context.Advice.AdviseIfDiskIsGone(worker, id).Text;
 
     private static string AdviseIfRunning(Worker worker) => SilenceAdvice.HadManyShardsToStart(worker)
         ? "give it two minutes to start its shards, then check its proxy, but do not restart it"
@@ -103,15 +103,16 @@ internal sealed class SilentWorkerChecker : WorkerChecker
             : replicas;
     }
 
-    private static string AdviseStart(HealthContext context, Worker worker)
+    private static AdviceText AdviseStart(HealthContext context, Worker worker)
     {
-        var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
+        var command = ShellCommand.Of("worker disk-lost", worker.Id);
         if (context.Advice.FindObstacleToReplacing(worker) is { } obstacle)
         {
-            return $"start it again with its data directory. Run {command} only if that is lost, because {obstacle}";
+            return "start it again with its data directory. Run " + command
+                + $" only if that is lost, because {obstacle}";
         }
 
         return "start it again; if it will not return or its disk is lost, "
-            + $"run {command} so that its replicas are replaced";
+            + "run " + command + " so that its replicas are replaced";
     }
 }

@@ -37,6 +37,7 @@ internal sealed class SlowWorkerChecker : WorkerChecker
             Severity.Warning,
             $"{DescribeWorker(worker)} holds up {Plural.Of(shards.Length, "move")}: after {Wording.FormatDuration(longestWaitMs)} "
                 + $"it has not caught up with {Wording.FormatShards(shardIds)}",
-            "'vectron-pd moves' shows its progress; unless the shards are large, check its log, disk and network");
+            ShellCommand.Of("moves")
+                + " shows its progress; unless the shards are large, check its log, disk and network");
     }
 }

@@ -62,12 +62,14 @@ internal sealed class SurplusChecker : ShardChecker
             return new(
                 Severity.Warning,
                 problem + ", and an operator has accepted that the removal may lose vectors",
-                "run 'vectron-pd moves' to follow it. To withdraw that, repeat 'vectron-pd placement set' "
+                "run " + ShellCommand.Of("moves")
+                    + " to follow it. To withdraw that, repeat 'vectron-pd placement set' "
                     + $"for collection {QuotedText.Of(waived.Collection)} without --accept-loss");
         }
 
         // Every shard has passed its scrub, or needs none.
-        return new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
+        var follow = "run " + ShellCommand.Of("moves") + " to follow the removal of the extra replicas";
+        return new(Severity.Warning, problem, follow);
     }
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
@@ -94,21 +96,22 @@ internal sealed class SurplusChecker : ShardChecker
 
     private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
 
-    private static string AdviseScrub(PlacementSnapshot snapshot, Shard shard)
+    private static AdviceText AdviseScrub(PlacementSnapshot snapshot, Shard shard)
     {
-        var collection = QuotedText.Of(shard.Collection);
+        var scrub = ShellCommand.Of("scrub", shard.Collection);
         if (SurplusRule.FindAwaitedWorkerId(snapshot, shard) is { } workerId)
         {
             var id = InvariantText.Of($"{workerId}");
-            return $"bring worker {id} back, or run 'vectron-pd worker disk-lost {id}' if its disk is gone. "
-                + $"Then run 'vectron-pd scrub' for collection {collection}. "
+            return $"bring worker {id} back, or run " + ShellCommand.Of("worker disk-lost", id)
+                + " if its disk is gone. Then run " + scrub + ". "
                 + "Or repeat 'vectron-pd placement set' with --accept-loss";
         }
 
         var hint = shard.Scrub is { WasEmpty: true }
             ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
-            : "Under writes each removal needs a new scrub, so keep 'vectron-pd scrub --all --follow' running";
-        return $"run 'vectron-pd scrub' for collection {collection} while all its workers are up. {hint}";
+            : "Under writes each removal needs a new scrub, so keep " + ShellCommand.Of("scrub --all --follow")
+                + " running";
+        return "run " + scrub + " while all its workers are up. " + hint;
     }
 
     private static string AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)

@@ -14,7 +14,8 @@ internal sealed class TrustReplicasChecker : ClusterChecker
             yield return new Violation(
                 Severity.Warning,
                 "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may drop complete copies in favour of such replicas",
-                "run 'vectron-pd settings set trust_replicas=0', then 'vectron-pd scrub COLLECTION' and 'vectron-pd worker confirm ID'");
+                "run " + ShellCommand.Of("settings set trust_replicas=0")
+                    + ", then 'vectron-pd scrub COLLECTION' and 'vectron-pd worker confirm ID'");
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class UnprovenCopyChecker : ShardChecker
             return Level4Wording.SummarizeDoubts(shardIds, workers, collection);
         }
 
-        var advice = $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt";
+        var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection) + "; a clean scrub ends the doubt";
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "

@@ -23,8 +23,8 @@ internal sealed class UnprovenTargetChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var collections = shardIds.Select(id => context.Snapshot.Shards[id].Collection).Distinct().ToArray();
-        var scope = collections.Length == 1 ? collections[0] : "--all";
-        var scrub = $"run 'vectron-pd scrub {scope}'; after a clean scrub, the old replica is removed";
+        var command = collections is [var only] ? ShellCommand.Of("scrub", only) : ShellCommand.Of("scrub --all");
+        var scrub = "run " + command + "; after a clean scrub, the old replica is removed";
         var advice = ScrubAdvice.Adapt(context, shardIds, scrub);
         return new Violation(
             Severity.Warning,
@@ -32,7 +32,7 @@ internal sealed class UnprovenTargetChecker : ShardChecker
                 + "because a new one is not proven to hold all vectors",
             advice)
         {
-            Essential = advice,
+            Essential = advice.Text,
         };
     }
 }

@@ -31,14 +31,14 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
         };
     }
 
-    private static string Advise(HealthContext context, Worker worker, string id)
+    private static AdviceText Advise(HealthContext context, Worker worker, string id)
     {
-        var advice = "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
+        AdviceText advice = "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
             + "or on a query of the wrong length (docs/vectron-workers.md). ";
         if (!worker.Shards.IsEmpty)
         {
             advice += "An empty disk can be the cause too, so check that its volume is mounted. "
-                + $"{context.Advice.AdviseIfDiskIsGone(worker, id)}. ";
+                + context.Advice.AdviseIfDiskIsGone(worker, id) + ". ";
         }
 
         return advice + "Before a planned restart, run 'vectron-pd worker maintenance'";

@@ -43,7 +43,7 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
         }
 
         var advice = $"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', "
-            + InvariantText.Of($"then run 'vectron-pd worker confirm {firstWorkerId}'");
+            + "then run " + ShellCommand.Of("worker confirm", firstWorkerId);
         return new Violation(Severity.Warning, problem, ScrubAdvice.Adapt(context, shardIds, advice));
     }
 

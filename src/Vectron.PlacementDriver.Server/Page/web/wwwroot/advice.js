@@ -1,13 +1,15 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 
-// The driver's messages put each command between single quotes.
-const QUOTED_COMMAND = /'(vectron-(?:pd|placementdriver) [^']+)'/;
 const RESULT_SHOWN_MS = 2000;
 
-/** One of the driver's messages. Each command in it is shown as code, with a button that copies it. */
-export function Advice({ text = "" }) {
-  // Splitting at a pattern with one group puts the commands at the odd positions.
-  return text.split(QUOTED_COMMAND).map((part, index) => (index % 2 ? html`<${Command} text=${part} />` : part));
+/**
+ * A finding's text. Each of the finding's commands is shown as code, with a button that copies it. Whatever else looks
+ * like a command stays text, because a user may have chosen it as a name.
+ */
+export function Advice({ text, commands: [command, ...others] = [] }) {
+  if (!command) return text;
+  return text.split(`'${command}'`).map((part, index) => html`
+    ${index > 0 && html`<${Command} text=${command} />`}<${Advice} text=${part} commands=${others} />`);
 }
 
 function Command({ text }) {

@@ -60,10 +60,10 @@ function ShardDetails({ id }) {
     </dl>
     ${shard.m && html`<${MoveDetails} move=${shard.m} />`}
     ${!details ? html`<p class="muted">Loading…</p>` : details.error ? html`<p class="bad">${details.error}</p>` : html`
-      <h3>Health</h3><p><${Advice} text=${details.summary} /></p>
+      <h3>Health</h3><p>${details.summary}</p>
       <h3>Placement</h3>
       <ul class="findings">${details.sentences.map(message => html`
-        <li key=${message}><${Advice} text=${message} /></li>`)}</ul>
+        <li key=${message}>${message}</li>`)}</ul>
       <h3>Replicas</h3>
       <table><thead><tr><th>Worker</th><th>Place</th><th>Replica</th><th>Copy</th><th>Sees as leader</th></tr></thead><tbody>
         ${details.replicas.map(replica => html`<tr key=${replica.worker}>
@@ -95,7 +95,7 @@ function MoveDetails({ move }) {
       ${move.from && html`<dt>From</dt><dd><a href=${`#/workers/${move.from}`}>worker ${move.from}</a></dd>`}
       ${move.to && html`<dt>To</dt><dd><a href=${`#/workers/${move.to}`}>worker ${move.to}</a></dd>`}
       <dt>Phase</dt><dd>${move.phase} for ${formatElapsed(move.since)}${move.behind ? `, ${formatCompact(move.behind)} entries behind` : ""}${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
-      <dt>Waits for</dt><dd><${Advice} text=${move.waits} /></dd>
+      <dt>Waits for</dt><dd>${move.waits}</dd>
       <dt>Reason</dt><dd>${move.reason}</dd>
     </dl>`;
 }
@@ -126,10 +126,11 @@ function WorkerDetails({ id }) {
     </dl>
     ${findings.length > 0 && html`
       <h3>Findings</h3>
-      <ul class="findings">${findings.map(({ problem, outlook, advice }, index) => html`
+      <ul class="findings">${findings.map(({ problem, outlook, advice, commands }, index) => html`
         <li key=${index}>
           ${capitalize(problem)}
-          ${[outlook, advice].filter(Boolean).map(text => html`<small><${Advice} text=${capitalize(text)} /></small>`)}
+          ${[outlook, advice].filter(Boolean).map(text => html`
+            <small><${Advice} text=${capitalize(text)} commands=${commands} /></small>`)}
         </li>`)}</ul>`}
     <h3>${shards.length} replicas, leads ${leaderCount}</h3>
     <${ShardLinks} shards=${shards} levels=${levels} workerId=${worker.id} />`;

@@ -53,12 +53,15 @@ function getProblems() {
     isRisk: !degrades,
     text: capitalize(finding.problem),
     notes: notes.map(capitalize),
+    commands: finding.commands,
     effects: effects.map(capitalize),
     link: getFindingLink(finding),
   }));
   if (!omitted) return problems;
   const text = formatCount(omitted, "more finding");
-  return [...problems, { severity: "warning", text, notes: ["Run 'vectron-pd doctor'."], link: "#/overview" }];
+  const command = "vectron-pd doctor";
+  const notes = [`Run '${command}'.`];
+  return [...problems, { severity: "warning", text, notes, commands: [command], link: "#/overview" }];
 }
 
 function getFindingLink({ shards = [], workers = [], nodes = [] }) {

@@ -1,7 +1,6 @@
 import { html, useEffect, useState } from "./vendor.js";
 import { store, isUnavailable } from "./store.js";
 import { formatElapsed, formatCount, model, formatCompact } from "./model.js";
-import { Advice } from "./advice.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
 
 const POLL_INTERVAL_MS = 4000;
@@ -50,7 +49,7 @@ export function Moves() {
       ${isUnavailable() ? html`<p class="muted">No move starts or continues while the driver is unavailable.</p>` : !progress ? html`<p class="muted">Loading…</p>` : html`
         ${getPercentComplete(progress) !== null && html`<progress max="100" value=${getPercentComplete(progress)} aria-label="Share of moves completed">${getPercentComplete(progress)}%</progress>`}
         <ul class="findings">${progress.sentences.map(message => html`
-          <li key=${message}><${Advice} text=${message} /></li>`)}</ul>`}
+          <li key=${message}>${message}</li>`)}</ul>`}
     </section>
     <div class="bar-top">
       <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="shard, collection, worker, drain…" /></label>

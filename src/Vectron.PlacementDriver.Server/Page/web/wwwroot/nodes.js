@@ -1,7 +1,6 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
 import { formatBytes, formatCount } from "./model.js";
-import { Advice } from "./advice.js";
 
 /** One card for each driver node, with the status that the node reports. */
 export function NodeCards() {
@@ -11,7 +10,7 @@ export function NodeCards() {
     <article key=${member.id} class="card node" data-state=${member.problem ? "bad" : member.waitingFor ? "waits" : "good"} aria-label=${`Node ${member.id}`}>
       <h3>Node ${member.id} <span class="badge" data-role=${member.role}>${member.role || "silent"}</span>${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
       ${(member.problem || member.waitingFor) && html`
-        <p class="bad"><${Advice} text=${member.problem || member.waitingFor} /></p>`}
+        <p class="bad">${member.problem || member.waitingFor}</p>`}
       <dl>
         ${!member.problem && html`<dt>Term</dt><dd>${member.term ?? 0}</dd>
         <dt>Lag</dt><dd>${formatCount(member.lag ?? 0, "entry", "entries")}</dd>
@@ -38,7 +37,7 @@ export function Nodes() {
         <dt>Revision</dt><dd>${store.revision.toLocaleString("en")}</dd>
         <dt>Feature level</dt><dd>${store.featureLevel}</dd>
         <dt>Cluster</dt><dd>${store.cluster} <code>${store.uid}</code></dd>
-        ${node.waitingFor && html`<dt>Waits for</dt><dd class="bad"><${Advice} text=${node.waitingFor} /></dd>`}
+        ${node.waitingFor && html`<dt>Waits for</dt><dd class="bad">${node.waitingFor}</dd>`}
       </dl>
       <p class="muted">This page shows the node's local state. A follower may lag briefly, and a partitioned node may be far behind: compare the revisions.</p>
     </section>`;

@@ -20,9 +20,10 @@ export function Overview() {
       ? html`<ul class="problems card" aria-label="Problems">${problems.map((problem, position) => html`
           <li key=${position} data-severity=${problem.severity}>
             <span>${problem.isRisk && html`<span class="badge">risk</span> `}<a href=${problem.link}>${problem.text}</a>
-              ${problem.notes?.map((note, index) => html`<small key=${index}><${Advice} text=${note} /></small>`)}
+              ${problem.notes?.map((note, index) => html`
+                <small key=${index}><${Advice} text=${note} commands=${problem.commands} /></small>`)}
               ${problem.effects?.map((effect, index) => html`
-                <small key=${index} class="effect muted"><${Advice} text=${effect} /></small>`)}
+                <small key=${index} class="effect muted">${effect}</small>`)}
             </span>
           </li>`)}</ul>`
       : html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
