@@ -176,6 +176,10 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckDryRunAsync("worker-disk-lost", "worker", "disk-lost", "1");
         await CheckTableAsync("worker-disk-lost", "worker", "disk-lost", "7", "--yes");
         await CheckJsonAsync("worker-disk-lost", "worker", "disk-lost", "8", "--yes");
+
+        // No worker of this cluster has returned without its data, so these are refusals.
+        await CheckDryRunAsync("worker-disk-sound", "worker", "disk-sound", "2");
+        await CheckTableAndJsonAsync("worker-disk-sound", "worker", "disk-sound", "2", "--yes");
     }
 
     private async Task ChangeMembersAsync()

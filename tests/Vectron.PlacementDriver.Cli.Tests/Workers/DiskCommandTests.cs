@@ -35,13 +35,13 @@ public sealed class DiskCommandTests
         var registration = new RegisterWorker(
             worker.GrpcAddress, worker.RaftAddress, [], worker.Resources, worker.Location, worker.DataIncarnation);
         fixture.Replication.Apply(registration with { Capabilities = [WorkerCapability.HasData] });
-        var tooEarly = await fixture.RunAsync("worker", "disk-sound", "1");
+        var tooEarly = await fixture.RunAsync("worker", "disk-sound", "1", "--yes");
         fixture.Replication.Apply(registration).IsAccepted.Should().BeFalse();
 
         var doctor = await fixture.RunAsync("doctor");
         (await fixture.RunAsync("worker", "disk-sound", "1", "--dry-run")).ExitCode.Should().Be(0);
         fixture.Replication.Apply(registration).IsAccepted.Should().BeFalse();
-        var sound = await fixture.RunAsync("worker", "disk-sound", "1");
+        var sound = await fixture.RunAsync("worker", "disk-sound", "1", "--yes");
 
         tooEarly.ExitCode.Should().Be((int)ExitCode.Refused);
         doctor.Output.Should().Match("error   worker 1 at * is refused*volume*disk-sound 1*disk-lost 1*");

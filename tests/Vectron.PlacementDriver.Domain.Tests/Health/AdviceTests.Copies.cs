@@ -45,8 +45,12 @@ public sealed partial class AdviceTests
         new("moves-need-scrub", "vectron-pd scrub docs", WithLeadersRestartedDuringMoves,
             fleet => Scrub(fleet), [FleetKind.FullSnapshots]),
         new("trust-replicas", "trust_replicas=0", () => Set(Running(), "trust_replicas", 1), fleet => Distrust(fleet)),
-        new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }, Moving),
+        new("shards-over-replicated", "vectron-pd moves", () => LowerWithoutAScrub(Running(), 1), _ => { }, Moving),
     ];
+
+    private static Fleet LowerWithoutAScrub(Fleet fleet, int factor) => Apply(
+        fleet,
+        new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true) { AcceptsLoss = true });
 
     private Fleet Written() => Run(Distrust(Start("a a a")).CreateCollection(), 1);
 

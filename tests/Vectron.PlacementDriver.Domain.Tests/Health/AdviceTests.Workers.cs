@@ -22,7 +22,7 @@ public sealed partial class AdviceTests
             () => Apply(Start("a a a"), new CreateCollection("docs", 4, Distance.Cosine)), _ => { }),
         new("shards-at-risk", "bring the missing workers back", () => Stop(Running("a a a"), 1), fleet => fleet.StartWorkers(1)),
         new("shards-at-risk", "raise the replication factor to 3", () => AfterMoves("a a a a",
-            fleet => Run(Place(fleet, 2), 10)), fleet => Place(fleet, 3), Extended),
+            fleet => Run(LowerWithoutAScrub(fleet, 2), 10)), fleet => Place(fleet, 3), Extended),
         new("shards-under-replicated", "explain SHARD", () => Stop(Running("a a a"), 1), StartWorkersThatExplainCallsSilent),
         new("last-copy", "explain SHARD", () => Stop(Running("a a a"), 1, 2),
             StartWorkersThatExplainCallsSilent, Extended),
