@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 
@@ -32,18 +33,30 @@ internal sealed record SafetyRules
 
     /// <summary>
     /// Checks that the route has each initial member that takes part, unless there is evidence against it or a scrub
-    /// found that it lacks something.
+    /// found that it lacks something. A copy in doubt may be left out too, if most replicas stay in the route.
     /// </summary>
     public void CheckRoute(World world)
     {
-        bool TakesPart(ulong id) => world.Group.Find(id) is { NamedLeader: true, HasEvidence: false } worker && worker.HeardUnixMs == world.UnixMs;
-        if (ChecksScrubs && world.Shard is { Move: null } shard
-            && shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart)
-                .Except(Findings.Select(finding => finding.WorkerId))
-                .Except(ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id)).Any())
+        if (!ChecksScrubs || world.Shard is not { Move: null } shard)
+        {
+            return;
+        }
+
+        var routedIds = ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id).ToArray();
+        var leftOutIds = shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart)
+            .Except(Findings.Select(finding => finding.WorkerId))
+            .Except(routedIds);
+        var areMostRouted = 2 * routedIds.Length > shard.Replicas.Length;
+        if (leftOutIds.Any(id => !areMostRouted || !IsInDoubt(id)))
         {
             Violation ??= ViolationKind.LeftOutOfRoute;
         }
+
+        bool TakesPart(ulong id) => world.Group.Find(id) is { NamedLeader: true, HasEvidence: false } worker
+            && worker.HeardUnixMs == world.UnixMs;
+
+        bool IsInDoubt(ulong id) => world.State.FeatureLevel >= FeatureLevels.CutOffFollowers
+            && world.State.GetReplica(shard, world.State.Workers[id]).Reason == CopyReason.Doubt;
     }
 
     /// <summary>Checks that no route has a copy that ignored a snapshot, while a complete one could serve.</summary>
