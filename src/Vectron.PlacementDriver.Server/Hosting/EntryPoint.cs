@@ -37,7 +37,7 @@ internal static partial class EntryPoint
 
         var isHealthCheck = firstArgument == HealthCheckCommand;
         var isReadmit = firstArgument == ReadmitCommand.Name;
-        var isCheck = firstArgument == CheckCommand.Name;
+        var isCheck = firstArgument == SettingsCheckCommand.Name;
         var hasSubcommand = isHealthCheck || isReadmit || isCheck;
         var remainingArguments = hasSubcommand ? args[1..] : args;
         var commandLine = CommandLine.Parse(remainingArguments, takesOperands: isReadmit);
@@ -84,7 +84,7 @@ internal static partial class EntryPoint
         }
 
         return isCheck
-            ? await CheckCommand.RunAsync(options, warnings, output, error)
+            ? await SettingsCheckCommand.RunAsync(options, warnings, output, error)
             : await ServeAsync(options, warnings, error);
     }
 

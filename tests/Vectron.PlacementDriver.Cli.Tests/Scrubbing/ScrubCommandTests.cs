@@ -101,20 +101,21 @@ public sealed class ScrubCommandTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Scrub_WhenEveryReplicaLacksVectors_WarnsAndKeepsAllReplicasInTheRoute()
+    public async Task Scrub_WhenEveryReplicaLacksVectors_WarnsAndKeepsTheFullestInTheRoute()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var ids = fixture.Docs.Write(60);
         for (var i = 0; i < ids.Length; i++)
         {
-            fixture.Workers[i % 3].LoseVector(ids[i]);
+            // The first worker loses a fifth of the vectors, and each other one two fifths.
+            fixture.Workers[((i % 5) + 1) / 2].LoseVector(ids[i]);
         }
 
         var run = await fixture.RunAsync("scrub", "docs");
 
         run.ExitCode.Should().Be(7);
         run.Output.Should().Contain("In 2 shards, every replica lacks vectors");
-        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1);
     }
 
     [Theory]

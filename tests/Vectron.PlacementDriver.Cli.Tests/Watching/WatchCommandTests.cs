@@ -15,7 +15,8 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     [Trait("Category", "Long")]
     public async Task Watch_WhileACollectionIsCreatedAndDeleted_PrintsEachChange()
     {
-        await using var cluster = await ProcessCluster.StartLightweightAsync(1, "-shards-per-collection", "2");
+        await using var cluster = await ProcessCluster.StartLightweightAsync(
+            1, "-shards-per-collection", "2", "-first-shard-id", "1");
         await cluster.EnrollWorkerAsync();
         var client = cluster.Nodes[0].Client;
         using var watch = StartWatch(cluster.Nodes[0]);

@@ -33,7 +33,7 @@ internal sealed record SafetyRules
 
     /// <summary>
     /// Checks that the route has each initial member that takes part, unless there is evidence against it or a scrub
-    /// found that it lacks something. A copy in doubt may be left out too, if most replicas stay in the route.
+    /// found that it lacks something. A copy in doubt may be left out too, while most replicas are beyond doubt.
     /// </summary>
     public void CheckRoute(World world)
     {
@@ -42,12 +42,13 @@ internal sealed record SafetyRules
             return;
         }
 
-        var routedIds = ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id).ToArray();
+        var routedIds = ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id);
         var leftOutIds = shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart)
             .Except(Findings.Select(finding => finding.WorkerId))
             .Except(routedIds);
-        var areMostRouted = 2 * routedIds.Length > shard.Replicas.Length;
-        if (leftOutIds.Any(id => !areMostRouted || !IsInDoubt(id)))
+        var doDoubtsCount = world.State.FeatureLevel >= FeatureLevels.CutOffFollowers
+            && 2 * shard.Replicas.Count(id => GetReason(id) == CopyReason.None) > shard.Replicas.Length;
+        if (leftOutIds.Any(id => !doDoubtsCount || GetReason(id) != CopyReason.Doubt))
         {
             Violation ??= ViolationKind.LeftOutOfRoute;
         }
@@ -55,8 +56,7 @@ internal sealed record SafetyRules
         bool TakesPart(ulong id) => world.Group.Find(id) is { NamedLeader: true, HasEvidence: false } worker
             && worker.HeardUnixMs == world.UnixMs;
 
-        bool IsInDoubt(ulong id) => world.State.FeatureLevel >= FeatureLevels.CutOffFollowers
-            && world.State.GetReplica(shard, world.State.Workers[id]).Reason == CopyReason.Doubt;
+        CopyReason GetReason(ulong id) => world.State.GetReplica(shard, world.State.Workers[id]).Reason;
     }
 
     /// <summary>Checks that no route has a copy that ignored a snapshot, while a complete one could serve.</summary>

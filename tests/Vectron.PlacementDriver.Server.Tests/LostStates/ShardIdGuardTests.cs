@@ -1,13 +1,12 @@
 using Grpc.Core;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
-using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.LostStates;
@@ -23,7 +22,9 @@ public sealed class ShardIdGuardTests : IDisposable
 
     public ShardIdGuardTests()
     {
+        // Only a leader initializes the cluster by itself.
         cluster = new(time);
+        cluster.UpdateStatus(status => status with { Role = RaftRole.Follower });
         var registration = new RegisterWorkerRequest { GrpcAddress = "w1:9090", RaftAddress = "w1:9191" };
         cluster.Apply(WorkerRequests.ToCommand(registration));
         cluster.Apply(WorkerRequests.ToCommand(new HeartbeatRequest { WorkerId = "1" }));
@@ -81,6 +82,5 @@ public sealed class ShardIdGuardTests : IDisposable
         cluster,
         time,
         mapPeerEndpoints: null,
-        options => options with { BackupDirectory = directory, FirstShardId = firstShardId },
-        services => services.RemoveAll<IScheduledTask>());
+        options => options with { BackupDirectory = directory, FirstShardId = firstShardId });
 }

@@ -125,10 +125,10 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_OlderStateThatForgetsAMovesTarget_EndsOnceThatWorkerIsRestarted()
     {
-        // The state must be put back at a certain step of the drain, and the grace decides when that comes.
-        var incident = RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots).WithSetting("route_grace_ms", 2_000);
+        // This seed puts the state back at the right step of the drain only with the ids and the pace of level 11.
+        var incident = RandomIncident.Of(seed: 120022, WorkerKind.FullSnapshots);
 
-        var verdict = PlayWithOperator(incident);
+        var verdict = ScenarioVerdict.Play(incident, hasOperator: true, featureLevel: 11);
 
         verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
         verdict.Report.EventLog.Should().ContainMatch("*the operator starts worker 4");

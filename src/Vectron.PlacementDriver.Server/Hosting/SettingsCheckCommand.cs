@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// The <c>check</c> subcommand. It makes those checks of a start that need neither a port nor the data directory's
 /// lock, and writes nothing. So it can run beside the node.
 /// </summary>
-internal static class CheckCommand
+internal static class SettingsCheckCommand
 {
     /// <summary>The subcommand's name.</summary>
     public const string Name = "check";
