@@ -158,7 +158,7 @@ internal sealed class ScrubReportText(ScrubReport report)
         if (fullyDamagedShardIds.Length > 0)
         {
             yield return $"In {Plural.Of(fullyDamagedShardIds.Length, "shard")}, every replica lacks vectors or "
-                + $"is stale (for example, in shard {fullyDamagedShardIds[0]}). Gateways still use them.";
+                + $"is stale (for example, in shard {fullyDamagedShardIds[0]}). Gateways use the fullest ones.";
         }
 
         foreach (var line in RefillAdvice.Describe(report))
