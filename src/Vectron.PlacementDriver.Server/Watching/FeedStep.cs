@@ -53,7 +53,7 @@ internal sealed class FeedStep
     /// <summary>What the entry changed.</summary>
     public StateChanges Changes { get; }
 
-    /// <summary>All settings if the entry changed one, or a default through the feature level; otherwise null.</summary>
+    /// <summary>All settings if the entry changed one, or raised the level and so a default; otherwise null.</summary>
     public Dictionary<string, long>? NewSettings { get; }
 
     /// <summary>The entry's time, by the cluster clock.</summary>

@@ -12,7 +12,8 @@ public sealed class RecreationTests
     public async Task CreateWithWait_WhileLookupsWaitForTheDeletedShard_DoesNotEnd()
     {
         await using var cluster = await ProcessCluster.StartLightweightAsync(
-            1, "-unhealthy-after", "1h", "-shards-per-collection", "1", "-first-routes-wait", "60s");
+            1, "-unhealthy-after", "1h", "-shards-per-collection", "1", "-first-routes-wait", "60s",
+            "-first-shard-id", "1");
         var (node, address) = (cluster.Nodes[0].Client, cluster.Nodes[0].Addresses.Grpc);
         await cluster.EnrollWorkerAsync();
         await node.CreateCollectionAsync(new() { Name = "docs", Dimension = 4 });

@@ -73,7 +73,8 @@ public sealed class MovesInFlight
                 && !RouteGrace.HasReleasedSlots(state, other)
                 && !StalledMoves.IsStalled(state, other))
             {
-                running.Add(otherShard, other.Kind, other.SourceId, other.TargetId, isLeaving: false, isArriving: false);
+                running.Add(
+                    otherShard, other.Kind, other.SourceId, other.TargetId, isLeaving: false, isArriving: false);
             }
         }
 

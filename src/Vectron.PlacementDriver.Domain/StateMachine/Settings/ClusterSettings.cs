@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// </summary>
 public sealed record ClusterSettings
 {
-    /// <summary>The values of a state that is not initialized. Old logs replay with them, so they never change.</summary>
+    /// <summary>The values of an uninitialized state. Old logs replay with them, so they never change.</summary>
     public static ClusterSettings Default { get; } = new();
 
     /// <summary>

@@ -57,7 +57,7 @@ internal sealed partial class PlacementDraft
         hasChanges = true;
     }
 
-    /// <summary>Stores the first shard id, and skips the ids below it. A counter that is higher already stays.</summary>
+    /// <summary>Stores the first shard id, and skips the ids below it. A higher counter stays as it is.</summary>
     public void BeginShardIdsAt(ulong firstId)
     {
         FirstShardId = firstId;

@@ -299,7 +299,7 @@ public static class FeatureLevels
     /// <summary>A lower replication factor waits for a scrub, whatever the workers announce.</summary>
     internal const int ScrubbedSurplus = 12;
 
-    /// <summary>The route grace outlasts the gateways' caches, and a move holds no slot while it waits for it.</summary>
+    /// <summary>The route grace outlasts the gateways' caches, and a move holds no slot during it.</summary>
     internal const int LongRouteGrace = 12;
 
     /// <summary>A running worker's disk is not declared lost by mistake, and an emptied one cannot register.</summary>

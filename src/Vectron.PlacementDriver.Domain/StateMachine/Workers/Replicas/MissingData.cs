@@ -23,7 +23,9 @@ internal static class MissingData
         var isRecorded = known.ReturnedWithoutData == true;
         var hasAnnounced = isRecorded || known.Capabilities.Contains(WorkerCapability.HasData);
         var hasStoppedAnnouncing = hasAnnounced && !registration.Capabilities.Contains(WorkerCapability.HasData);
-        if (draft.FeatureLevel < FeatureLevels.GuardedDisks || !hasStoppedAnnouncing || !HasWrittenReplica(draft, known))
+        if (draft.FeatureLevel < FeatureLevels.GuardedDisks
+            || !hasStoppedAnnouncing
+            || !HasWrittenReplica(draft, known))
         {
             return null;
         }
