@@ -93,7 +93,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
                 "-grpc-addr", addresses.Grpc, "-raft-addr", addresses.Raft, "-http-addr", addresses.Http,
                 "-data-dir", Path.Combine(authority.Directory, dataDirectoryName), "-tls-cert", certificate, "-tls-key", key, "-tls-ca", authority.CertificatePath,
                 "-shards-per-collection", "1", "-replication-factor", "1", "-unhealthy-after", "10m",
-                "-backup-dir", BackupDirectory, "-backup-interval", "1s",
+                "-backup-dir", BackupDirectory, "-backup-interval", "1s", "-first-shard-id", "1",
             ],
             createTlsHandler: () => authority.CreateHttpHandler(operatorCertificate));
         try
