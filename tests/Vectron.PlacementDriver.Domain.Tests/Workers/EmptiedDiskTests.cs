@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -53,6 +54,23 @@ public sealed class EmptiedDiskTests
 
         fleet.State.GetFinding("worker-data-missing").Should().BeNull();
         ReturnWithoutData().IsAccepted.Should().BeFalse();
+    }
+
+    [Fact]
+    public void DiskLost_OfAnotherWorker_DoesNotCountOnTheRefusedOnesVote()
+    {
+        ReturnWithoutData();
+
+        Cluster.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsMajority.With(2, 8, 1));
+    }
+
+    [Fact]
+    public void DiskLost_OfAnotherWorker_DoesNotCountOnTheRefusedOnesCopy()
+    {
+        Cluster.Apply(new MarkCopies(3, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
+        ReturnWithoutData();
+
+        Cluster.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsLastCopy.With(2, 1, 5));
     }
 
     [Fact]

@@ -14,8 +14,7 @@ internal static class DiskLossGuard
     /// <summary>Explains why a worker's disk must not be declared lost; null if it may be.</summary>
     public static CodedMessage? FindObjection(IPlacementState state, Worker worker)
     {
-        // After a refused registration, the worker's reports are those of a process that has ended.
-        if (state.FeatureLevel < FeatureLevels.GuardedDisks || worker.ReturnedWithoutData == true)
+        if (state.FeatureLevel < FeatureLevels.GuardedDisks || IsRefused(worker))
         {
             return null;
         }
@@ -32,6 +31,9 @@ internal static class DiskLossGuard
             ? MessageCode.DiskLostCostsMajority.With(worker.Id, neededVoters.Count, neededVoters[0].Shard.Id)
             : null;
     }
+
+    // After a refused registration, the worker's reports are those of a process that has ended.
+    private static bool IsRefused(Worker? worker) => worker is { ReturnedWithoutData: true };
 
     // A shard counts as written unless the reports rule that out, because an imported one may report no index.
     private static List<Replica> FindReplicasWithData(IPlacementState state, Worker worker)
@@ -61,12 +63,14 @@ internal static class DiskLossGuard
     // The survivor of a lost majority names no leader, but its index shows that it has its disk.
     private static bool IsCompleteAndAtWork(in Replica replica) =>
         replica.IsComplete
+        && !IsRefused(replica.Worker)
         && (replica.TakesPart || replica is { IsLive: true, Worker.IsSuspect: false, ReportsIndex: true });
 
     private static bool IsNeededForMajority(Replica replica)
     {
         var others = replica.State.GetReplicas(replica.Shard);
-        var takingPartCount = others.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
+        var takingPartCount = others.Count(
+            static other => other.TakesPart && !IsRefused(other.Worker), exceptId: replica.WorkerId);
         return replica.TakesPart && takingPartCount <= replica.Shard.Replicas.Length / 2;
     }
 }
