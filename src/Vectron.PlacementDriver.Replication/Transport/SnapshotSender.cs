@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
@@ -160,7 +161,8 @@ internal sealed class SnapshotSender(
         }
         catch (Exception e) when (e is RpcException or IOException or InvalidOperationException or OperationCanceledException)
         {
-            TransportLog.SnapshotNotSent(logger, header.SnapshotIndex, peer.NodeId, e.Message);
+            var reason = e is RpcException rpc ? ConnectionErrors.GetPlainDetail(rpc) : e.Message;
+            TransportLog.SnapshotNotSent(logger, header.SnapshotIndex, peer.NodeId, reason);
             if (e is RpcException { StatusCode: StatusCode.ResourceExhausted })
             {
                 // The member's disk is full. Without a pause, the next round would fail at once for the same reason.

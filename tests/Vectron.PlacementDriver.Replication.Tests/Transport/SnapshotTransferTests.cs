@@ -136,6 +136,25 @@ public sealed class SnapshotTransferTests
 
     [Fact]
     [Trait("Category", "Long")]
+    public async Task FailedTransfer_IsLoggedInPlainWords()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
+        var laggingFollower = cluster.Followers.First();
+        await laggingFollower.StopAsync();
+        await cluster.PutKeysAsync(100, "missed");
+        await cluster.PutUntilAsync(() => cluster.Leader.Raft.SnapshotIndex > 20);
+        var refusal = new Status(StatusCode.Unavailable, "refused by the test");
+        laggingFollower.Faults.BeforeCall = method =>
+            method == "InstallSnapshot" ? Task.FromException(new RpcException(refusal)) : Task.CompletedTask;
+
+        await laggingFollower.StartAsync();
+
+        await TestWait.UntilAsync(
+            () => cluster.Nodes.Any(node => node.Log.HasLineContaining("it will be sent again: refused by the test")));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task CatchUp_WhenANewSnapshotBecomesDueDuringEachTransfer_NeedsOnlyAFewTransfers()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });
