@@ -1,7 +1,9 @@
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 
@@ -47,6 +49,19 @@ public sealed class DiskCommandTests
         doctor.Output.Should().Match("error   worker 1 at * is refused*volume*disk-sound 1*disk-lost 1*");
         sound.Output.Should().Contain("worker 1 may register without has_data");
         fixture.Replication.Apply(registration).Id.Should().Be(1);
+    }
+
+    [Theory]
+    [InlineData("Method is unimplemented.", "this node runs an older version")]
+    [InlineData("Service is unimplemented.", "or this is not its gRPC address")]
+    public async Task DiskSound_WhereTheCallIsUnknown_TellsAnOlderNodeFromAWrongPort(string detail, string expected)
+    {
+        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.Unimplemented, detail);
+
+        var run = await InProcessCli.RunAsync(["worker", "disk-sound", "1", "--yes", "--address", node.Address]);
+
+        run.ExitCode.Should().Be((int)ExitCode.Refused);
+        run.Errors.Should().Contain(expected);
     }
 
     private static async Task<LiveWorkersFixture> StartAsync()

@@ -33,11 +33,13 @@ public sealed class FakeDriverNode : IAsyncDisposable
         builder.Services.AddSingleton(new FakePlacementService(handler));
         builder.Services.AddSingleton(new FakeClusterService(handler));
         builder.Services.AddSingleton(new FakeBackupService(handler));
+        builder.Services.AddSingleton(new FakeWorkerService(handler));
         builder.Services.AddSingleton(new FakeWatchService(watchHandler));
         var app = builder.Build();
         app.MapGrpcService<FakePlacementService>();
         app.MapGrpcService<FakeClusterService>();
         app.MapGrpcService<FakeBackupService>();
+        app.MapGrpcService<FakeWorkerService>();
         app.MapGrpcService<FakeWatchService>();
         await app.StartAsync();
         return new FakeDriverNode(app);

@@ -40,10 +40,16 @@ internal static class DiskSoundCommand
         return new ChangeCommand.Result($"worker {worker} may register without has_data; start it again");
     }
 
-    // An older node sees no change in this dry run, and says only that.
     private static string? ExplainRefusal(Session session, PlacementDriverException refusal) =>
-        refusal.StatusCode == StatusCode.InvalidArgument
-        && refusal.Message.Contains("change is required", StringComparison.Ordinal)
+        IsFromOlderNode(refusal)
             ? "this node runs an older version, which refuses no worker for lack of has_data"
             : null;
+
+    // An older node sees no change in the dry run, and lacks the real call. A wrong port lacks the whole service.
+    private static bool IsFromOlderNode(PlacementDriverException refusal) => refusal.StatusCode switch
+    {
+        StatusCode.InvalidArgument => refusal.Message.Contains("change is required", StringComparison.Ordinal),
+        StatusCode.Unimplemented => refusal.Detail.Contains("Method is unimplemented", StringComparison.Ordinal),
+        _ => false,
+    };
 }
