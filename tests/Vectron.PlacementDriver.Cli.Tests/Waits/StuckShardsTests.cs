@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Waits;
@@ -43,6 +44,14 @@ public sealed class StuckShardsTests
         shards[0].Move = null;
 
         (await CheckForAsync(seconds: 15)).Should().BeNull();
+    }
+
+    [Fact]
+    public async Task MoveThatCannotRemoveItsSource_EndsTheWait()
+    {
+        shards[0].Move = new MoveView { Phase = MoveName.Of(MovePhase.RemovalDue) };
+
+        (await CheckForAsync(seconds: 20)).Should().StartWith("2 shards cannot go on without you");
     }
 
     [Theory]

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Usage;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -289,6 +290,81 @@ public sealed class WaitTests
         var run = await waiting;
         run.ExitCode.Should().Be(5, run.ToString());
         run.Output.Should().NotContainAny("surplus", "scrub");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task PlacementSet_WithARetiredMemberAndNoSpareWorker_NeedsTheOperator()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await fixture.Workers[2].StopAsync();
+        await RunAsync(fixture, "worker disk-lost 3 --yes");
+
+        var run = await RunAsync(fixture, "placement set docs --replication-factor 3 --force --wait --wait-timeout 2m");
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().Contain("2 shards cannot go on without you");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task StartedMove_WhoseCopyMayBeEmpty_NeedsTheOperator_InEveryWaitForIt()
+    {
+        const string Wait = "--yes --wait --wait-timeout 2m";
+        await using var fixture = await StartAsync(kindOfHosts: WorkerKind.Today);
+
+        // The driver moves such a shard only while it knows of no write, so the target is held back until then.
+        await fixture.Workers[3].StopSilentlyAsync();
+        var move = await StartWaitingAsync(fixture, $"moves start 1 --from 1 --to 4 {Wait}");
+        var drain = await StartWaitingAsync(fixture, $"worker drain 1 {Wait}");
+        fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        await fixture.ReportWritesAsync();
+        await fixture.Workers[3].StartAsync();
+        await RunAsync(fixture, "scheduling resume rebalance");
+
+        var runs = await Task.WhenAll(move, drain, RunAsync(fixture, $"rebalance {Wait}"));
+
+        runs.Should().AllSatisfy(run =>
+        {
+            run.ExitCode.Should().Be(7, run.ToString());
+            run.Output.Should().ContainAll("cannot go on without you", "on worker 4 is not proven");
+        });
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task PlanApply_WhenAMarkKeepsTheSource_NeedsTheOperator()
+    {
+        await using var fixture = await StartAsync();
+        await RunAsync(fixture, "settings set catch_up_wait_ms=1h");
+        var line = await PrepareAsync(fixture, "plan apply", isBlocked: false);
+        var waiting = await StartWaitingAsync(fixture, $"{line} --wait --wait-timeout 2m");
+        await WaitForShardsAsync(fixture, shard => shard.Move?.Phase == MovePhase.CatchingUp, count: 1);
+        var shard = fixture.Replication.Current.Shards.Values.Single(each => each.Move is not null);
+        var bystanderId = shard.Replicas.First(id => id != shard.Move!.SourceId && id != shard.Move.TargetId);
+
+        fixture.Replication.Apply(new MarkCopies(bystanderId, [shard.Id], VectorIds: null));
+        await RunAsync(fixture, "settings set catch_up_wait_ms=1s");
+
+        var run = await waiting;
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().Contain("1 shard cannot go on without you");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Rebalance_WhenNoReplicaCanMove_NeedsTheOperator_ButOnlyItsWaitSaysSo()
+    {
+        await using var fixture = await StartAsync(kindOfHosts: WorkerKind.Today);
+        fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        await fixture.ReportWritesAsync();
+        await RunAsync(fixture, "scheduling resume rebalance");
+
+        var run = await RunAsync(fixture, "rebalance --wait --wait-timeout 2m");
+
+        run.ExitCode.Should().Be(7, run.ToString());
+        run.Output.Should().ContainAll("balancing cannot go on without you", "no replica can move");
+        (await RunAsync(fixture, "rebalance")).ExitCode.Should().Be(0);
     }
 
     private static Task<int> WaitForShardsAsync(LiveWorkersFixture fixture, Func<Shard, bool> isWanted, int count) =>

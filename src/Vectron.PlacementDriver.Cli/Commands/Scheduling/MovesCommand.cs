@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
@@ -60,13 +61,16 @@ internal static class MovesCommand
         var shardId = request.ShardId;
         var response = await session.Admin.MoveReplicaAsync(request, null, cancellationToken);
         var warning = FormatWarningSuffix(response.Value.Warning);
+        var stuckShards = new StuckShards(session);
         return new ChangeCommand.Result(
             Message: $"shard {shardId} is moving from worker {source} to worker {target}{warning}",
             ProgressLabel: "moves",
-            CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1,
-            FinalMessage: $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
+            CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1)
         {
             FindAbortReason = picture => FindAbortReason(picture, shardId, source, target),
+            CheckGoal = async (picture, token) => HasMoved(picture, shardId, source, target)
+                ? (ExitCode.Done, $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
+                : await stuckShards.CheckMovesAsync([picture.Shards[shardId]], token),
         };
     }
 

@@ -82,6 +82,6 @@ internal static class PlanCommand
             startedMessage,
             ProgressLabel: "moves of the plan",
             FinalMessage: $"{startedMessage}, and all have finished");
-        return new PlanWait(moves, new MoveFollower(session)).AddTo(result);
+        return new PlanWait(moves, new MoveFollower(session), new StuckShards(session)).AddTo(result);
     }
 }

@@ -3,9 +3,13 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 
-/// <summary>The goal of <c>rebalance --wait</c>: no balancing move runs or is planned.</summary>
+/// <summary>The goal of <c>rebalance --wait</c>: the replicas are balanced, and no balancing move is left.</summary>
 internal sealed class BalanceWait(Session session, MoveFollower follower)
 {
+    private readonly StuckShards stuckShards = new(session);
+
+    private long? stuckSinceTimestamp;
+
     // Balancing may replace a cancelled move with one of another shard. So only a cancellation after which no move has
     // started keeps the round from its goal.
     private ulong? lastCancelledShardId;
@@ -34,10 +38,22 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
         ClusterPicture picture, ChangeCommand.Result result, CancellationToken cancellationToken)
     {
         Observe(picture);
-        if (follower.HasRunningMoves || await follower.FetchUpcomingIfDueAsync(cancellationToken) is not { } upcoming)
+        ShardView[] moving = follower.HasRunningMoves ? FindMovingShards(picture) : [];
+        var stuckMoves = await stuckShards.CheckMovesAsync(moving, cancellationToken);
+        if (follower.HasRunningMoves)
+        {
+            stuckSinceTimestamp = null;
+            return stuckMoves;
+        }
+
+        if (await follower.FetchUpcomingIfDueAsync(cancellationToken) is not { } upcoming)
         {
             return null;
         }
+
+        stuckSinceTimestamp = upcoming.ImbalanceNeedsOperator
+            ? stuckSinceTimestamp ?? TimeProvider.System.GetTimestamp()
+            : null;
 
         // A frozen cluster plans nothing, whatever it needs.
         var needsMoves = upcoming.MayInclude(move => IsBalancing(move.Kind)) || upcoming.Scheduling.Freeze is not null;
@@ -54,10 +70,20 @@ internal sealed class BalanceWait(Session session, MoveFollower follower)
             return follower.FindLostMove([shard], upcoming) is { } reason ? (ExitCode.Refused, reason) : null;
         }
 
+        if (upcoming.Imbalance.Length > 0)
+        {
+            return HasBeenStuckForLong()
+                ? (ExitCode.No, $"balancing cannot go on without you: {upcoming.Imbalance}")
+                : null;
+        }
+
         // The plan lacks the moves that have started since this picture.
         var current = await ClusterStateReader.FetchAsync(session, cancellationToken);
         return FindMovingShards(current).Length == 0 ? (ExitCode.Done, DescribeEnd(result)) : null;
     }
+
+    private bool HasBeenStuckForLong() =>
+        stuckSinceTimestamp is { } since && TimeProvider.System.GetElapsedTime(since) >= StuckShards.Patience;
 
     // A command that has started no round has no final message.
     private string DescribeEnd(ChangeCommand.Result result)

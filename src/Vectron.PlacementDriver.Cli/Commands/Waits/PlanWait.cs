@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 /// <summary>The goal of <c>plan apply --wait</c>: each move of the plan has had its effect, and has ended.</summary>
 /// <param name="moves">The moves that have started.</param>
 /// <param name="follower">Notices cancellations.</param>
-internal sealed class PlanWait(IEnumerable<PlannedMove> moves, MoveFollower follower)
+/// <param name="stuckShards">Notices moves that need the operator.</param>
+internal sealed class PlanWait(IEnumerable<PlannedMove> moves, MoveFollower follower, StuckShards stuckShards)
 {
     // A shard that is done stays done, even if the driver moves it again.
     private readonly List<PlannedMove> unfinished = [.. moves];
@@ -31,7 +32,8 @@ internal sealed class PlanWait(IEnumerable<PlannedMove> moves, MoveFollower foll
                 follower.Observe(picture, shards);
                 return shards.Count == 0
                     ? (ExitCode.Done, result.FinalMessage)
-                    : await follower.CheckCancelledAsync(shards, token);
+                    : await follower.CheckCancelledAsync(shards, token)
+                        ?? await stuckShards.CheckMovesAsync([.. shards], token);
             },
         };
     }

@@ -109,7 +109,10 @@ internal sealed class RulesWait(Session session, SetPlacementRequest request, Mo
     private bool IsAllowed(WorkerView worker)
     {
         var rules = request.Rules;
-        return rules.RequiredCapabilities.All(worker.Capabilities.Contains)
+
+        // A retired worker stays a member until it is replaced, but it holds no replica.
+        return worker.State != StatusWords.StateRetired
+            && rules.RequiredCapabilities.All(worker.Capabilities.Contains)
             && (rules.UseZones.Count == 0 || rules.UseZones.Contains(worker.Zone))
             && !rules.AvoidZones.Contains(worker.Zone);
     }

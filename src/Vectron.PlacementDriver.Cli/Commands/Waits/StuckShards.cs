@@ -13,6 +13,9 @@ internal sealed class StuckShards(Func<ShardView, CancellationToken, Task<string
     /// <summary>How long the shards must be stuck, so that the next heartbeats can change the verdict.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    // A move's other phases end by themselves.
+    private const string RemovalDuePhase = "removal due";
+
     // Each question makes the driver plan.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -29,14 +32,14 @@ internal sealed class StuckShards(Func<ShardView, CancellationToken, Task<string
     }
 
     /// <summary>Says why the shards are stuck; null if the wait must go on.</summary>
-    /// <param name="needingMoves">The shards that need a move.</param>
+    /// <param name="needingMoves">The shards that need a move, or have one.</param>
     /// <param name="copyObstacles">For each shard that only needs complete copies, its obstacle; null for none.</param>
     /// <param name="cancellationToken">Cancels the questions.</param>
     public async Task<string?> CheckAsync(
         ShardView[] needingMoves, string?[] copyObstacles, CancellationToken cancellationToken)
     {
         var count = needingMoves.Length + copyObstacles.Length;
-        if (count == 0 || needingMoves.Any(shard => shard.Move is not null) || copyObstacles.Contains(null))
+        if (count == 0 || needingMoves.Any(IsAdvancing) || copyObstacles.Contains(null))
         {
             stuckSinceTimestamp = null;
             return null;
@@ -62,6 +65,13 @@ internal sealed class StuckShards(Func<ShardView, CancellationToken, Task<string
             ? null
             : $"{Plural.Of(count, "shard")} cannot go on without you. {obstacle}";
     }
+
+    /// <summary>Ends a wait that needs only the moves of these shards, if they are stuck; null if it goes on.</summary>
+    public async Task<(ExitCode Code, string Message)?> CheckMovesAsync(
+        ShardView[] shards, CancellationToken cancellationToken) =>
+        await CheckAsync(shards, copyObstacles: [], cancellationToken) is { } obstacle ? (ExitCode.No, obstacle) : null;
+
+    private static bool IsAdvancing(ShardView shard) => shard.Move is { Phase: not RemovalDuePhase };
 
     private static async Task<string?> FetchObstacleAsync(
         Session session, ShardView shard, CancellationToken cancellationToken)

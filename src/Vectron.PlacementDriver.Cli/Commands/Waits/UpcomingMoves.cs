@@ -9,6 +9,12 @@ namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 internal sealed record UpcomingMoves(
     IReadOnlyList<PlannedMove> Moves, bool IsTruncated, GetSchedulingResponse Scheduling)
 {
+    /// <summary>What is uneven although no balancing move is planned; empty for nothing.</summary>
+    public string Imbalance { get; private init; } = "";
+
+    /// <summary>Whether the imbalance stays until an operator acts.</summary>
+    public bool ImbalanceNeedsOperator { get; private init; }
+
     /// <summary>Asks the driver.</summary>
     public static async Task<UpcomingMoves> FetchAsync(Session session, CancellationToken cancellationToken)
     {
@@ -22,7 +28,11 @@ internal sealed record UpcomingMoves(
         }
 
         var scheduling = await session.FetchSchedulingAsync(cancellationToken);
-        return new UpcomingMoves(moves, IsTruncated: plan.Total > plan.Moves.Count, scheduling);
+        return new UpcomingMoves(moves, IsTruncated: plan.Total > plan.Moves.Count, scheduling)
+        {
+            Imbalance = plan.Imbalance,
+            ImbalanceNeedsOperator = plan.ImbalanceNeedsOperator,
+        };
     }
 
     /// <summary>Whether such a move is planned, or may be among those that are not listed.</summary>

@@ -40,7 +40,7 @@ public static class BalanceExplainer
 
         // Find the move that would help most: from the fullest worker to the emptiest.
         var target = pool.LeastLoaded;
-        var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
+        var source = FindFullestSource(pool);
         if (source is null)
         {
             // No move would make the counts more even.
@@ -54,6 +54,13 @@ public static class BalanceExplainer
             ? DescribeBalancingLimit(planning)
             : DescribeFirstObstacle(planning, source, target);
         return $"{imbalance}, but no replica can move: {obstacle}";
+    }
+
+    /// <summary>Finds the fullest worker that should give a replica to the emptiest one; null for none.</summary>
+    internal static Candidate? FindFullestSource(CandidatePool pool)
+    {
+        var target = pool.LeastLoaded;
+        return pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
     }
 
     private static string AppendIneligible(string text, MovePlanning planning)

@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -11,14 +13,21 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <remarks>A pause, a freeze and a silent worker count as passing. In doubt, the move may still come.</remarks>
 internal static class OperatorObstacle
 {
-    /// <summary>Explains why a shard cannot get its move until an operator acts; null if that is not so.</summary>
+    /// <summary>Explains why a shard cannot get or end its move until an operator acts; otherwise null.</summary>
     public static string? Find(PlacementSnapshot snapshot, Shard shard)
     {
-        var isBusy = shard is not { Move: null, ReshapeId: 0, Bootstrapped: true, Retiring: false };
+        var isBusy = shard is not { ReshapeId: 0, Bootstrapped: true, Retiring: false };
         var hasSilentMember = shard.Replicas.Any(id => snapshot.Workers[id] is { IsServing: false, IsRetired: false });
         if (isBusy || hasSilentMember || snapshot.Freeze is not null)
         {
             return null;
+        }
+
+        if (shard.Move is { } move)
+        {
+            return FindForRunningMove(snapshot, shard, move) is { } obstacle
+                ? Wording.ToSentence(obstacle.ToString())
+                : null;
         }
 
         // A shard that is not intact waits for its repair, whose own wait decides.
@@ -30,6 +39,28 @@ internal static class OperatorObstacle
         }
 
         return string.Join(' ', waits.Select(wait => WaitExplainer.Explain(snapshot, wait)).Distinct());
+    }
+
+    // The other phases end by themselves, and so does a move with a member that is not live.
+    private static CodedMessage? FindForRunningMove(PlacementSnapshot snapshot, Shard shard, ShardMove move)
+    {
+        var hasOnlyRemovalLeft = move is { Phase: MovePhase.RemovalDue, HasTarget: true, RemovesFirst: false };
+        if (!hasOnlyRemovalLeft || snapshot.CountLiveReplicas(shard) < shard.Replicas.Length)
+        {
+            return null;
+        }
+
+        var rules = snapshot.CopyRules;
+        var obstacle = rules.FindObstacleToLeaving(snapshot, shard, move);
+        if (rules.IsOrMayBecomeProven(snapshot.GetReplica(shard, move.TargetId)))
+        {
+            // A proof may come from a running scrubber, but only an operator clears a mark.
+            var isKeptForMark = shard.FindMarkedReplica() != 0 && !snapshot.GetReplica(shard, move.SourceId).IsMarked;
+            return isKeptForMark ? obstacle : null;
+        }
+
+        // The move will be rolled back. The driver may then try another target, unless an operator chose this one.
+        return move.IsByHand || rules.NewReplicaMayBeEmpty(snapshot, shard) ? obstacle : null;
     }
 
     private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch
@@ -64,7 +95,8 @@ internal static class OperatorObstacle
     private static bool IsOrWasMember(Shard shard, Worker worker) =>
         shard.IsHost(worker.Id) || shard.FormerHosts.Any(host => host.WasMember && host.WorkerId == worker.Id);
 
-    private static bool IsPassing(MessageCode? refusal) => refusal
+    /// <summary>Whether a decider's refusal ends without an operator.</summary>
+    public static bool IsPassing(MessageCode? refusal) => refusal
         is MessageCode.WorkersUnhealthy
         or MessageCode.WorkersJoining
         or MessageCode.WorkersHanging

@@ -69,6 +69,19 @@ internal static class OperationsResponses
         return response;
     }
 
+    /// <summary>Describes a plan of all moves for the real state, and what it leaves uneven.</summary>
+    public static PlanMovesResponse OfWholePlan(MovePlan plan, PlacementSnapshot snapshot)
+    {
+        var response = Of(plan, snapshot, hypotheticalState: null, canApply: false);
+        if (Imbalance.Find(snapshot, plan) is { } imbalance)
+        {
+            response.Imbalance = imbalance.Explanation;
+            response.ImbalanceNeedsOperator = imbalance.NeedsOperator;
+        }
+
+        return response;
+    }
+
     public static CanStopResponse Of(StopForecast forecast, long revision)
     {
         var response = new CanStopResponse

@@ -66,7 +66,7 @@ internal sealed class OperationsService(
             if (request.Whole)
             {
                 var wholePlan = MovePlan.CreateForAllMoves(snapshot, token);
-                return OperationsResponses.Of(wholePlan, snapshot, hypotheticalState: null, canApply: false);
+                return OperationsResponses.OfWholePlan(wholePlan, snapshot);
             }
 
             var nextMoves = MovePlan.CreateForNextMoves(snapshot, token);
