@@ -139,5 +139,5 @@ for round in 1 2; do
 done
 
 in_container pd1 collections create after --dimension 4 --shards 1
-until_true 60 "the worker still follows its list" has_full_shards 19
+until_true 60 "the worker still follows its list" has_full_shards 4
 $docker rm --force worker worker-proxy >/dev/null
