@@ -16,6 +16,9 @@ public sealed class SurfaceTests
     // comment that says why it cannot be internal.
     private static readonly string[] AllowedNewPublicTypes =
     [
+        // The server puts it into the answer of PlanMoves.
+        "Vectron.PlacementDriver.Domain.Answers.Imbalance",
+
         // It is a member of a command that the server proposes.
         "Vectron.PlacementDriver.Domain.Collections.NamedRules",
 
