@@ -21,10 +21,11 @@ internal sealed class ShardIdGuard(
     // A backup volume that hangs must not stop creations for good.
     private static readonly TimeSpan MaxReviewTime = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly Lazy<Task> reviewTimeout = new(() => Task.Delay(MaxReviewTime, time));
 
     /// <summary>Returns the command to propose.</summary>
-    /// <exception cref="RpcException">The cluster has no random id yet.</exception>
     public async ValueTask<CreateCollection> PrepareAsync(CreateCollection creation, ServerCallContext call)
     {
         await WaitForReviewOfBackupsAsync(call);
@@ -33,11 +34,12 @@ internal sealed class ShardIdGuard(
             return creation;
         }
 
-        // This node may not have applied the cluster's first entries yet.
+        // The first shard id follows from the cluster's random id, which a new leader is about to choose.
         var state = await ReadAsync(call);
-        if (options.FirstShardId is null && state.Identity is null)
+        while (options.FirstShardId is null && state.Identity is null)
         {
-            throw RpcStatus.Unavailable("the cluster is being initialized: try again");
+            await Task.Delay(PollInterval, time, deadlines.GetToken(call));
+            state = await ReadAsync(call);
         }
 
         return LostState.KeepsIdsDistinct(state) ? creation with { FirstShardId = options.FirstShardId } : creation;

@@ -95,7 +95,10 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
                 "-shards-per-collection", "1", "-replication-factor", "1", "-unhealthy-after", "10m",
                 "-backup-dir", BackupDirectory, "-backup-interval", "1s", "-first-shard-id", "1",
             ],
-            createTlsHandler: () => authority.CreateHttpHandler(operatorCertificate));
+            createTlsHandler: () => authority.CreateHttpHandler(operatorCertificate))
+        {
+            UsesProductDefaults = true,
+        };
         try
         {
             node.Start();

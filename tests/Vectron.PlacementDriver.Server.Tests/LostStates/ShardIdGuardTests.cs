@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
@@ -11,7 +10,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.LostStates;
 
-/// <summary>A gateway creates a collection before the node's own tasks have run. The clock stands still.</summary>
+/// <summary>A gateway creates a collection before the node's own tasks have run.</summary>
 public sealed class ShardIdGuardTests : IDisposable
 {
     private static readonly CreateCollectionRequest Request = new() { Name = "new", Dimension = 4 };
@@ -52,15 +51,21 @@ public sealed class ShardIdGuardTests : IDisposable
     }
 
     [Fact]
-    public async Task Creation_BeforeTheClusterHasItsRandomId_IsRefused()
+    public async Task Creation_BeforeTheClusterHasItsRandomId_WaitsForIt()
     {
         await using var server = await StartAsync(firstShardId: null);
-        var create = async () => await server.Placement.CreateCollectionAsync(Request);
-
-        (await create.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.Unavailable);
+        var readsBefore = cluster.CompletedReads;
+        var creation = server.Placement.CreateCollectionAsync(Request).ResponseAsync;
+        await Eventually.TrueAsync(() => cluster.CompletedReads >= readsBefore + 2);
 
         Initialize();
-        await create();
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(5));
+            return creation.IsCompleted;
+        });
+
+        await creation;
         NewShardId.Should().BeGreaterThan(100_000_000);
     }
 

@@ -229,7 +229,8 @@ public sealed class ProcessCluster : IAsyncDisposable
     private async Task<bool> AreStartupTasksDoneAsync()
     {
         var status = await Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest());
-        return status.Nodes.All(node => node is { GrpcAddress.Length: > 0, Problem.Length: 0 })
+        return status.ClusterUid.Length > 0
+            && status.Nodes.All(node => node is { GrpcAddress.Length: > 0, Problem.Length: 0 })
             && status.FeatureLevel >= status.Nodes.Min(node => node.MaxFeatureLevel);
     }
 }
