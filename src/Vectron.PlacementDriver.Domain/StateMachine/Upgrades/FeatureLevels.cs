@@ -305,6 +305,21 @@ public static class FeatureLevels
     /// <summary>A running worker's disk is not declared lost by mistake, and an emptied one cannot register.</summary>
     internal const int GuardedDisks = 12;
 
+    /// <summary>A worker can return to a shard that it has left, under a new node id.</summary>
+    internal const int Rejoins = 12;
+
+    /// <summary>The cluster keeps a list of revoked names.</summary>
+    internal const int Revocations = 12;
+
+    /// <summary>The history names who made each change, and records changes of members and moves by hand.</summary>
+    internal const int HistoryActors = 12;
+
+    /// <summary>A change that changes nothing adds nothing to the history.</summary>
+    internal const int QuietRepeats = 12;
+
+    /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
+    public const int OldestServed = 11;
+
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = DistinctShardIds;
 }
