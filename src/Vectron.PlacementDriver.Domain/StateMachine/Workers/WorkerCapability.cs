@@ -27,6 +27,12 @@ public static class WorkerCapability
     public const string FullSnapshots = "full_snapshots";
 
     /// <summary>
+    /// The worker runs a replica under the <c>node_id</c> in the shard's assignment, and erases its old copy first. So
+    /// it can return to a shard that it has left. This counts only together with <see cref="FullSnapshots"/>.
+    /// </summary>
+    public const string Rejoin = "rejoin";
+
+    /// <summary>
     /// The worker ranks the distance <c>dot</c> by the dot product. Vectron's workers use the Euclidean distance.
     /// </summary>
     public const string Dot = "dot";
