@@ -227,4 +227,6 @@ internal enum MessageCode
     PlanCrowdedHost, DeciderSameHost,
     DiskLostCostsMajority, DiskLostCostsLastCopy, RegistrationWithoutData, DiskDeclaredSound, DiskNotInQuestion,
     RemovalAwaitsDeadWorker,
+    NameRevoked, TooManyRevocations,
+    NodeAdded, NodeRemoved, NodeReadmitted, LeadershipHandedOver,
 }
