@@ -7,7 +7,6 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Memory;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -18,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// </summary>
 internal sealed class CommandProposer(
     IReplicationHost replication, StateReader reader, DeadlineTokens deadlines, GrowthGuard growth,
-    CallWarnings warnings, FeatureLevelRaiser levelRaiser)
+    CallWarnings warnings)
 {
     /// <summary>
     /// Proposes a command and returns its outcome, even if the command is rejected. Records no warnings. In a dry run
@@ -29,7 +28,6 @@ internal sealed class CommandProposer(
         if (DryRunContext.Of(call) is { } dryRun)
         {
             var state = await reader.ReadAsync(call);
-            state = await levelRaiser.PredictLevelAsync(state, command.GetRequiredFeatureLevel(), call);
             if (GrowthGuard.Guards(command))
             {
                 await growth.ThrowIfRefusedAsync(command, state, CallDeadline.Of(call), deadlines.GetToken(call));
@@ -41,7 +39,6 @@ internal sealed class CommandProposer(
         // Writes ignore the consistency header, but an invalid value is still an error.
         RpcMetadata.ValidateConsistency(call);
         var key = CreateIdempotencyKey(request, call);
-        await levelRaiser.LeaveFirstLevelAsync(command, call);
         var committed = GrowthGuard.Guards(command)
             ? await growth.ProposeAsync(command, key, CallDeadline.Of(call), deadlines.GetToken(call))
             : await replication.ProposeAsync(command, key, CallDeadline.Of(call), deadlines.GetToken(call));
