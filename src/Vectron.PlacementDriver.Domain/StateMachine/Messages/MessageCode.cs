@@ -229,4 +229,5 @@ internal enum MessageCode
     RemovalAwaitsDeadWorker,
     NameRevoked, TooManyRevocations,
     NodeAdded, NodeRemoved, NodeReadmitted, LeadershipHandedOver,
+    DeciderMayReturn, ReturnNeedsProof, NewNodeNotRunning, NodeIdMayBeUsed, NodeIdAdopted, RegistrationWithoutRejoin,
 }
