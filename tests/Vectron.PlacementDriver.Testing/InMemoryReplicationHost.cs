@@ -189,7 +189,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
             if (BufferedHeartbeats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
             {
                 BufferedHeartbeats.Record((RecordHeartbeat)command, worker);
-                return new CommittedCommand(SteadyHeartbeat.GetOutcome(current, worker), current);
+                return new CommittedCommand(SteadyHeartbeat.GetOutcome(worker), current);
             }
 
             var proposals = BufferedHeartbeats.PrepareForLog(current, [new Proposal(Guid.Empty, command, key)], clock.NowUnixMs);

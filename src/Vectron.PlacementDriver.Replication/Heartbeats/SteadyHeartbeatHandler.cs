@@ -98,7 +98,7 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         ReplicationMetrics.SteadyHeartbeats.Add(1);
-        return new CommittedCommand(SteadyHeartbeat.GetOutcome(state, worker), state);
+        return new CommittedCommand(SteadyHeartbeat.GetOutcome(worker), state);
     }
 
     /// <summary>
@@ -159,7 +159,7 @@ internal sealed class SteadyHeartbeatHandler
             var mayAnswer = RecordAndCheckIfAnswerable(confirmedState, heartbeat, worker);
             if (mayAnswer)
             {
-                outcomes[position] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
+                outcomes[position] = SteadyHeartbeat.GetOutcome(worker);
             }
         }
 

@@ -69,14 +69,13 @@ public sealed class FirstPlacementTests
     }
 
     [Theory]
-    [InlineData(3, "a", FeatureLevels.Newest, 1)]
-    [InlineData(3, "a a", FeatureLevels.Newest, 3)]
-    [InlineData(2, "a", FeatureLevels.Newest, 2)]
-    [InlineData(3, "a", FeatureLevels.FirstPlacement - 1, 2)]
+    [InlineData(3, "a", 1)]
+    [InlineData(3, "a a", 3)]
+    [InlineData(2, "a", 2)]
     [Trait("Category", "Long")]
-    public void FillUp_GrowsOneVoterOnlyIfAThirdCanFollowOrTheFactorIs2(int factor, string newWorkers, int featureLevel, int expectedReplicas)
+    public void FillUp_GrowsOneVoterOnlyIfAThirdCanFollowOrTheFactorIs2(int factor, string newWorkers, int expectedReplicas)
     {
-        var fleet = new Fleet("a", featureLevel).CreateCollection();
+        var fleet = new Fleet("a").CreateCollection();
         fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true)).IsAccepted.Should().BeTrue();
 
         fleet.AddWorkers(newWorkers).RunMinutes(30);

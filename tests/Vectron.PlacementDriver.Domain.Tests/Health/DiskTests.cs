@@ -27,13 +27,11 @@ public sealed class DiskTests
         fleet.State.GetFinding("worker-disk-full").Should().BeNull();
     }
 
-    [Theory]
-    [InlineData(9, true)]
-    [InlineData(10, false)]
-    public void FullDisk_WhoseMoveHasLostItsMajority_LosesAnotherReplica(int featureLevel, bool staysFull)
+    [Fact]
+    public void FullDisk_WhoseMoveHasLostItsMajority_LosesAnotherReplica()
     {
         // One of the worker's eight replicas has to go.
-        var fleet = new Fleet("a a a a a a a a a", featureLevel);
+        var fleet = new Fleet("a a a a a a a a a");
         fleet.CreateCollection().CreateCollection("more").CreateCollection("most");
         fleet.Workers.DiskUsageProvider = (id, replicas) => id == 1 ? 1_000 + (replicas * 11_000) : 10_000;
         fleet.Workers.RunUntil(() => fleet.Shards.Any(shard => shard.Move?.Phase == MovePhase.CatchingUp));
@@ -42,8 +40,8 @@ public sealed class DiskTests
         fleet.StopWorkers([.. stuck.Replicas.Except([1UL, stuck.Move!.TargetId])]);
         fleet.RunMinutes(10);
 
-        fleet.Cluster.Worker(1).Shards.Should().Contain(stuck.Id).And.HaveCount(staysFull ? 8 : 7);
-        (fleet.State.GetFinding("worker-disk-full") is not null).Should().Be(staysFull);
+        fleet.Cluster.Worker(1).Shards.Should().Contain(stuck.Id).And.HaveCount(7);
+        fleet.State.GetFinding("worker-disk-full").Should().BeNull();
     }
 
     [Fact]

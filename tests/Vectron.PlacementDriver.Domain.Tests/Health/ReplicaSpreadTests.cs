@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -102,17 +101,16 @@ public sealed class ReplicaSpreadTests
         fleet.State.GetFinding("zone-spread")!.Outlook.Should().Contain("a new replica of shard 1 might be empty");
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.PlacementFixes - 1, "Shard 1 is waiting. This kind of move cannot start until all driver nodes are upgraded.")]
-    [InlineData(FeatureLevels.PlacementFixes, "No move starts because an operator has paused rebalance.")]
-    public void ZoneSpreadFinding_WhenMovesAreBlocked_ExplainsTheReason(int featureLevel, string expectedOutlook)
+    [Fact]
+    public void ZoneSpreadFinding_WhenMovesAreBlocked_ExplainsTheReason()
     {
-        var fleet = new Fleet("a a b b", featureLevel).CreateCollection();
+        var fleet = new Fleet("a a b b").CreateCollection();
         fleet.Cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
 
         fleet.AddWorkers("c").RunMinutes(1);
 
         fleet.Workers.AddedReplicaCount.Should().Be(0);
-        fleet.State.GetFinding("zone-spread")!.Outlook.Should().Be(expectedOutlook);
+        fleet.State.GetFinding("zone-spread")!.Outlook
+            .Should().Be("No move starts because an operator has paused rebalance.");
     }
 }

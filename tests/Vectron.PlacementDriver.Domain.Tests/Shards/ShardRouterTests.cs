@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
@@ -14,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 /// </summary>
 public sealed class ShardRouterTests
 {
-    private SingleShardFixture fixture = new();
+    private readonly SingleShardFixture fixture = new();
 
     [Fact]
     public void Route_AllReplicasServe_IncludesAll() => fixture.RouteTargets.Should().Equal(1, 2, 3);
@@ -31,22 +30,6 @@ public sealed class ShardRouterTests
 
         fixture.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
         fixture.RouteTargets.Should().Equal(3);
-    }
-
-    [Fact]
-    public void Route_LeavesOutARestartedReplicaUntilItIsKnownToBeComplete()
-    {
-        fixture = new(featureLevel: FeatureLevels.ProvenRemovals);
-        fixture.Cluster.Register(3);
-        fixture.ReportAppliedIndex(index: 160, 1, 2, 3);
-        fixture.RouteTargets.Should().Equal(1, 2);
-
-        fixture.Cluster.UnixMs += 10_000;
-        fixture.ReportAppliedIndex(index: 160, 3);
-        fixture.RouteTargets.Should().Equal(1, 2, 3);
-
-        fixture.LetWorker3MissWrites();
-        fixture.RouteTargets.Should().Equal(1, 2);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 
 public sealed class SuspectWorkerTests
 {
-    private SingleShardFixture fixture = new();
+    private readonly SingleShardFixture fixture = new();
 
     private TestCluster Cluster => fixture.Cluster;
 
@@ -68,18 +68,13 @@ public sealed class SuspectWorkerTests
     }
 
     [Fact]
-    public void Route_PrefersRestartedReplicasAndThoseInMaintenance()
+    public void Route_PrefersReplicasInMaintenanceToSuspectOnes()
     {
-        fixture = new(featureLevel: FeatureLevels.ProvenRemovals);
-        Cluster.Register(3);
-        fixture.ReportAppliedIndex(index: 160, 1, 2, 3);
         fixture.SetMaintenance(2);
 
-        Suspect(1);
-        fixture.RouteTargets.Should().Equal(2);
+        Suspect(1, 3);
 
-        Suspect(2);
-        fixture.RouteTargets.Should().Equal(3);
+        fixture.RouteTargets.Should().Equal(2);
     }
 
     [Fact]

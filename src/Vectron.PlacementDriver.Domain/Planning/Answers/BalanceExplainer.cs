@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -106,11 +105,6 @@ public static class BalanceExplainer
         }
 
         var problem = $"collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move";
-        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
-        {
-            return $"{problem}: collections are balanced only after all driver nodes are upgraded";
-        }
-
         var source = planning.Pool.Find(fullest.Id)!;
         var target = planning.Pool.Find(emptier.Id)!;
         return $"{problem}: {DescribeFirstObstacle(planning, source, target, collection.Name)}";

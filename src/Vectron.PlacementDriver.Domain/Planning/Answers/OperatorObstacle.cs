@@ -65,7 +65,7 @@ internal static class OperatorObstacle
 
     private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch
     {
-        WaitReason.NeedsOperator or WaitReason.LeaderIndex or WaitReason.FeatureLevel => true,
+        WaitReason.NeedsOperator or WaitReason.LeaderIndex => true,
         WaitReason.NoMajority => HasRetiredHalf(snapshot, wait.Shard),
 
         // A surplus replica is kept only until a scrub, which a running scrubber provides.

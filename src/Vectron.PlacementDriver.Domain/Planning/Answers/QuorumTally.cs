@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
@@ -95,7 +94,6 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     // One that names no leader after the election may be cut off, and is recorded as an outsider.
     private static bool HasYetToNameFirstLeader(in Replica replica) =>
         replica is { IsLive: true, IsInitialMember: true, LeaderView: 0, OutsideSinceUnixMs: null }
-        && replica.State.FeatureLevel >= FeatureLevels.Participation
         && replica.State.IsNew(replica.Shard);
 
     // A new shard's replicas are reported as stopped until their workers' next heartbeats, even after an election.

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -83,11 +82,6 @@ internal static class ShardHostDescriber
         if (replica.Reason == CopyReason.Stale)
         {
             return " Its copy is stale: a scrub found old values or deleted vectors.";
-        }
-
-        if (!snapshot.CopyRules.RecordsReasons)
-        {
-            return Level4Wording.DescribeUnmarkedCopy(replica);
         }
 
         // The copy has its disk and is not marked, so any evidence means that it is late or has a gap.

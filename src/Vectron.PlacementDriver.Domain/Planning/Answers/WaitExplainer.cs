@@ -35,9 +35,7 @@ internal static class WaitExplainer
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
             WaitReason.NoWorkerForThirdReplica => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
-
-            // The only other reason is WaitReason.FeatureLevel.
-            _ => "This kind of move cannot start until all driver nodes are upgraded.",
+            _ => throw new ArgumentOutOfRangeException(nameof(wait), wait.Reason, "unknown reason"),
         };
     }
 

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -17,14 +16,12 @@ internal static class CopyRemovalRank
     /// <summary>Returns a sort key that is highest for the worst copy.</summary>
     public static IComparable Of(Replica replica)
     {
-        var ranksByMarks = replica.State.CopyRules.RecordsReasons;
-
         // The first line in which two copies differ decides. True is worse than false, and a higher value is worse.
         return (
             SurplusRule.MayLackVectors(replica),
             GetCompleteness(replica),
             replica.IsNewcomer,
-            ranksByMarks && replica.IsMarked,
+            replica.IsMarked,
             !replica.IsProven,
             SurplusRule.CountBetterCopies(replica),
             GetLatePosition(replica),
@@ -41,8 +38,7 @@ internal static class CopyRemovalRank
     // Replicas are listed in the order in which they joined. Of two late copies, the newer one has missed more writes.
     private static int GetLatePosition(Replica replica)
     {
-        var ranksByPosition = replica.State.FeatureLevel >= FeatureLevels.LackingCopiesFirst;
         var mayBeLate = replica.HasEvidence && ShardContents.MayHaveJoinedLate(replica);
-        return ranksByPosition && mayBeLate ? replica.Shard.IndexOfMember(replica.WorkerId) : 0;
+        return mayBeLate ? replica.Shard.IndexOfMember(replica.WorkerId) : 0;
     }
 }

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Shared;
 
@@ -63,8 +62,7 @@ internal static class LagAdvice
     private static LagRecord? FindLagOfTarget(in Replica target)
     {
         var state = target.State;
-        var tracksLags = state.FeatureLevel >= FeatureLevels.LaggingReplicas
-            && CopyProof.HaveAllFullSnapshots(state, target.Shard);
+        var tracksLags = CopyProof.HaveAllFullSnapshots(state, target.Shard);
         if (!tracksLags || target.Shard.Move is not { Phase: MovePhase.CatchingUp } move)
         {
             return null;

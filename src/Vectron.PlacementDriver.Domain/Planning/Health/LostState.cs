@@ -50,7 +50,7 @@ public static class LostState
         state.FeatureLevel >= FeatureLevels.DistinctShardIds;
 
     /// <summary>Whether the cluster's feature level lets the state machine act on the signs of a loss.</summary>
-    public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= FeatureLevels.LostStates;
+    public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= Upgrades.FeatureLevels.LostStates;
 
     /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
     public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>
@@ -99,10 +99,10 @@ public static class LostState
     /// <summary>Whether no worker has ever registered with these nodes, yet old workers have called them.</summary>
     internal static bool IsEvident(PlacementSnapshot state)
     {
-        // Below FeatureLevels.ConfirmedFreezes, a heartbeat from an unknown worker freezes the cluster.
+        // A freeze names the unknown worker whose heartbeat began it.
         var freezeNamesUnknownWorker = state.Freeze is { SeenWorkerId: > 0 };
 
-        // From that level on, the driver reserves the unknown worker's id instead.
+        // Without a freeze, the driver reserves the unknown worker's id.
         var hasReservedUnknownId = state.ReservedWorkerIds is not null;
 
         var hasSeenUnknownWorker = freezeNamesUnknownWorker || hasReservedUnknownId || state.LostStateSigns is not null;

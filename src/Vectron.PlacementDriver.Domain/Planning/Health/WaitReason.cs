@@ -47,7 +47,4 @@ internal enum WaitReason
 
     /// <summary>A worker has only just changed its location or size, see <see cref="Workers.WorkerChange"/>.</summary>
     WorkerChanged,
-
-    /// <summary>The cluster's feature level is too low for the kind of move that is needed.</summary>
-    FeatureLevel,
 }

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
@@ -32,14 +31,11 @@ internal static class BalancingSteps
         // A forecast lists the moves that will eventually be needed, so none of its steps waits for another.
         var isForecast = planning.IsForecast;
         var moveCountBefore = planning.Moves.Count;
-        if (snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
+        CollectionBalancer.Plan(planning, out var isThrottled);
+        if (isThrottled && !isForecast)
         {
-            CollectionBalancer.Plan(planning, out var isThrottled);
-            if (isThrottled && !isForecast)
-            {
-                // The move limits hold back some of the spreading, so both later steps wait.
-                return;
-            }
+            // The move limits hold back some of the spreading, so both later steps wait.
+            return;
         }
 
         RebalancePlanner.Plan(planning);

@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
@@ -67,11 +66,6 @@ internal sealed partial class LoadPlanner
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
     private bool KeepsCollectionSpread(Shard shard, int from, int to)
     {
-        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
-        {
-            return true;
-        }
-
         // The move takes 1 from the source's excess and adds 1 to the target's, so the source's must be higher.
         var spread = planning.Health.GetSpread(shard.Collection);
         return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -32,8 +31,7 @@ internal sealed partial class MovePlanning
     /// <summary>Whether to spend work on finding a move for the given shard id or worker id.</summary>
     public bool ShouldTry(ulong id)
     {
-        var mustSaveWork = Budget.IsExhausted && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
-        if (!mustSaveWork)
+        if (!Budget.IsExhausted)
         {
             return true;
         }
@@ -44,11 +42,5 @@ internal sealed partial class MovePlanning
         return (id + clockSeconds) % SamplingRatio == 0;
     }
 
-    private void RecordBusyTarget()
-    {
-        if (Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst)
-        {
-            busyTargetCount++;
-        }
-    }
+    private void RecordBusyTarget() => busyTargetCount++;
 }

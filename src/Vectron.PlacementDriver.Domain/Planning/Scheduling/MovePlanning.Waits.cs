@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
@@ -16,11 +15,6 @@ internal sealed partial class MovePlanning
     /// </summary>
     public Wait? FindWaitAndCountThrottled(Shard shard)
     {
-        if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
-        {
-            return new Wait(WaitReason.FeatureLevel, shard);
-        }
-
         if (FindWaitUntilIdleAndLive(shard) is { } wait)
         {
             return wait;

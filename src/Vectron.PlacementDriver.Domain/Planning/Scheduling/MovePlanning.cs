@@ -6,7 +6,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
@@ -32,8 +31,7 @@ internal sealed partial class MovePlanning
         PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
     {
         Snapshot = snapshot;
-        var reservesRepairSlots = snapshot.FeatureLevel >= FeatureLevels.RepairsFirst;
-        Context = new PlacementContext(snapshot, enforcesMoveLimits, reservesRepairSlots: reservesRepairSlots);
+        Context = new PlacementContext(snapshot, enforcesMoveLimits, reservesRepairSlots: true);
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
@@ -59,7 +57,7 @@ internal sealed partial class MovePlanning
     /// Whether targets are also chosen by their share of the collection. A plan for a few shards of a large cluster skips
     /// that, because counting the collections would be most of its cost.
     /// </summary>
-    public bool SpreadsCollections => Scope is null && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
+    public bool SpreadsCollections => Scope is null;
 
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
@@ -67,10 +65,8 @@ internal sealed partial class MovePlanning
     /// <summary>All workers that may get replicas, regardless of any collection's placement rules.</summary>
     public CandidatePool Pool => GetOrCreatePool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
-    /// <summary>The possible targets for a shard. Earlier feature levels do not narrow them by its rules.</summary>
-    public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread
-        ? GetOrCreatePool(Context.GetMatchingWorkers(shard))
-        : Pool;
+    /// <summary>The possible targets for a shard, narrowed by its rules.</summary>
+    public CandidatePool GetPool(Shard shard) => GetOrCreatePool(Context.GetMatchingWorkers(shard));
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>

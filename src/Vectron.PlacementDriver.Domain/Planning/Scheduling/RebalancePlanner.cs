@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -113,11 +112,6 @@ internal sealed class RebalancePlanner
         if (!isWorthSearching)
         {
             return MoveSearchResult.None;
-        }
-
-        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
-        {
-            return new FirstFitSearch(planning, source).Find();
         }
 
         var shards = source.Worker.Shards.Select(id => planning.Snapshot.Shards[id]);

@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -16,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <item>be furthest below its share of the collection.</item>
 /// </list>
 /// </summary>
-/// <remarks>The other parts of this class are <c>Neighbours</c>, <c>Search</c> and <c>EarlierLevels</c>.</remarks>
+/// <remarks>The other parts of this class are <c>Neighbours</c> and <c>Search</c>.</remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="shard">The shard.</param>
 /// <param name="kind">The kind of move.</param>
@@ -30,10 +29,7 @@ internal sealed partial class TargetChoice(
     // What the steps so far have achieved. A later step keeps it, unless that step says otherwise.
     private readonly record struct Standard(Neighbours MaxNeighbours, bool MustBeReliable);
 
-    public MoveSearchResult Choose() =>
-        snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseInFourSteps() : ChooseAtEarlierLevels();
-
-    private MoveSearchResult ChooseInFourSteps()
+    public MoveSearchResult Choose()
     {
         // 1. Fewest neighbours.
         if (FindWithFewestNeighbours() is not { } target)

@@ -155,14 +155,7 @@ internal static class RouteRanking
             return RouteTier.Leaving;
         }
 
-        if (replica.HasPoorIndex)
-        {
-            return RouteTier.PoorIndex;
-        }
-
-        // Only the rules in Legacy/ make a copy without evidence wait after a restart.
-        var awaitsCheckAfterRestart = !replica.IsComplete;
-        return awaitsCheckAfterRestart ? RouteTier.Restarted : RouteTier.Complete;
+        return replica.HasPoorIndex ? RouteTier.PoorIndex : RouteTier.Complete;
     }
 
     private static RouteTier GetLiveTierOfUnverifiedOrIncompleteCopy(in Replica replica)

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
@@ -24,8 +23,7 @@ public static class SteadyHeartbeat
     public static Worker? Evaluate(
         PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
     {
-        var allowsSteadyHeartbeats = state.FeatureLevel >= FeatureLevels.SteadyHeartbeats && state.Freeze is null;
-        if (!allowsSteadyHeartbeats || heartbeat.Validate() is not null)
+        if (state.Freeze is not null || heartbeat.Validate() is not null)
         {
             return null;
         }
@@ -68,14 +66,9 @@ public static class SteadyHeartbeat
     }
 
     /// <summary>The outcome of a steady heartbeat.</summary>
-    /// <param name="state">The state that the response is based on.</param>
     /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
-    public static CommandOutcome GetOutcome(PlacementSnapshot state, Worker worker)
-    {
-        var tracksSuspects = state.FeatureLevel >= FeatureLevels.SuspectWorkers;
-        long? heartbeatUnixMs = tracksSuspects ? worker.LastHeartbeatUnixMs : null;
-        return new CommandOutcome(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = heartbeatUnixMs };
-    }
+    public static CommandOutcome GetOutcome(Worker worker) =>
+        new(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = worker.LastHeartbeatUnixMs };
 
     /// <summary>Compares two results of an evaluation. Worker records would compare arrays by reference.</summary>
     internal static bool AreEqual(Worker first, Worker? second) =>
@@ -153,11 +146,6 @@ public static class SteadyHeartbeat
     // knows to distrust the copy when 3 returns.
     private static bool ShowsThatMemberFellBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
-        if (!before.CopyRules.RecordsReasons)
-        {
-            return false;
-        }
-
         foreach (var id in sender.ShardIds)
         {
             foreach (var member in before.GetReplicas(before.Shards[id]))
@@ -174,9 +162,7 @@ public static class SteadyHeartbeat
                 }
 
                 // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
-                var mayIgnoreSnapshot =
-                    sender.HasFullSnapshots && before.FeatureLevel >= FeatureLevels.IndexedSnapshots;
-                if (mayIgnoreSnapshot && !LacksWrite(member) && LacksWrite(memberAfter))
+                if (sender.HasFullSnapshots && !LacksWrite(member) && LacksWrite(memberAfter))
                 {
                     return true;
                 }

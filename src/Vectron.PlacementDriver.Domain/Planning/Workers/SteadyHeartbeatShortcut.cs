@@ -24,7 +24,6 @@ internal static class SteadyHeartbeatShortcut
     /// <param name="unixMs">The current time, by the cluster clock.</param>
     public static Worker? TryEvaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker before, long unixMs)
     {
-        var isOrdinaryCluster = state.CopyRules.RecordsReasons && state.Reshapes.IsEmpty;
         var isOrdinarySender = before is
         {
             Protocol: WorkerProtocol.Extended,
@@ -33,7 +32,7 @@ internal static class SteadyHeartbeatShortcut
             OutdatedEpoch: null,
             LeaderlessReportUnixSeconds: null,
         };
-        if (!isOrdinaryCluster || !isOrdinarySender)
+        if (!state.Reshapes.IsEmpty || !isOrdinarySender)
         {
             return null;
         }

@@ -22,12 +22,6 @@ internal partial class CopyRules
     /// <summary>Today's rules.</summary>
     public static CopyRules Current { get; } = new();
 
-    /// <summary>
-    /// Whether the state records why each copy is distrusted, and what scrubs found. Old states do not, so
-    /// <c>Planning/</c> words their findings differently, and leaves out what needs those records.
-    /// </summary>
-    public virtual bool RecordsReasons => true;
-
     /// <summary>Whether replicas have to be proven at all.</summary>
     public virtual bool IsProofRequired(IPlacementState state) => !state.Settings.TrustsReplicas;
 

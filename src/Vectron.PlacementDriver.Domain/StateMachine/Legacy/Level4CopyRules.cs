@@ -15,8 +15,6 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </remarks>
 internal partial class Level4CopyRules : CopyRules
 {
-    public override bool RecordsReasons => false;
-
     public override CopyReason GetReason(in Replica replica) => replica.DerivedReason;
 
     // After a restart, the driver must first learn which writes the replica missed.

@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
@@ -96,11 +95,6 @@ internal sealed class DiskChecker : WorkerChecker
     // These moves free no space until their shards have a majority again, which may never happen.
     private static int CountStuckMovesFrom(PlacementSnapshot snapshot, Worker worker)
     {
-        if (snapshot.FeatureLevel < FeatureLevels.StuckDiskMoves)
-        {
-            return 0;
-        }
-
         return snapshot.MovingShards.Select(id => snapshot.Shards[id]).Count(shard =>
             shard.Move is { } move
             && move.SourceId == worker.Id

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -92,7 +91,7 @@ internal sealed class RedundancyChecker : ShardChecker
     private static bool LacksWorkerOnlyForThirdReplica(MovePlanning planning, Shard shard)
     {
         var needsSecondAndThird = shard is { Replicas.Length: 1, ReplicationFactor: > 2 };
-        if (!needsSecondAndThird || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
+        if (!needsSecondAndThird)
         {
             return false;
         }

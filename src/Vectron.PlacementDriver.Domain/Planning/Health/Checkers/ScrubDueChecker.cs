@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -26,6 +25,6 @@ internal sealed class ScrubDueChecker : ShardChecker
         var advice = context.Snapshot.Freeze is null
             ? "run " + ShellCommand.Of("scrub --all")
             : "after the freeze has ended, run " + ShellCommand.Of("scrub --all");
-        return new Violation(Severity.Warning, problem, advice + Level4Wording.DescribeScrubLimit(context.Snapshot));
+        return new Violation(Severity.Warning, problem, advice);
     }
 }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -51,9 +50,6 @@ internal sealed class SearchOnlyChecker : WorkerChecker
         var problem = SearchOnlyChecks.IsAwaited(snapshot, worker)
             ? $"search-only {DescribeWorker(worker)} is in no route until a scrub has found a sample complete on it"
             : $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors";
-        return new Violation(
-            Severity.Warning,
-            problem,
-            "run 'vectron-pd scrub' for a collection that holds vectors" + Level4Wording.DescribeScrubLimit(snapshot));
+        return new Violation(Severity.Warning, problem, "run 'vectron-pd scrub' for a collection that holds vectors");
     }
 }

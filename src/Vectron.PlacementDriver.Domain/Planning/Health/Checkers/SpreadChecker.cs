@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -42,11 +41,6 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
-        if (planning.Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
-        {
-            return [];
-        }
-
         // Only eligible workers can be targets, so there is nothing to plan if they span too few locations.
         var eligibleTopology = planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible;
         if (!HasEnoughLocations(eligibleTopology))

@@ -1,8 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Legacy;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -25,9 +23,8 @@ internal sealed class UnprovenCopyChecker : ShardChecker
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
     {
-        var finding = snapshot.CopyRules.RecordsReasons ? "doubt" : Level4Wording.Doubt;
         var workerIds = FindWorkersInDoubt(snapshot, tally.Shard).Order().ToArray();
-        return $"{finding} on {Wording.FormatWorkers(workerIds)}";
+        return $"doubt on {Wording.FormatWorkers(workerIds)}";
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
@@ -35,12 +32,6 @@ internal sealed class UnprovenCopyChecker : ShardChecker
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersInDoubt(context.Snapshot, shard)));
         var workers = Wording.FormatWorkers(workerIds);
-        var collection = QuotedText.Of(shards[0].Collection);
-        if (!context.Snapshot.CopyRules.RecordsReasons)
-        {
-            return Level4Wording.SummarizeDoubts(shardIds, workers, collection);
-        }
-
         var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection) + "; a clean scrub ends the doubt";
         return new Violation(
             Severity.Warning,
