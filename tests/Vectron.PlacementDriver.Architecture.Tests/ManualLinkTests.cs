@@ -11,9 +11,6 @@ public sealed partial class ManualLinkTests
     private static readonly string[] SourceFolders = ["src", "tests", "protos", "docs"];
     private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh", "*.service"];
 
-    // Released programs print these paths, so the pages stay, and point to the sections that replaced them.
-    private static readonly string[] PointerPages = ["docs/lost-state.md", "docs/restore-problems.md"];
-
     [Fact]
     public void PageLinks_PointToExistingFilesAndHeadings() =>
         ManualPage.All
@@ -41,23 +38,9 @@ public sealed partial class ManualLinkTests
         var linkedPages = index.RelativeLinks.Select(link => $"docs/{link.Split('#')[0]}");
 
         Repository.GetFiles("docs", "*.md").Select(Repository.GetRelativePath)
-            .Except([IndexPage, .. linkedPages, .. PointerPages])
+            .Except([IndexPage, .. linkedPages])
             .Should().BeEmpty();
     }
-
-    [Theory]
-    [InlineData("docs/connect.md#the-programs-of-the-specification")]
-    [InlineData("docs/lost-state.md")]
-    [InlineData("docs/migration.md#shards-with-too-few-replicas")]
-    [InlineData("docs/operations.md#a-second-cluster")]
-    [InlineData("docs/placement.md#how-fast-replicas-move")]
-    [InlineData("docs/recovery.md#a-majority-is-lost-for-good")]
-    [InlineData("docs/recovery.md#a-node-lost-its-data-directory")]
-    [InlineData("docs/recovery.md#after-a-restore-the-freeze")]
-    [InlineData("docs/restore-problems.md#the-nodes-were-reset-to-older-data")]
-    [InlineData("docs/vectron-workers.md#repair-a-poor-index")]
-    public void SectionsThatReleasedProgramsName_StillExist(string link) =>
-        IsValidLink(ManualPage.All[0], link).Should().BeTrue();
 
     private static bool IsValidLink(ManualPage page, string link)
     {

@@ -25,10 +25,9 @@ internal sealed partial class ManualPage(string path)
         .Select(match => match.Groups["target"].Value)
         .Where(target => !target.Contains("://", StringComparison.Ordinal));
 
-    /// <summary>Whether the page has this anchor, from a heading or from an HTML tag.</summary>
+    /// <summary>Whether the page has a heading with this anchor.</summary>
     public bool HasAnchor(string anchor) =>
-        text.Contains($"<a id=\"{anchor}\">", StringComparison.Ordinal)
-        || HeadingRegex().Matches(text).Any(match => ToAnchor(match.Groups["title"].Value) == anchor);
+        HeadingRegex().Matches(text).Any(match => ToAnchor(match.Groups["title"].Value) == anchor);
 
     private static string ToAnchor(string title) =>
         InvalidAnchorCharacterRegex().Replace(title.Trim().ToLowerInvariant(), "").Replace(' ', '-');

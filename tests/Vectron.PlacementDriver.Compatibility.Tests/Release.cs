@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Compatibility.Tests;
 
 /// <summary>
-/// A release that this build must stay compatible with. The file <c>tests/released-commits</c> lists all such releases,
-/// oldest first.
+/// A release whose data this build must open. The file <c>tests/released-commits</c> lists all releases, oldest
+/// first.
 /// </summary>
 /// <param name="Commit">The release's commit, which is also the name of the folder with its golden files.</param>
 /// <param name="FeatureLevel">The highest feature level that the release supports.</param>
@@ -36,6 +36,9 @@ internal sealed record Release(string Commit, int FeatureLevel)
 
     public static Release Of(string commit) => All.FirstOrDefault(release => release.Commit == commit)
         ?? throw new ArgumentException($"'{commit}' is not a release: use {string.Join(" or ", All.Select(release => release.Commit))}");
+
+    /// <summary>Returns the last release of a feature level.</summary>
+    public static Release OfLevel(int level) => All.Last(release => release.FeatureLevel == level);
 
     /// <summary>Returns the path of one of this release's golden files.</summary>
     public string GetGoldenFilePath(string name) => GoldenFiles.GetPath(Path.Combine(Commit, name));

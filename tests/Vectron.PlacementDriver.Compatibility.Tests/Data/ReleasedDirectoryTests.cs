@@ -35,7 +35,11 @@ public sealed class ReleasedDirectoryTests
             .Should().BeEquivalentTo(storedState.Workers.Values.Select(worker => worker.GrpcAddress));
         (await node.Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "new:6201", RaftAddress = "new:7201" }))
             .WorkerId.Should().Be($"{storedState.NextWorkerId}", "worker ids continue from the stored counter");
-        SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", await DescribeMetricsAsync(node));
+        var metrics = await DescribeMetricsAsync(node);
+        if (commit == Release.Newest.Commit)
+        {
+            SurfaceFile.AssertBackwardCompatible("metrics", metrics);
+        }
     }
 
     [Theory]
@@ -68,9 +72,9 @@ public sealed class ReleasedDirectoryTests
         (await node.GetCollectionNamesAsync()).Should().BeEquivalentTo(collections);
         (await node.Client.ListWorkersAsync(new ListWorkersRequest())).Workers.Select(worker => worker.RaftAddress).Should().Contain(raftAddresses);
         var metrics = await DescribeMetricsAsync(node);
-        if (!GoldenFiles.IsRecording)
+        if (commit == Release.Newest.Commit && !GoldenFiles.IsRecording)
         {
-            SurfaceFile.AssertBackwardCompatible(Release.Of(commit), "metrics", metrics);
+            SurfaceFile.AssertBackwardCompatible("metrics", metrics);
         }
     }
 

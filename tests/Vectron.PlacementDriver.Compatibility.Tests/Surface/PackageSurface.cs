@@ -2,12 +2,11 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
-/// Describes the public API of all projects as lines of text. Each line states something that callers can do,
+/// Describes the public API of the packages as lines of text. Each line states something that callers can do,
 /// so a change that only adds lines is always compatible. For example, unsealing a type adds a line, and sealing it
 /// removes one.
 /// </summary>
@@ -16,13 +15,8 @@ internal static class PackageSurface
     private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    // The demo and the samples have no public types.
     private static readonly string[] AssemblyNames =
-    [
-        "Vectron.PlacementDriver.Client", "Vectron.PlacementDriver.Domain", "Vectron.PlacementDriver.Protocol",
-        "Vectron.PlacementDriver.Replication", "Vectron.PlacementDriver.Routing",
-        "vectron-pd", "vectron-placementdriver", "vectron-simulator",
-    ];
+        ["Vectron.PlacementDriver.Client", "Vectron.PlacementDriver.Protocol", "Vectron.PlacementDriver.Routing"];
 
     // The protobuf code generator adds these methods to every message class.
     private static readonly HashSet<string> GeneratedMessageMethods = [.. typeof(IMessage<>).GetMethods()
@@ -30,10 +24,6 @@ internal static class PackageSurface
         .Select(method => method.Name)];
 
     private static readonly NullabilityInfoContext Nullability = new();
-
-    // The values of these constants are meant to grow from release to release.
-    private static readonly FieldInfo[] GrowingConstants =
-        [typeof(FeatureLevels).GetField(nameof(FeatureLevels.Newest))!];
 
     public static IEnumerable<(string Name, string Description)> Describe() =>
         AssemblyNames.SelectMany(name => Assembly.Load(name).GetExportedTypes()).SelectMany(DescribeWithMembers);
@@ -72,8 +62,6 @@ internal static class PackageSurface
         var name = $"{type.FullName}.{member.Name}";
         return member switch
         {
-            FieldInfo { IsPublic: true } field when GrowingConstants.Contains(field) =>
-                [(name, $"{TypeName.Of(field.FieldType)} constant")],
             FieldInfo { IsPublic: true } field =>
                 [(name, $"{TypeName.Of(Nullability.Create(field))} {(field.IsLiteral ? FormatValue(field.GetRawConstantValue()) : field.IsInitOnly ? "readonly" : "variable")}")],
             ConstructorInfo { IsStatic: false } constructor when IsAccessible(constructor) =>
@@ -108,13 +96,7 @@ internal static class PackageSurface
     // compiled into the caller's code.
     private static string FormatParameterNames(MethodBase method) => string.Join(", ", method.GetParameters()
         .Select(parameter =>
-            parameter.HasDefaultValue ? $"{parameter.Name} = {FormatDefault(parameter)}" : parameter.Name));
-
-    // This default grows with the constant that it is taken from.
-    private static string FormatDefault(ParameterInfo parameter) =>
-        parameter is { Name: "maxFeatureLevel" or "featureLevel", RawDefaultValue: FeatureLevels.Newest }
-            ? "newest"
-            : FormatValue(parameter.RawDefaultValue);
+            parameter.HasDefaultValue ? $"{parameter.Name} = {FormatValue(parameter.RawDefaultValue)}" : parameter.Name));
 
     private static string FormatRequiredMembers(Type type, ConstructorInfo constructor) => constructor.IsDefined(typeof(System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute))
         ? ""

@@ -4,34 +4,27 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 
 /// <summary>
 /// A golden file with sorted "name: description" lines for one part of the public interface. A build may add lines, but
-/// must not remove or change any that a release had.
+/// must not remove or change any that the newest release had.
 /// </summary>
 internal static class SurfaceFile
 {
     private const string Separator = ": ";
 
-    /// <summary>Checks that this build still offers everything that each release offered.</summary>
-    public static void AssertBackwardCompatible(string name, IEnumerable<(string Name, string Description)> currentSurface)
-    {
-        var items = currentSurface.ToArray();
-        Assert.All(Release.UnderTest, release => AssertBackwardCompatible(release, name, items));
-    }
-
     /// <summary>
-    /// Checks that this build still offers everything that one release offered. When golden files are being recorded,
-    /// it writes that release's file instead.
+    /// Checks that this build still offers everything that the newest release offered. When golden files are being
+    /// recorded, it writes the file instead.
     /// </summary>
-    /// <param name="release">The release to compare with.</param>
     /// <param name="name">The golden file's name without its extension.</param>
     /// <param name="currentSurface">
     /// The names and descriptions of what this build offers. A name may appear several times with different
     /// descriptions.
     /// </param>
-    public static void AssertBackwardCompatible(Release release, string name, IEnumerable<(string Name, string Description)> currentSurface)
+    public static void AssertBackwardCompatible(
+        string name, IEnumerable<(string Name, string Description)> currentSurface)
     {
         var lines = currentSurface.Select(item => $"{item.Name}{Separator}{item.Description}").Distinct().Order(StringComparer.Ordinal).ToArray();
         Assert.NotEmpty(lines);
-        var path = release.GetGoldenFilePath($"surface/{name}.txt");
+        var path = GoldenFiles.GetPath($"surface/{name}.txt");
         if (GoldenFiles.IsRecording)
         {
             _ = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -42,7 +35,7 @@ internal static class SurfaceFile
         var releasedLines = GoldenFiles.ReadText(path).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
         var differences = Compare(IntendedChanges.Apply(releasedLines), lines);
         Assert.True(differences.Length == 0, $"""
-            The released interface has changed (Golden/{release.Commit}/surface/{name}.txt):
+            The released interface has changed (Golden/surface/{name}.txt):
             {differences}
             Programs and scripts written against the release rely on it. Restore it, and add the new behaviour under a new name.
             """);

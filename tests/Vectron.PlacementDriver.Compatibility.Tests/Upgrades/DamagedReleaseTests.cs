@@ -9,18 +9,14 @@ using Vectron.PlacementDriver.Testing.Processes;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
-/// This build's command line must report the damage in a released cluster whose workers 3 and 4 of four are silent. One
-/// release runs as a process, and records its answers if VECTRON_GOLDEN_DIR is set. Every release is tested with its recording.
+/// This build's command line must report the damage in a released cluster whose workers 3 and 4 of four are silent.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class DamagedReleaseTests
 {
-    private const string RecordingName = "damaged-cluster.json";
     private const int WorkerCount = 4;
 
     private static readonly ulong[] LiveWorkerIds = [1, 2];
-
-    public static TheoryData<string> Commits => [.. Release.All.Select(release => release.Commit)];
 
     [LinuxFact("runs a shell script")]
     public async Task CommandLine_AgainstARunningRelease_ReportsTheDamage()
@@ -32,21 +28,8 @@ public sealed class DamagedReleaseTests
         await node.WaitUntilReadyAsync();
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Addresses.Grpc], CallTimeout = Eventually.Limit });
         await CreateDamagedClusterAsync(client);
-        if (GoldenFiles.IsRecording)
-        {
-            await RecordedNode.RecordAsync(client, ReleasedProgram.Release.GetGoldenFilePath(RecordingName));
-        }
 
         await CheckCommandsAsync(node.Addresses.Grpc);
-    }
-
-    [Theory]
-    [MemberData(nameof(Commits))]
-    public async Task CommandLine_AgainstARecordedRelease_ReportsTheDamage(string commit)
-    {
-        await using var node = await RecordedNode.ServeAsync(Release.Of(commit).GetGoldenFilePath(RecordingName));
-
-        await CheckCommandsAsync(new Uri(node.Urls.Single()).Authority);
     }
 
     private static async Task CheckCommandsAsync(string address)

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 
 /// <summary>
 /// Upgrades three nodes from the newest release to this build and rolls them back, while workers, clients and watchers
-/// are busy. <c>tests/scripts/rolling-upgrade.sh</c> runs only these tests, and can start from any release.
+/// are busy. <c>tests/scripts/rolling-upgrade.sh</c> runs only these tests, and can start from any release of a
+/// level at which this build serves.
 /// </summary>
 [Trait("Category", "Long")]
 public sealed class RollingUpgradeTests : IAsyncLifetime
@@ -65,9 +66,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             cluster.StartAll();
             await cluster.WaitUntilReadyAsync();
-
-            // The first release has no feature levels and reports 0.
-            await Eventually.ResultAsync(GetFeatureLevelAsync, level => Math.Max(level, FeatureLevels.First) == ReleasedProgram.Release.FeatureLevel);
+            await Eventually.ResultAsync(GetFeatureLevelAsync, level => level == ReleasedProgram.Release.FeatureLevel);
         }
         catch
         {
