@@ -75,7 +75,7 @@ internal static class CommandExtensions
         }
         catch (Exception failure) when (MapException(failure) is { } error)
         {
-            CommandOutput.WriteError(PathArguments.HideSecrets(error.Message, parsed));
+            CommandOutput.WriteError(error.Message);
             return error.Code;
         }
     }
@@ -98,7 +98,7 @@ internal static class CommandExtensions
         }
         catch (Exception failure) when (Explain(failure, parsed) is { } error)
         {
-            CommandOutput.WriteError(PathArguments.HideSecrets(error.Message, parsed));
+            CommandOutput.WriteError(error.Message);
             return error.Code;
         }
     }

@@ -20,17 +20,12 @@ internal static class UsageError
         var path = GetPath(parsed.CommandResult);
         foreach (var problem in problems.Distinct(StringComparer.Ordinal).Take(MaxProblems))
         {
-            CommandOutput.WriteError(VisibleText.Of(HideSecrets(problem, parsed)));
+            CommandOutput.WriteError(VisibleText.Of(problem));
         }
 
         CommandOutput.WriteNote($"usage: {FormatUsage(command, path)}");
         CommandOutput.WriteNote($"For more, run '{path} --help'.");
     }
-
-    private static string HideSecrets(string problem, ParseResult parsed) => parsed.Tokens
-        .Select(token => token.Value)
-        .Where(word => SecretText.IsKeyOrToken(word) && !Path.Exists(word))
-        .Aggregate(problem, (text, secret) => text.Replace(secret, SecretText.Placeholder, StringComparison.Ordinal));
 
     // Returns the words that lead to a command, such as "vectron-pd worker drain".
     private static string GetPath(CommandResult result) =>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Shared;
 
@@ -8,8 +7,6 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <summary>The options of <c>haproxy-config</c>.</summary>
 internal sealed class HaproxyConfigOptions
 {
-    private const int ShortestKeyLength = 100;
-
     private readonly Option<string> client = new("--for")
     {
         Description = "The program that the proxy serves; a reranker counts as a worker (default: both kinds)",
@@ -96,19 +93,7 @@ internal sealed class HaproxyConfigOptions
                 "--proxy-cert needs --for worker or --for gateway, because a certificate has only one role");
         }
 
-        return new ProxyTlsFiles(HideSecret(certificate, certificateFile), HideSecret(ca, caFile));
-    }
-
-    // The file is on the proxy's machine, so a value that merely looks like a token may still be its path.
-    private static string HideSecret(Option<string> option, string path)
-    {
-        if (!SecretText.IsInPlaceOfPath(path))
-        {
-            return path;
-        }
-
-        CommandOutput.WriteNote($"warning: {option.Name} takes a file's path, but its value looks like a secret");
-        return path.Length >= ShortestKeyLength ? SecretText.Placeholder : path;
+        return new ProxyTlsFiles(certificateFile, caFile);
     }
 
     private string GetListenAddress(Session session)
