@@ -9,7 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Certificates;
 /// <summary>A certificate authority with its private key. Another tool may have made it.</summary>
 internal sealed class Authority : IDisposable
 {
-    private const int SerialNumberBytes = 16;
     private const string StartOver = "If 'certs create-ca' was interrupted, move its files away and run it again";
 
     // A new certificate must also be valid on a machine whose clock is behind.
@@ -60,9 +59,9 @@ internal sealed class Authority : IDisposable
     /// <exception cref="RefusedException">The authority has expired.</exception>
     public static Authority Load(string certificatePath, string keyPath, TimeProvider time)
     {
-        var problem = InputFile.FindMistake("--dir", certificatePath)
-            ?? InputFile.FindMistake("--ca-key", keyPath)
-            ?? DescribeLoneKey(certificatePath, keyPath);
+        var problem = Array.Find([certificatePath, keyPath], Directory.Exists) is { } folder
+            ? $"{folder} {InputFile.FolderProblem}"
+            : DescribeLoneKey(certificatePath, keyPath);
         if (problem is not null)
         {
             throw new UsageException(problem);
@@ -75,7 +74,8 @@ internal sealed class Authority : IDisposable
 
         if (!File.Exists(keyPath))
         {
-            throw new UsageException($"{keyPath} does not exist: give the authority's key with --ca-key");
+            // The value is not shown, because it may be the key itself.
+            throw new UsageException("the authority's key does not exist: give its file's path with --ca-key");
         }
 
         var keyPem = PemFile.Read(keyPath);
@@ -110,7 +110,11 @@ internal sealed class Authority : IDisposable
     }
 
     /// <summary>Returns a certificate for a key, as PEM. It expires with the authority at the latest.</summary>
-    public string Issue(CertificateHolder holder, PublicKey key, TimeSpan lifetime)
+    /// <param name="holder">Whom the certificate names.</param>
+    /// <param name="key">The holder's key.</param>
+    /// <param name="lifetime">How long the certificate is valid.</param>
+    /// <param name="issuedUnixMs">The time of issue for revocations; null for now.</param>
+    public string Issue(CertificateHolder holder, PublicKey key, TimeSpan lifetime, long? issuedUnixMs = null)
     {
         var request = CertificateRequests.ForHolder(holder, key);
         if (certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault() is { } keyId)
@@ -126,7 +130,7 @@ internal sealed class Authority : IDisposable
             : X509SignatureGenerator.CreateForRSA(rsaKey!, RSASignaturePadding.Pkcs1);
         var now = time.GetUtcNow();
         var expiry = now + lifetime < Expiry ? now + lifetime : Expiry;
-        var serialNumber = RandomNumberGenerator.GetBytes(SerialNumberBytes);
+        var serialNumber = IssueTime.CreateSerialNumber(issuedUnixMs ?? now.ToUnixTimeMilliseconds());
         using var issued = request.Create(certificate.SubjectName, signer, now - Backdating, expiry, serialNumber);
 
         // An intermediate authority follows the certificate, so that others need to know only the root.

@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Certificates;
 
-/// <summary>The node, worker, gateway or operator that a certificate is for.</summary>
+/// <summary>The node or client that a certificate is for.</summary>
 /// <param name="ClusterId">The cluster's number.</param>
 /// <param name="Role">The role, as the identity spells it.</param>
 /// <param name="Name">The name within the role.</param>
@@ -18,17 +18,15 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
     /// <summary>The role of workers and rerankers.</summary>
     public const string WorkerRole = "worker";
 
-    /// <summary>The role of gateways.</summary>
-    public const string GatewayRole = "gateway";
-
-    /// <summary>The role of operators.</summary>
-    public const string OperatorRole = "operator";
-
     private const string NodeRole = "peer";
     private const string NamePunctuation = "-._:[]@";
 
     // With the role and a temporary suffix, a name must fit the 255 bytes of a file name.
     private const int MaxNameLength = 200;
+
+    /// <summary>The roles of all callers but nodes.</summary>
+    public static ImmutableArray<string> ClientRoles { get; } =
+        [WorkerRole, "gateway", "viewer", "scrubber", "tenant-admin", "operator"];
 
     /// <summary>The URI by which a node recognizes the holder.</summary>
     public string Identity => $"vectron://{ClusterId}/{Role}/{Name}";
@@ -60,7 +58,7 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
         return new CertificateHolder(clusterId, NodeRole, $"{nodeId}", [.. distinctHosts]);
     }
 
-    /// <summary>Describes a worker, a gateway or an operator.</summary>
+    /// <summary>Describes a holder with one of the <see cref="ClientRoles"/>.</summary>
     /// <exception cref="UsageException">A node would refuse the name.</exception>
     public static CertificateHolder ForClient(ulong clusterId, string role, string name)
     {

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Certificates;
 
 /// <summary>
-/// Writes certificates and keys. No file gets its final name until all are complete, and a secret file is never
+/// Writes certificates, keys and tokens. No file gets its final name until all are complete, and a secret file is never
 /// readable by others, not even for a moment.
 /// </summary>
 internal static class PemWriter
@@ -57,7 +57,7 @@ internal static class PemWriter
             FilePermissions.Copy(file.Path, stream.SafeFileHandle, file.IsSecret);
         }
 
-        stream.Write(Encoding.ASCII.GetBytes($"{file.Pem}\n"));
+        stream.Write(Encoding.UTF8.GetBytes($"{file.Pem}\n"));
     }
 
     /// <summary>A file to write. It is secret if it holds a key.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Vectron.PlacementDriver.Cli.Commands.Access;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Commands.Certs;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
@@ -68,6 +69,7 @@ internal static class CommandTree
             LeaderCommand.Build(),
             HaproxyConfigCommand.Build(),
             CertsCommand.Build(),
+            AccessCommand.Build(),
             WorkersCommand.Build(),
             CollectionsCommand.Build(),
             ShardsCommand.Build(),

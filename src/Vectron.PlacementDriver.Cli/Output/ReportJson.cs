@@ -21,6 +21,8 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(PlacementReport))]
 [JsonSerializable(typeof(PlanReport))]
 [JsonSerializable(typeof(RestoreReport))]
+[JsonSerializable(typeof(RevocationReport))]
+[JsonSerializable(typeof(RevocationsReport))]
 [JsonSerializable(typeof(RouteReport))]
 [JsonSerializable(typeof(SchedulingReport))]
 [JsonSerializable(typeof(ScrubReport))]
@@ -32,6 +34,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(SettingsReport))]
 [JsonSerializable(typeof(ShardsReport))]
 [JsonSerializable(typeof(StatusReport))]
+[JsonSerializable(typeof(TokenReport))]
 [JsonSerializable(typeof(VerifyReport))]
 [JsonSerializable(typeof(WorkersReport))]
 internal sealed partial class ReportJson : JsonSerializerContext;

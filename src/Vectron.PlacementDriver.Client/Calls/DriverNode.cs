@@ -52,6 +52,7 @@ internal sealed class DriverNode : IDisposable
         Collections = new CollectionService.CollectionServiceClient(channel);
         Imports = new ImportService.ImportServiceClient(channel);
         DryRuns = new DryRunService.DryRunServiceClient(channel);
+        Access = new AccessService.AccessServiceClient(channel);
     }
 
     public string Address { get; }
@@ -73,6 +74,8 @@ internal sealed class DriverNode : IDisposable
     public ImportService.ImportServiceClient Imports { get; }
 
     public DryRunService.DryRunServiceClient DryRuns { get; }
+
+    public AccessService.AccessServiceClient Access { get; }
 
     public BackupService.BackupServiceClient Backups { get; }
 

@@ -70,8 +70,11 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     public bool HasBackupWithPlacementOf(PlacementSnapshot state, DateTimeOffset now)
     {
         var backups = SortNewestFirst(ListByNameUpTo(state), now);
+        var lastRevokedUnixMs = state.Revocations?.Max(revocation => revocation.RevokedUnixMs) ?? 0;
         return backups.Select(backup => BackupOutline.ReadTotals(backup.Path)).Any(totals =>
-            totals.NextWorkerId == state.NextWorkerId && totals.AssignmentsEpoch == state.AssignmentsEpoch);
+            totals.NextWorkerId == state.NextWorkerId
+            && totals.AssignmentsEpoch == state.AssignmentsEpoch
+            && totals.ClockUnixMs >= lastRevokedUnixMs);
     }
 
     /// <summary>Protects the <see cref="NewerBackups"/>, and returns this node's backups of the cluster.</summary>

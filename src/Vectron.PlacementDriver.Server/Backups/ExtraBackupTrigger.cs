@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Decides when to take an extra backup between two scheduled backups. An extra backup is due shortly after the set of
-/// workers, a shard's placement or marks, or a collection's rules or delete protection have changed.
+/// workers, a shard's placement or marks, a collection's rules or delete protection, or the revocations have
+/// changed.
 /// </summary>
 internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider time)
 {
@@ -103,7 +104,8 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     private static bool HasChanged(PlacementSnapshot before, PlacementSnapshot after) =>
         after.Workers.FindChangesSince(before.Workers).Any(ChangesWorkerSet)
         || after.Shards.FindChangesSince(before.Shards).Any(ChangesPlacementOrMarks)
-        || HasCollectionChanged(before, after);
+        || HasCollectionChanged(before, after)
+        || !(before.Revocations ?? []).SequenceEqual(after.Revocations ?? []);
 
     // A collection's routes, its creation and its deletion need no check, because they also change its shards.
     private static bool HasCollectionChanged(PlacementSnapshot before, PlacementSnapshot after)

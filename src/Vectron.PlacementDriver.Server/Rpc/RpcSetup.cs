@@ -35,6 +35,7 @@ internal static class RpcSetup
         Admin.BackupService.Descriptor,
         Admin.ImportService.Descriptor,
         Admin.DryRunService.Descriptor,
+        Admin.AccessService.Descriptor,
         Grpc.Health.V1.Health.Descriptor,
     ];
 
@@ -67,6 +68,7 @@ internal static class RpcSetup
             .AddSingleton<ImportService>()
             .AddSingleton<FeatureLevelRaiser>()
             .AddSingleton<DryRunService>()
+            .AddSingleton<AccessService>()
             .AddSingleton<InterceptingBinder>()
             .AddSingleton<IServiceMethodProvider<InterceptingBinder>>(provider => provider.GetRequiredService<InterceptingBinder>())
             .AddSingleton<DeadlineTokens>()
@@ -117,6 +119,7 @@ internal static class RpcSetup
         Admin.BackupService.BindService(binder, Get<BackupService>());
         Admin.ImportService.BindService(binder, Get<ImportService>());
         Admin.DryRunService.BindService(binder, Get<DryRunService>());
+        Admin.AccessService.BindService(binder, Get<AccessService>());
 
         T Get<T>()
             where T : notnull => services.GetRequiredService<T>();

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog,
     SecurityMetrics metrics, ClientCertificateTracker certificates, ClientRefusalTracker refusals,
-    LimitRefusalTracker limitRefusals)
+    LimitRefusalTracker limitRefusals, RevocationMonitor revocations)
 {
     /// <summary>Calls the next handler, or refuses the call.</summary>
     /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
@@ -25,9 +25,10 @@ internal sealed class AccessControl(
         }
 
         var result = authenticator.Authenticate(context);
-        if (result.Identity is { } identity)
+        if (result.Credential is { } credential)
         {
-            context.Features.Set(identity);
+            context.Features.Set(credential.Holder);
+            context.Features.Set(credential);
         }
 
         var rule = AccessPolicy.Of(endpoint);
@@ -52,8 +53,14 @@ internal sealed class AccessControl(
             return RefusalResponse.WriteAsync(context, refusal);
         }
 
-        return next(context);
+        return MayLastLong(endpoint)
+            ? revocations.ServeUntilRevokedAsync(context, result.Credential!, next)
+            : next(context);
     }
+
+    // That is a stream, or a request to the HTTP listener, such as the page's feed.
+    private static bool MayLastLong(Endpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is not { Method.Type: MethodType.Unary };
 
     private void RememberRefusal(AccessRule? rule, AuthenticationResult result, IPAddress? from, string reason)
     {

@@ -8,7 +8,12 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal static class AccessPolicy
 {
-    private const Role ClientRoles = Role.Worker | Role.Gateway | Role.Operator;
+    /// <summary>The roles that may record the results of a scrub.</summary>
+    public const Role Scrubbers = Role.Scrubber | Role.Operator;
+
+    private const Role TenantAdmins = Role.TenantAdmin | Role.Operator;
+    private const Role Viewers = Role.Viewer | Scrubbers | TenantAdmins;
+    private const Role ClientRoles = Role.Worker | Role.Gateway | Viewers;
 
     private static readonly FrozenDictionary<string, AccessRule> RulesByMethod = new[]
     {
@@ -20,9 +25,9 @@ internal static class AccessPolicy
                 ("Heartbeat", new(Role.Worker)),
                 ("ListWorkers", new(ClientRoles)),
                 ("Rebalance", new(Role.Operator, IsAudited: true)),
-                ("CreateCollection", new(Role.Gateway | Role.Operator, IsAudited: true)),
+                ("CreateCollection", new(Role.Gateway | TenantAdmins, IsAudited: true)),
                 ("ListCollections", new(ClientRoles)),
-                ("DeleteCollection", new(Role.Gateway | Role.Operator, IsAudited: true)),
+                ("DeleteCollection", new(Role.Gateway | TenantAdmins, IsAudited: true)),
                 ("GetCollectionStatus", new(ClientRoles)),
                 ("GetLeader", new(ClientRoles)),
                 ("RegisterReranker", new(Role.Worker)),
@@ -56,10 +61,10 @@ internal static class AccessPolicy
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.ClusterService",
             [
-                ("GetClusterStatus", new(Role.Operator)),
-                ("GetSettings", new(Role.Operator)),
+                ("GetClusterStatus", new(Viewers)),
+                ("GetSettings", new(Viewers)),
                 ("UpdateSettings", new(Role.Operator, IsAudited: true)),
-                ("GetSettingsHistory", new(Role.Operator)),
+                ("GetSettingsHistory", new(Viewers)),
             ]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.WorkerService",
@@ -68,38 +73,46 @@ internal static class AccessPolicy
                 ("SetMaintenance", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskLost", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskSound", new(Role.Operator, IsAudited: true)),
-                ("DescribeWorkers", new(Role.Operator)),
-                ("DescribeCopies", new(Role.Operator)),
-                ("MarkCopies", new(Role.Operator, IsAudited: true)),
-                ("RecordScrub", new(Role.Operator, IsAudited: true)),
+                ("DescribeWorkers", new(Viewers)),
+                ("DescribeCopies", new(Viewers)),
+                ("MarkCopies", new(Scrubbers, IsAudited: true)),
+                ("RecordScrub", new(Scrubbers, IsAudited: true)),
                 ("ConfirmCopies", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.CollectionService",
             [
-                ("GetPlacement", new(Role.Operator)),
-                ("SetPlacement", new(Role.Operator, IsAudited: true)),
-                ("CreateCustomCollection", new(Role.Operator, IsAudited: true)),
-                ("SetDeleteProtection", new(Role.Operator, IsAudited: true)),
+                ("GetPlacement", new(Viewers)),
+                ("SetPlacement", new(TenantAdmins, IsAudited: true)),
+                ("CreateCustomCollection", new(TenantAdmins, IsAudited: true)),
+                ("SetDeleteProtection", new(TenantAdmins, IsAudited: true)),
             ]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.OperationsService",
             [
-                ("ExplainShard", new(Role.Operator)),
-                ("PlanMoves", new(Role.Operator)),
+                ("ExplainShard", new(Viewers)),
+                ("PlanMoves", new(Viewers)),
                 ("ApplyPlan", new(Role.Operator, IsAudited: true)),
                 ("MoveReplica", new(Role.Operator, IsAudited: true)),
                 ("CancelMove", new(Role.Operator, IsAudited: true)),
-                ("CanStop", new(Role.Operator)),
-                ("GetProgress", new(Role.Operator)),
-                ("GetHistory", new(Role.Operator)),
+                ("CanStop", new(Viewers)),
+                ("GetProgress", new(Viewers)),
+                ("GetHistory", new(Viewers)),
                 ("PauseScheduling", new(Role.Operator, IsAudited: true)),
                 ("ResumeScheduling", new(Role.Operator, IsAudited: true)),
-                ("GetScheduling", new(Role.Operator)),
+                ("GetScheduling", new(Viewers)),
                 ("DeclareRestore", new(Role.Operator, IsAudited: true)),
                 ("LeaveFreeze", new(Role.Operator, IsAudited: true)),
             ]),
-        CreateServiceRules("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(Role.Operator))]),
+        CreateServiceRules(
+            "vectron.placementdriver.admin.v1.AccessService",
+            [
+                ("DescribeCaller", new(ClientRoles)),
+                ("RevokeName", new(Role.Operator, IsAudited: true)),
+                ("ListRevocations", new(Viewers)),
+            ]),
+        // The service limits a tenant-admin to the changes of collections.
+        CreateServiceRules("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(TenantAdmins))]),
         // Health probes are anonymous. They only learn whether the node is serving.
         CreateServiceRules("grpc.health.v1.Health", [("Check", new(Role.Anyone)), ("Watch", new(Role.Anyone))]),
         CreateServiceRules("grpc.reflection.v1.ServerReflection", [("ServerReflectionInfo", new(ClientRoles))]),
@@ -131,12 +144,13 @@ internal static class AccessPolicy
         ["/healthz"] = new(Role.Anyone),
         ["/readyz"] = new(Role.Anyone),
         ["/metrics"] = new(ClientRoles),
+        // The whole state is as good as a backup.
         ["/debug/state"] = new(Role.Operator),
         ["/"] = new(Role.Anyone),
-        ["/ui/{**file}"] = new(Role.Operator),
-        ["/ui/api/feed"] = new(Role.Operator),
-        ["/ui/api/shards/{id}"] = new(Role.Operator),
-        ["/ui/api/progress"] = new(Role.Operator),
+        ["/ui/{**file}"] = new(Viewers),
+        ["/ui/api/feed"] = new(Viewers),
+        ["/ui/api/shards/{id}"] = new(Viewers),
+        ["/ui/api/progress"] = new(Viewers),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>

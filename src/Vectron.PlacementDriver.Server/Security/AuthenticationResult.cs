@@ -13,7 +13,10 @@ internal sealed record AuthenticationResult
     }
 
     /// <summary>The caller; null if authentication failed.</summary>
-    public Identity? Identity { get; private init; }
+    public Identity? Identity => Credential?.Holder;
+
+    /// <summary>What the caller has presented; null if authentication failed.</summary>
+    public Credential? Credential { get; private init; }
 
     /// <summary>The name in a refused certificate. Anyone can forge it, so it is only for messages.</summary>
     public Identity? ClaimedIdentity { get; init; }
@@ -28,7 +31,7 @@ internal sealed record AuthenticationResult
     public DateTimeOffset NotAfter => Certificate?.NotAfter ?? DateTimeOffset.MaxValue;
 
     /// <summary>Creates a successful result.</summary>
-    public static AuthenticationResult Success(Identity identity) => new() { Identity = identity };
+    public static AuthenticationResult Success(Credential credential) => new() { Credential = credential };
 
     /// <summary>Creates a failed result.</summary>
     /// <param name="reason">Why the caller's certificate or token was refused. Must not contain a secret.</param>

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Identifies the caller: by its bearer token if the call has a token, and otherwise by the connection's certificate.
 /// </summary>
-internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider time)
+internal sealed class CallerAuthenticator(Credentials credentials, RevocationMonitor revocations, TimeProvider time)
 {
     private const string BearerPrefix = "Bearer ";
     private const string BasicPrefix = "Basic ";
@@ -27,6 +27,20 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
 
     /// <summary>Identifies the caller. Also asks the connection to close if its handshake is out of date.</summary>
     public AuthenticationResult Authenticate(HttpContext context)
+    {
+        var result = CheckTokenOrCertificate(context);
+        if (result.Credential is not { } credential)
+        {
+            return result;
+        }
+
+        context.Features.Get<CredentialUse>()?.NoteCall(credential);
+        return revocations.DescribeRevocation(credential) is { } reason
+            ? AuthenticationResult.Failure(reason) with { ClaimedIdentity = credential.Holder }
+            : result;
+    }
+
+    private AuthenticationResult CheckTokenOrCertificate(HttpContext context)
     {
         var handshake = context.Features.Get<TlsHandshakeResult>();
         CloseIfCredentialsWereReplaced(context, handshake);

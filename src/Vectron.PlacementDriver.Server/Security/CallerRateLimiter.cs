@@ -44,7 +44,7 @@ internal sealed class CallerRateLimiter : IDisposable
 
     /// <summary>The limit that applies to a caller.</summary>
     public static NodeLimit GetLimit(Identity? identity) =>
-        identity is { Role: Role.Gateway or Role.Operator } ? NodeLimit.GatewayRate : NodeLimit.WorkerRate;
+        identity is null or { Role: Role.Worker or Role.Peer } ? NodeLimit.WorkerRate : NodeLimit.GatewayRate;
 
     /// <inheritdoc/>
     public void Dispose() => limiter.Dispose();

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Validates a certificate and reads its identity. The certificate must be signed by a trusted authority, be currently
-/// valid, allow the requested key usage, and name exactly one identity of this cluster. Revocation lists are not
-/// checked. Instead, use short-lived certificates, or stop trusting the authority.
+/// valid, allow the requested key usage, and name exactly one identity of this cluster. An authority's revocation
+/// lists are not checked. <see cref="CallerAuthenticator"/> checks the cluster's own.
 /// </summary>
 internal static class CertificateValidator
 {
@@ -101,7 +101,7 @@ internal static class CertificateValidator
             return Reject(certificate, problem) with { ClaimedIdentity = identity };
         }
 
-        return AuthenticationResult.Success(identity);
+        return AuthenticationResult.Success(new Credential(identity, IssueTime.Of(certificate)));
     }
 
     private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)

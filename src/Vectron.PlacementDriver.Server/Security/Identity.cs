@@ -4,15 +4,18 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>The role and name of a caller in this cluster.</summary>
-/// <param name="Role">A single role: worker, gateway, operator or peer.</param>
+/// <param name="Role">A single role.</param>
 /// <param name="Name">
 /// For a worker, its Raft address. For a reranker, which also has the worker role, its gRPC address. For a peer, its
-/// node id. Gateways and operators can have any name; it identifies them in the audit log.
+/// node id. The other roles can have any name; it identifies them in the audit log and in a revocation.
 /// </param>
 internal sealed record Identity(Role Role, string Name)
 {
     /// <summary>Describes the format of the identity URI in a certificate, for error messages.</summary>
-    public const string FormatDescription = "vectron://CLUSTER_ID/ROLE/NAME with a role of worker, gateway, operator or peer";
+    public const string FormatDescription = $"vectron://CLUSTER_ID/ROLE/NAME with a role of peer, {ClientRoleNames}";
+
+    /// <summary>Lists the roles of all callers but nodes, for error messages.</summary>
+    public const string ClientRoleNames = "worker, gateway, viewer, scrubber, tenant-admin or operator";
 
     /// <summary>The scheme of the identity URI in a certificate.</summary>
     public const string Scheme = "vectron://";
@@ -20,7 +23,8 @@ internal sealed record Identity(Role Role, string Name)
     // The length of the longest host:port.
     private const int MaxNameLength = 260;
 
-    private static readonly Role[] Roles = [Role.Worker, Role.Gateway, Role.Operator, Role.Peer];
+    private static readonly Role[] Roles =
+        [Role.Worker, Role.Gateway, Role.Viewer, Role.Scrubber, Role.TenantAdmin, Role.Operator, Role.Peer];
 
     /// <summary>Parses an identity URI in the format <see cref="FormatDescription"/>.</summary>
     /// <param name="uri">A URI from the certificate's subject alternative names.</param>
@@ -48,7 +52,7 @@ internal sealed record Identity(Role Role, string Name)
     /// <summary>Parses a role and a name.</summary>
     public static bool TryParseRoleAndName(string role, string name, [NotNullWhen(true)] out Identity? identity)
     {
-        var parsedRole = Roles.FirstOrDefault(known => FormatRoles(known) == role, defaultValue: Role.None);
+        var parsedRole = Roles.FirstOrDefault(known => FormatRole(known) == role, defaultValue: Role.None);
         if (parsedRole == Role.None || !IsValidName(name))
         {
             identity = null;
@@ -59,17 +63,22 @@ internal sealed record Identity(Role Role, string Name)
         return true;
     }
 
-    /// <summary>Formats one or several roles in lower case.</summary>
-    public static string FormatRoles(Role roles) => roles.ToString().ToLowerInvariant();
+    /// <summary>Lists the roles of a rule, narrowest first, as in "scrubber or operator".</summary>
+    public static string FormatRoles(Role roles) =>
+        string.Join(" or ", Roles.Where(role => roles.HasFlag(role)).Select(FormatRole));
 
     /// <inheritdoc/>
-    public override string ToString() => $"{FormatRoles(Role)}/{Name}";
+    public override string ToString() => $"{FormatRole(Role)}/{Name}";
 
-    private static bool IsValidName(string name)
+    /// <summary>Whether a certificate or a token can have this name.</summary>
+    public static bool IsValidName(string name)
     {
         var hasValidLength = name.Length is > 0 and <= MaxNameLength;
         return hasValidLength && name.All(IsNameCharacter);
     }
+
+    private static string FormatRole(Role role) =>
+        role == Role.TenantAdmin ? "tenant-admin" : role.ToString().ToLowerInvariant();
 
     private static bool IsNameCharacter(char character) =>
         char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_' or ':' or '[' or ']' or '@';

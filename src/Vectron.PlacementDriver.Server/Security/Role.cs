@@ -23,4 +23,13 @@ internal enum Role
 
     /// <summary>Any caller, including anonymous ones.</summary>
     Anyone = 16,
+
+    /// <summary>A person or tool that reads the cluster's status, page and metrics, and changes nothing.</summary>
+    Viewer = 32,
+
+    /// <summary>A viewer that also records the results of scrubs.</summary>
+    Scrubber = 64,
+
+    /// <summary>A viewer that also creates, changes, protects and deletes collections.</summary>
+    TenantAdmin = 128,
 }

@@ -24,6 +24,8 @@ internal static class SecuritySetup
             .AddSingleton<PlainTextChecks>()
             .AddSingleton<SecurityMetrics>()
             .AddSingleton<WorkerIdentityInterceptor>()
+            .AddSingleton<RevocationMonitor>()
+            .AddSingleton<RevocationInterceptor>()
             .AddSingleton<PeerTls>()
             .AddHostedService<CredentialReload>();
     }

@@ -1,15 +1,17 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Server.Hosting;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Ends a TLS connection when the client's certificate expires, or when new credentials of this node supersede those of
-/// the handshake. This is needed because a certificate is validated only in the handshake.
+/// Ends a TLS connection when the client's certificate expires, when its credential is revoked, or when new credentials
+/// of this node supersede those of the handshake. This is needed because a certificate is validated only once.
 /// </summary>
-internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time)
+internal sealed class TlsConnectionLifetime(ListenerKind kind, RevocationMonitor revocations, TimeProvider time)
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan GraceAfterRevocation = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CloseDelay = TimeSpan.FromSeconds(1);
 
     private readonly ConnectionExpiryMonitor expiryMonitor = new(time);
@@ -19,8 +21,11 @@ internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time
     {
         var handshake = connection.Features.Get<TlsHandshakeResult>();
         var clientExpiry = FindClientCertificateExpiry(handshake);
+        using var use = revocations.TrackConnection(handshake?.AuthenticationResult.Credential);
+        connection.Features.Set(use);
 
-        // These two tasks run in the background, and may end the connection while it is being served.
+        // These three tasks run in the background, and may end the connection while it is being served.
+        _ = CloseWhenRevokedAsync(connection, use);
         if (clientExpiry is not null)
         {
             _ = expiryMonitor.MonitorAsync(connection, clientExpiry.Value);
@@ -52,6 +57,22 @@ internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time
 
         var hasValidCertificate = handshake.AuthenticationResult.Identity is not null;
         return hasValidCertificate ? handshake.NotAfter : null;
+    }
+
+    // The graceful close lets a call that revokes its own caller get its answer.
+    private async Task CloseWhenRevokedAsync(ConnectionContext connection, CredentialUse use)
+    {
+        try
+        {
+            await use.Revoked.WaitAsync(connection.ConnectionClosed);
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+            await Task.Delay(GraceAfterRevocation, time, connection.ConnectionClosed);
+            connection.Abort(new ConnectionAbortedException("the client's credential has been revoked"));
+        }
+        catch (OperationCanceledException)
+        {
+            // The connection has already ended.
+        }
     }
 
     // After the credentials change, a connection closes gracefully at its next call (see CallerAuthenticator). An

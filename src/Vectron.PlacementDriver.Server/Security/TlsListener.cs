@@ -16,14 +16,14 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed class TlsListener(
     Credentials credentials, ListenerKind kind, PlainTextChecks checks, RefusalLog refusalLog,
-    ClientCertificateTracker certificates, TimeProvider time)
+    ClientCertificateTracker certificates, RevocationMonitor revocations, TimeProvider time)
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Enables TLS on a listener.</summary>
     public void Configure(ListenOptions listener)
     {
-        var lifetime = new TlsConnectionLifetime(kind, time);
+        var lifetime = new TlsConnectionLifetime(kind, revocations, time);
         listener.Use(next => connection => RefusePlainTextAsync(connection, next));
         listener.UseHttps(new TlsHandshakeCallbackOptions
         {

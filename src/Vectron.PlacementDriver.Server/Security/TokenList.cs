@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -9,14 +10,13 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <c>ROLE NAME SHA256</c>. Empty lines and lines that begin with # are skipped.
 /// </summary>
 /// <remarks>
-/// An unsalted hash is enough because tokens are long and random. The node cannot check that tokens are random, so
-/// docs/tls-and-access.md explains how to create good tokens. Looking up a hash, unlike comparing tokens, leaks nothing
-/// through timing.
+/// An unsalted hash is enough because tokens are long and random. Looking up a hash, unlike comparing tokens, leaks
+/// nothing through timing. The time of issue is in the token and not in the file, so all nodes agree on it.
 /// </remarks>
 internal sealed class TokenList
 {
     /// <summary>A list that accepts no tokens.</summary>
-    public static readonly TokenList Empty = new(FrozenDictionary<string, AuthenticationResult>.Empty);
+    public static readonly TokenList Empty = new(FrozenDictionary<string, Identity>.Empty);
 
     private const int HexDigitsPerHash = SHA256.HashSizeInBytes * 2;
 
@@ -31,13 +31,13 @@ internal sealed class TokenList
     private static readonly AuthenticationResult EmptyTokenResult = AuthenticationResult.Failure("the bearer token is empty");
     private static readonly AuthenticationResult UnknownTokenResult = AuthenticationResult.Failure("the bearer token is not known to this node");
 
-    private readonly FrozenDictionary<string, AuthenticationResult> resultsByHash;
+    private readonly FrozenDictionary<string, Identity> identitiesByHash;
 
-    private TokenList(FrozenDictionary<string, AuthenticationResult> resultsByHash) =>
-        this.resultsByHash = resultsByHash;
+    private TokenList(FrozenDictionary<string, Identity> identitiesByHash) =>
+        this.identitiesByHash = identitiesByHash;
 
     /// <summary>The number of tokens.</summary>
-    public int Count => resultsByHash.Count;
+    public int Count => identitiesByHash.Count;
 
     /// <summary>Parses the contents of a token file.</summary>
     /// <param name="path">The file's path, for messages.</param>
@@ -45,7 +45,7 @@ internal sealed class TokenList
     /// <exception cref="CredentialException">A line is malformed, or a token is given twice.</exception>
     public static TokenList Parse(string path, string text)
     {
-        var resultsByHash = new Dictionary<string, AuthenticationResult>(StringComparer.Ordinal);
+        var identitiesByHash = new Dictionary<string, Identity>(StringComparer.Ordinal);
         var lineNumber = 0;
 
         // A list that was joined from several files may have a byte-order mark before each part.
@@ -61,7 +61,8 @@ internal sealed class TokenList
             if (ParseLine(line) is not { } entry)
             {
                 throw new CredentialException(
-                    $"{path} line {lineNumber} must be ROLE NAME SHA256 (ROLE is worker, gateway or operator; SHA256 is 64 hexadecimal digits)");
+                    $"{path} line {lineNumber} must be ROLE NAME SHA256 "
+                    + $"(ROLE is {Identity.ClientRoleNames}; SHA256 is 64 hexadecimal digits)");
             }
 
             var (identity, hash) = entry;
@@ -71,14 +72,14 @@ internal sealed class TokenList
                     $"{path} line {lineNumber} has the hash of an empty token for {identity}: create the token again and store its hash");
             }
 
-            var isNewToken = resultsByHash.TryAdd(hash, AuthenticationResult.Success(identity));
+            var isNewToken = identitiesByHash.TryAdd(hash, identity);
             if (!isNewToken)
             {
                 throw new CredentialException($"{path} line {lineNumber} repeats the token of another line");
             }
         }
 
-        return new TokenList(resultsByHash.ToFrozenDictionary(StringComparer.Ordinal));
+        return new TokenList(identitiesByHash.ToFrozenDictionary(StringComparer.Ordinal));
     }
 
     /// <summary>Finds the identity that a token belongs to.</summary>
@@ -94,7 +95,9 @@ internal sealed class TokenList
             return UnknownTokenResult;
         }
 
-        return resultsByHash.TryGetValue(ComputeHash(token), out var known) ? known : UnknownTokenResult;
+        return identitiesByHash.TryGetValue(ComputeHash(token), out var holder)
+            ? AuthenticationResult.Success(new Credential(holder, IssueTime.Of(token)))
+            : UnknownTokenResult;
     }
 
     // Returns null if the line is malformed. The hash is returned in upper case, as ComputeHash writes it.

@@ -63,6 +63,7 @@ public sealed class StoredPropertyTests
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
             FirstShardId = 1,
             NewerBackupIds = new(8, 9),
+            Revocations = [new("operator/tom", 10, 11)],
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };
     }

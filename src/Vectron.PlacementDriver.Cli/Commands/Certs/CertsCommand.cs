@@ -22,16 +22,20 @@ internal static class CertsCommand
             CertificateHolder.WorkerRole,
             argumentName: "address",
             "Each worker's -raft-addr, or a reranker's gRPC address"),
-        CreateCertificateCommand.BuildForClients(
-            CertificateHolder.GatewayRole, argumentName: "name", "Each gateway's name, for the audit log"),
-        CreateCertificateCommand.BuildForClients(
-            CertificateHolder.OperatorRole, argumentName: "name", "Each operator's name, for the audit log"),
+        BuildForNamedClients("gateway"),
+        BuildForNamedClients("viewer"),
+        BuildForNamedClients("scrubber"),
+        BuildForNamedClients("tenant-admin"),
+        BuildForNamedClients("operator"),
         new Command("list", "Lists identities and expiry dates; exits with 7 if a file is expired or unusable")
         {
             CertsOptions.Dir,
         }.WithOfflineReport(List),
         RenewCertificatesCommand.Build(),
     };
+
+    private static Command BuildForNamedClients(string role) =>
+        CreateCertificateCommand.BuildForClients(role, argumentName: "name", $"Each {role}'s name, for the audit log");
 
     private static CertificatesReport CreateAuthority(ParseResult parsed)
     {

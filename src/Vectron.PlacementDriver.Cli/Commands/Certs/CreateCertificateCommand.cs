@@ -26,7 +26,7 @@ internal static class CreateCertificateCommand
             [CertificateHolder.ForNode(clusterId, parsed.GetValue(id), GetValues(parsed, hosts))]);
     }
 
-    /// <summary>Builds the command for workers, gateways or operators.</summary>
+    /// <summary>Builds the command for a role of clients.</summary>
     public static Command BuildForClients(string role, string argumentName, string argumentDescription)
     {
         var names = new Argument<string[]>(argumentName)

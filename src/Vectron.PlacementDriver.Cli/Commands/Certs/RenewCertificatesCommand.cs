@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Certs;
 
@@ -46,10 +47,12 @@ internal static class RenewCertificatesCommand
                 Hosts = [.. file.Holder.Hosts.Select(CertificateHolder.RemoveFinalDot).Distinct()],
             };
 
-            // A key in a file of its own stays, because two files cannot be replaced at once.
+            // A key in a file of its own stays, because two files cannot be replaced at once. It keeps its time of
+            // issue, so that a renewal does not make a revoked key work again.
+            var old = file.Certificates[0];
             var pem = file.HasKey
                 ? authority.IssueWithNewKey(holder, lifetime)
-                : authority.Issue(holder, file.Certificates[0].PublicKey, lifetime);
+                : authority.Issue(holder, old.PublicKey, lifetime, IssueTime.Of(old));
             var realPath = new FileInfo(file.Path).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? file.Path;
             renewed.Add(new PemWriter.Content(realPath, pem, IsSecret: file.HasKey));
         }

@@ -16,7 +16,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// <c>placement set</c> changes the rules and then calls <see cref="ScrubOnceAsync"/>, or with <c>--wait</c>
 /// <see cref="ScrubUntilRemovedAsync"/>, whose wait is <see cref="RescrubUntilRemovedAsync"/>. Every scrub adds its
 /// results to this object. A scrub that may have crashed a worker stops early and sets <see cref="StopReason"/>. No
-/// further scrub runs after that, because it could crash a second worker.
+/// further scrub runs after that, because it could crash a second worker. A caller that may not record a scrub, such as
+/// a tenant-admin, runs none, and leaves that to the scrubber.
 /// </remarks>
 internal sealed class RemovalScrub(
     PlacementDriverClient client, string collection, ScrubOptions options, TimeProvider time)
@@ -32,6 +33,7 @@ internal sealed class RemovalScrub(
     private readonly Scrubber scrubber = new(client, options, time);
     private readonly List<string> warnings = [];
     private readonly List<CopyResult> problems = [];
+    private bool? mayRecordScrubs;
 
     /// <summary>Runs the <c>Poll</c> of a change with a progress display and a time limit.</summary>
     public delegate Task<(ExitCode Code, string Message)> PollRunner(ChangeCommand.Result change);
@@ -51,16 +53,8 @@ internal sealed class RemovalScrub(
     /// <summary>Whether an earlier <c>--accept-loss</c> still allows removals without a scrub.</summary>
     public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            var shards = await ListSurplusAsync(cancellationToken);
-            return shards.Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            // The driver is too old to list copies.
-            return false;
-        }
+        var shards = await ListSurplusAsync(cancellationToken);
+        return shards.Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
     }
 
     /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
@@ -71,10 +65,6 @@ internal sealed class RemovalScrub(
         {
             await RunFirstScrubAsync(cancellationToken);
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            // A driver that is too old to list copies removes replicas without a scrub.
         }
         catch (PlacementDriverException failure)
         {
@@ -141,7 +131,12 @@ internal sealed class RemovalScrub(
             // A pause may be lifted, and a silent worker may return.
             var isPaused = await AreRemovalsPausedAsync(cancellationToken);
             var hasSilentCopy = shards.Any(shard => shard.Copies.Any(copy => !copy.TakesPart));
-            blockedRounds = !isPaused && !hasSilentCopy && shards.All(IsRemovalBlocked) ? blockedRounds + 1 : 0;
+            var isStuck = !isPaused && !hasSilentCopy && shards.All(IsRemovalBlocked);
+
+            // The scrubber may take longer than these rounds to get to a scrub that is due.
+            var awaitsScrubber = shards.Any(shard => shard.SurplusCheck == SurplusCheck.Due)
+                && !await MayRecordScrubsAsync(cancellationToken);
+            blockedRounds = isStuck && !awaitsScrubber ? blockedRounds + 1 : 0;
             if (MayHaveCrashedWorker || blockedRounds > MaxBlockedRounds)
             {
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
@@ -170,6 +165,12 @@ internal sealed class RemovalScrub(
             return;
         }
 
+        if (!await MayRecordScrubsAsync(cancellationToken))
+        {
+            Summary = "The scrub is left to the scrubber, because your role may not record one.";
+            return;
+        }
+
         var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
         Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
         problems.AddRange(report.GetProblems());
@@ -186,11 +187,24 @@ internal sealed class RemovalScrub(
         StopReason = report.StopReason;
     }
 
+    private async Task<bool> MayRecordScrubsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            mayRecordScrubs ??= (await client.Admin.DescribeCallerAsync(null, cancellationToken)).Value.MayRecordScrubs;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            // Before 2.0.0, only operators can change rules.
+            mayRecordScrubs = true;
+        }
+
+        return mayRecordScrubs.Value;
+    }
+
     private static bool NeedsFirstScrub(ShardCopies shard)
     {
-        // ScrubStart is null below feature level 5, where removals do not wait for a scrub.
-        var driverWaitsForScrub = shard.ScrubStart is not null;
-        if (!driverWaitsForScrub || shard.SurplusCheck == SurplusCheck.Waived)
+        if (shard.SurplusCheck == SurplusCheck.Waived)
         {
             return false;
         }
@@ -202,7 +216,7 @@ internal sealed class RemovalScrub(
     private async Task RepeatDueScrubsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
         var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
-        if (dueShards.IsEmpty)
+        if (dueShards.IsEmpty || !await MayRecordScrubsAsync(cancellationToken))
         {
             return;
         }
@@ -243,8 +257,10 @@ internal sealed class RemovalScrub(
         var dependsOnScrubs = shards.Any(shard => shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done);
         if (dependsOnScrubs)
         {
-            warnings.Add("writes make a scrub expire, so busy shards need this command with --wait, "
-                + "or a running scrubber ('vectron-pd scrub --all --follow')");
+            var need = await MayRecordScrubsAsync(cancellationToken)
+                ? "writes make a scrub expire, so busy shards need this command with --wait, or"
+                : "the removals need";
+            warnings.Add($"{need} a running scrubber ('vectron-pd scrub --all --follow')");
         }
     }
 

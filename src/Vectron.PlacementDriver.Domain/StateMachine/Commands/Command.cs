@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
@@ -74,6 +75,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(DeleteCollection), "deleteCollection")]
 [JsonDerivedType(typeof(SetCollectionPlacement), "setCollectionPlacement")]
 [JsonDerivedType(typeof(SetDeleteProtection), "setDeleteProtection")]
+[JsonDerivedType(typeof(RevokeName), "revokeName")]
 public abstract record Command
 {
     /// <summary>

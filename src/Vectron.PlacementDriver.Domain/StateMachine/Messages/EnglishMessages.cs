@@ -8,5 +8,10 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// </summary>
 internal static partial class EnglishMessages
 {
-    public static MessageTable Table { get; } = new(QuotedText.Of, [.. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. PlacementFixes, .. Planning]);
+    public static MessageTable Table { get; } = new(
+        QuotedText.Of,
+        [
+            .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. PlacementFixes,
+            .. Planning, .. Revocations,
+        ]);
 }

@@ -134,6 +134,7 @@ internal sealed class SnapshotBuilder
             FirstDay = globalValues.FirstDay,
             FirstShardId = globalValues.FirstShardId,
             NewerBackupIds = globalValues.NewerBackupIds,
+            Revocations = globalValues.Revocations,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -53,6 +54,9 @@ internal sealed record SnapshotGlobals
 
     [SinceLevel(FeatureLevels.DistinctShardIds)]
     public NewerBackupIds? NewerBackupIds { get; init; }
+
+    [SinceLevel(FeatureLevels.Revocations)]
+    public ImmutableArray<Revocation>? Revocations { get; init; }
 
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>
     public IncomingBackup? Incoming { get; init; }

@@ -93,6 +93,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         FirstDay = snapshot.FirstDay,
         FirstShardId = snapshot.FirstShardId,
         NewerBackupIds = snapshot.NewerBackupIds,
+        Revocations = snapshot.Revocations,
         Incoming = snapshot.IncomingBackup,
     };
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Vectron.PlacementDriver.Domain.Access;
 
 namespace Vectron.PlacementDriver.Domain;
 
@@ -36,6 +37,9 @@ internal sealed partial class PlacementDraft
         collections = state.Collections.ToBuilder();
         shards = state.Shards.ToBuilder();
         hostIndex = new HostIndex(this, state);
+
+        // A restore must not let in a name that this cluster has revoked since the backup.
+        Revocations = RevocationList.Merge(Revocations, state.Revocations);
     }
 
     public PlacementSnapshot ToSnapshot(long appliedIndex) => initial with
@@ -54,6 +58,7 @@ internal sealed partial class PlacementDraft
         Rerankers = rerankers.ToImmutable(),
         RerankerIdsByGrpcAddress = rerankerIdsByGrpcAddress.ToImmutable(),
         Pauses = Pauses,
+        Revocations = Revocations,
         History = history,
         Freeze = Freeze,
         IncomingBackup = IncomingBackup,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
@@ -89,6 +90,9 @@ public sealed record PlacementSnapshot : IPlacementState
 
     /// <summary>The kinds of scheduling that operators paused, ordered by kind.</summary>
     public ImmutableArray<SchedulingPause> Pauses { get; init; } = [];
+
+    /// <summary>The revoked names, in ordinal order; null for none.</summary>
+    public ImmutableArray<Revocation>? Revocations { get; init; }
 
     /// <summary>The most recent events.</summary>
     public HistoryLedger History { get; init; } = HistoryLedger.Empty;

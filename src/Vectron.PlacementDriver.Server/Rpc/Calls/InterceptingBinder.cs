@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// </summary>
 internal sealed class InterceptingBinder(
     IServiceProvider services, IReplicationHost replication, AuditInterceptor audit, RpcInterceptor rpc,
-    WorkerIdentityInterceptor? workerIdentity = null)
+    WorkerIdentityInterceptor? workerIdentity = null, RevocationInterceptor? revocations = null)
     : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
 {
     private const string HeartbeatMethodName = "/vectron.placementdriver.v1.PlacementService/Heartbeat";
@@ -40,12 +40,10 @@ internal sealed class InterceptingBinder(
     {
         // Each interceptor wraps the handler built so far, so the last interceptor runs first.
         var (method, call) = untyped;
-        if (workerIdentity is not null)
-        {
-            // This interceptor exists only if TLS is on.
-            call = workerIdentity.Intercept(call);
-        }
 
+        // These two interceptors exist only if TLS is on.
+        call = workerIdentity?.Intercept(call) ?? call;
+        call = revocations?.Intercept(method, call) ?? call;
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);
         methods!.AddUnaryMethod(

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Shared;
 
@@ -21,6 +22,7 @@ internal sealed class StateReader(
         var snapshot = RpcMetadata.IsLocalReadRequested(call)
             ? ReadLocalState()
             : await replication.ReadAsync(CallDeadline.Of(call), deadlines.GetToken(call));
+        Credential.ThrowIfRevoked(call, snapshot);
         AppliedIndexTrailer.Set(call, snapshot);
         return snapshot;
     }

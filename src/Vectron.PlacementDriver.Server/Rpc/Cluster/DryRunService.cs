@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Security;
 using Change = Vectron.PlacementDriver.Protocol.Admin.V1.DryRunRequest.ChangeOneofCase;
 using CollectionService = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionService;
 using WorkerService = Vectron.PlacementDriver.Server.Rpc.Workers.WorkerService;
@@ -24,6 +25,8 @@ internal sealed class DryRunService(
     /// <inheritdoc/>
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
     {
+        EnsureCallerMayMakeChange(request.ChangeCase, context);
+
         // Begin attaches the dry run to the call. The real methods below find it there, change nothing, and record in
         // its response what they would have done.
         var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan, forecasts, time);
@@ -32,6 +35,23 @@ internal sealed class DryRunService(
         await SimulateAsync(request, context);
         dryRun.Response.Warnings.AddRange(CallWarnings.Of(context));
         return dryRun.Response;
+    }
+
+    // The real calls' access rules are checked before a request is read, so they do not apply here.
+    private static void EnsureCallerMayMakeChange(Change change, ServerCallContext context)
+    {
+        if (change == Change.None || CallerAuthenticator.GetIdentity(context) is not { } caller)
+        {
+            return;
+        }
+
+        var changesCollection = change is Change.CreateCollection or Change.CreateCustomCollection
+            or Change.SetPlacement or Change.SetDeleteProtection or Change.DeleteCollection;
+        if (!changesCollection && caller.Role != Role.Operator)
+        {
+            var reason = $"{caller} may not make a dry run of {change}: that needs the role operator";
+            throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
+        }
     }
 
     private Task SimulateAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch

@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using Vectron.PlacementDriver.Cli.Certificates;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Access;
+
+/// <summary><c>access create-token</c>: writes a token to a private file, and its hash to the nodes' list.</summary>
+internal static class CreateTokenCommand
+{
+    private static readonly Argument<string> Role = new("role")
+    {
+        Description = Choices.Describe([.. CertificateHolder.ClientRoles]),
+    };
+
+    private static readonly Argument<string> Name = new("name")
+    {
+        Description = "The holder's name, for the audit log; for a worker, its -raft-addr",
+    };
+
+    private static readonly Option<string> Dir = new("--dir")
+    {
+        Description = "Directory of the token, and of the list 'tokens' for the nodes' -auth-tokens",
+        DefaultValueFactory = _ => "tls",
+        HelpName = "directory",
+        Validators = { PathArguments.RejectEmpty },
+    };
+
+    private static readonly Option<bool> Overwrite = new("--overwrite")
+    {
+        Description = "Replace the token, and drop the other tokens of this role and name from the list",
+    };
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build() => new Command(
+        "create-token", "Writes a token to ROLE-NAME.token, and adds its hash to the file 'tokens'; needs no cluster")
+    {
+        Role, Name, Dir, Overwrite,
+    }.WithOfflineReport(Run);
+
+    private static TokenReport Run(ParseResult parsed)
+    {
+        var holder = GetHolder(parsed);
+        var directory = parsed.GetRequiredValue(Dir);
+        var tokenPath = Path.Combine(directory, Path.ChangeExtension(holder.FileName, ".token"));
+        var listPath = Path.Combine(directory, "tokens");
+        var mayOverwrite = parsed.GetValue(Overwrite);
+        if (!mayOverwrite && Path.Exists(tokenPath))
+        {
+            throw new RefusedException($"{tokenPath} exists; nothing was written. To replace it, add --overwrite");
+        }
+
+        var token = IssueTime.CreateToken(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(token)));
+        var oldLines = Path.Exists(listPath) ? File.ReadAllLines(listPath) : [];
+        var lines = oldLines.Where(line => !(mayOverwrite && IsLineOf(holder, line)))
+            .Append($"{holder.Role} {holder.Name} {hash}");
+        PemWriter.Replace(
+            new PemWriter.Content(tokenPath, token, IsSecret: true),
+            new PemWriter.Content(ResolveLink(listPath), string.Join('\n', lines), IsSecret: false));
+        return new TokenReport(holder.Role, holder.Name, tokenPath, listPath);
+    }
+
+    private static CertificateHolder GetHolder(ParseResult parsed)
+    {
+        var (role, name) = (parsed.GetRequiredValue(Role), parsed.GetRequiredValue(Name));
+        if (!CertificateHolder.ClientRoles.Contains(role))
+        {
+            throw new UsageException($"the role '{role}' must be {Role.Description}");
+        }
+
+        // The parser takes an unknown option for a value.
+        if (name.StartsWith('-'))
+        {
+            throw new UsageException($"unknown option '{name}'");
+        }
+
+        // A token names no cluster.
+        return CertificateHolder.ForClient(clusterId: 0, role, name);
+    }
+
+    private static bool IsLineOf(CertificateHolder holder, string line) =>
+        line.Split((char[])[' ', '\t', '\uFEFF'], StringSplitOptions.RemoveEmptyEntries) is [var role, var name, _]
+        && role.Equals(holder.Role, StringComparison.OrdinalIgnoreCase)
+        && name == holder.Name;
+
+    private static string ResolveLink(string path) =>
+        new FileInfo(path) is { LinkTarget: not null } link
+            ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
+            : path;
+}

@@ -1,0 +1,44 @@
+using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Client;
+
+/// <summary>The calls about who may use the cluster.</summary>
+public sealed partial class PlacementDriverAdmin
+{
+    /// <summary>Returns whom the driver takes this client for.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<DescribeCallerResponse>> DescribeCallerAsync(
+        PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(AccessService.AccessServiceClient.DescribeCaller),
+            CallKind.Read,
+            static (node, message, options) => node.Access.DescribeCallerAsync(message, options),
+            new DescribeCallerRequest(),
+            call,
+            cancellationToken);
+
+    /// <summary>Revokes the credentials that a name has now. The call carries an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<RevokeNameResponse>> RevokeNameAsync(
+        RevokeNameRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(AccessService.AccessServiceClient.RevokeName),
+            CallKind.Write,
+            static (node, message, options) => node.Access.RevokeNameAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Returns the revoked names.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<ListRevocationsResponse>> ListRevocationsAsync(
+        PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(AccessService.AccessServiceClient.ListRevocations),
+            CallKind.Read,
+            static (node, message, options) => node.Access.ListRevocationsAsync(message, options),
+            new ListRevocationsRequest(),
+            call,
+            cancellationToken);
+}
