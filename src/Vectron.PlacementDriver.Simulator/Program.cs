@@ -3,11 +3,10 @@ using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.CommandLine;
 
 PlainConsole.Initialize();
-var root = new RootCommand("Tests the placement driver with simulated workers and gateways, or with recorded traffic")
+var root = new RootCommand("Tests the placement driver with simulated workers and gateways")
 {
     new SimulateCommand().Build(),
     new ServeCommand().Build(),
-    new ReplayCommand().Build(),
 };
 
 // After Ctrl+C, a run still prints its report. On a busy machine that takes longer than the default of two seconds.

@@ -6,23 +6,6 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>The checks for each kind of run.</summary>
 internal static class ContractChecks
 {
-    /// <summary>All checks, for runs that make one call at a time, so that each response reflects all earlier calls.</summary>
-    /// <param name="optionalMethods">RPCs that may return UNIMPLEMENTED.</param>
-    public static ImmutableArray<IContractCheck> ForSequentialCalls(ImmutableArray<string> optionalMethods) =>
-    [
-        new StatusCheck(optionalMethods),
-        new RegistrationCheck(),
-        new WorkerListCheck(),
-        new WorkerHealthCheck(),
-        new CollectionListCheck(),
-        new CollectionStatusCheck(),
-        new ShardIdsCheck(),
-        new BootstrapCheck(),
-        new ShardEpochCheck(),
-        new LookupCheck(),
-        .. ForConcurrentCallsWithDeletions(),
-    ];
-
     /// <summary>
     /// The checks of <see cref="ForConcurrentCalls"/>, plus the checks that depend on which collections had been
     /// deleted before a call was sent. The caller must set <see cref="Exchange.DeletionCountAtSend"/>.

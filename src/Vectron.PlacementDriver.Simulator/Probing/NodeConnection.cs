@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.Probing;
 

@@ -12,10 +12,6 @@ public sealed class CommandLineTests
     [InlineData("simulate --duration 5", "--duration is '5'")]
     [InlineData("simulate --kill-worker-at soon", "--kill-worker-at is 'soon'")]
     [InlineData("serve --kind newest", "full_snapshots")]
-    [InlineData("replay f --speed 0", "--speed must be above 0")]
-    [InlineData("replay f --route anywhere", "anywhere")]
-    [InlineData("replay f --lookups 0", "--lookups must be 1")]
-    [InlineData("replay", "Required argument missing")]
     public void Parse_InvalidValue_ReportsTheOptionAndItsAllowedValues(string commandLine, string expected)
     {
         var parseResult = CreateRootCommand().Parse(commandLine);
@@ -27,17 +23,14 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("simulate --address nowhere")]
     [InlineData("serve --workers 2 --outage")]
-    [InlineData("replay no-such-file.jsonl.gz")]
-    [InlineData("replay f --allow-unimplemented Nonsense")]
     public async Task Invoke_UnusableInput_ExitsWithCode2(string commandLine) =>
         (await CreateRootCommand().Parse(commandLine).InvokeAsync()).Should().Be(SimulatorExitCode.UsageError);
 
     [Theory]
-    [InlineData("replay", "")]
     [InlineData("simulate", "--scenario", "")]
     public void Parse_EmptyFileName_SaysSo(params string[] arguments) =>
         CreateRootCommand().Parse(arguments).Errors.Should().ContainSingle()
             .Which.Message.Should().Match("the file name *is empty*");
 
-    private static RootCommand CreateRootCommand() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };
+    private static RootCommand CreateRootCommand() => new() { new SimulateCommand().Build(), new ServeCommand().Build() };
 }

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Contract;
 /// </summary>
 internal sealed class ContractFixture
 {
-    private readonly ContractInspector inspector = new(ContractChecks.ForSequentialCalls([]));
+    private readonly ContractInspector inspector = new(SequentialChecks.Create());
 
     private ContractFixture()
     {

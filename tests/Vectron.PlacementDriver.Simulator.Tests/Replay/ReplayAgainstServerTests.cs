@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Simulator.Replay;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
@@ -13,13 +12,9 @@ public sealed class ReplayAgainstServerTests
         await using var server = await RunningServer.StartAsync(
             new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
         var calls = TraceFile.Read(RecordedTrace.Path);
-        var options = new ReplayOptions
-        {
-            Addresses = [server.Grpc.Authority],
-            Speed = null,
-        };
+        var run = new ReplayRun([server.Grpc.Authority], lookupsPerCollection: 200);
 
-        var report = await new ReplayRun(options, TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
+        var report = await run.RunAsync(calls, CancellationToken.None);
 
         report.Breaches.Should().BeEmpty();
         report.PlayedCalls.Should().Be(calls.Length);

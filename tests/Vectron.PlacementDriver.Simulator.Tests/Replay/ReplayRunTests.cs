@@ -4,7 +4,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Contract;
-using Vectron.PlacementDriver.Simulator.Replay;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
@@ -57,13 +56,11 @@ public sealed class ReplayRunTests
 
         var run = () => RunAsync(calls, node.Address);
 
-        await run.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*1 worker*");
+        await run.Should().ThrowAsync<DriverNotEmptyException>().WithMessage("*workers: 1,*");
     }
 
     private static Task<ReplayReport> RunAsync(ImmutableArray<TraceCall> calls, params string[] addresses) =>
-        new ReplayRun(
-            new ReplayOptions { Addresses = [.. addresses], Speed = null, LookupsPerCollection = 2 },
-            TimeProvider.System).RunAsync(calls, null, CancellationToken.None);
+        new ReplayRun([.. addresses], lookupsPerCollection: 2).RunAsync(calls, CancellationToken.None);
 
     // Returns the recorded response to each request. Identical requests get their responses in the recorded order.
     private static FakeDriverNode.Handler CreateRecordedResponseHandler(ImmutableArray<TraceCall> calls)

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 

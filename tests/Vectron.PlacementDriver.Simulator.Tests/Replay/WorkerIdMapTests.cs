@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Simulator.Replay;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -8,8 +7,6 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// <summary>Restarts the workers of shards whose last write is in a snapshot, and then drains one of them.</summary>
 public sealed class IdleShardTests
 {
-    private const int Level9 = 9;
-
     private static readonly TimeSpan DrainAt = TimeSpan.FromMinutes(3);
 
     private static readonly Scenario RestartThenDrain = new()
@@ -27,15 +24,6 @@ public sealed class IdleShardTests
         ],
         End = new() { Within = TimeSpan.FromMinutes(5), Quiet = TimeSpan.FromSeconds(10) },
     };
-
-    [Fact]
-    public void Play_LeadersReportZeroAtLevel9_AddsMembersThatStayEmpty()
-    {
-        var report = VirtualScenario.Play(RestartThenDrain, featureLevel: Level9);
-
-        report.IsPermanentFailure.Should().BeTrue("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-        report.InvalidInstructions.Should().ContainMatch("*cannot be filled by a leader that reports index 0");
-    }
 
     [Fact]
     [Trait("Category", "Long")]
@@ -64,15 +52,13 @@ public sealed class IdleShardTests
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }
 
-    [Theory]
-    [InlineData(Level9)]
-    [InlineData(FeatureLevels.Newest)]
+    [Fact]
     [Trait("Category", "Long")]
-    public void Play_WorkersKeepTheirIndex_FinishesTheDrainWithoutAWrite(int featureLevel)
+    public void Play_WorkersKeepTheirIndex_FinishesTheDrainWithoutAWrite()
     {
         var scenario = RestartThenDrain.WithWorkerKind(WorkerKind.FullSnapshots) with { End = new() };
 
-        var report = VirtualScenario.Play(scenario, featureLevel: featureLevel);
+        var report = VirtualScenario.Play(scenario);
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
     }

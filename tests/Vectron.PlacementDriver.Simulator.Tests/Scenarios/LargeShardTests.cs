@@ -13,7 +13,6 @@ public sealed class LargeShardTests(ITestOutputHelper output)
 {
     private const int ShortLog = 50;
     private const int LongLog = 10_000;
-    private const int LastLevelThatIgnoresLag = 7;
 
     private static readonly ScenarioStep RollingRestart = new()
     {
@@ -49,17 +48,13 @@ public sealed class LargeShardTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(InstallSeconds))]
     [Trait("Category", "Long")]
-    public void RollingRestart_ShortLog_SearchesMissOnlyIfTheDriverIgnoresTheLag(int installSeconds)
+    public void RollingRestart_ShortLog_NoSearchMisses(int installSeconds)
     {
         var scenario = CreateScenario(ShortLog, installSeconds, RollingRestart, WritePauses);
 
         var report = VirtualScenario.Play(scenario);
-        var earlierReport = VirtualScenario.Play(scenario, featureLevel: LastLevelThatIgnoresLag);
 
         AssertNoSearchFailed(report);
-        var missedEarlier = earlierReport.Searches.GetCount(RequestOutcome.Installing);
-        output.WriteLine($"missed at feature level {LastLevelThatIgnoresLag}: {missedEarlier}");
-        missedEarlier.Should().BePositive();
     }
 
     [Theory]

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -62,14 +61,5 @@ public sealed class ParticipationTests
         var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers with { Steps = [.. steps] });
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-    }
-
-    [Fact]
-    [Trait("Category", "Long")]
-    public void Play_LowerFactorBesideIsolatedMembersAtLevel4_RemovesAMemberThatIsNeeded()
-    {
-        var report = VirtualScenario.Play(LowerFactorBesideIsolatedMembers, featureLevel: FeatureLevels.Participation - 1);
-
-        report.MissedGoals.Should().ContainMatch("*has replicas [1, 2, ?, ?]*", "two of four members are no majority, so the group stays like this");
     }
 }

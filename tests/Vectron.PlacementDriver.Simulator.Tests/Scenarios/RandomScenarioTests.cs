@@ -109,17 +109,13 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         verdict.Exemptions.Should().Contain(Exemption.EmptiedShard);
     }
 
+    // In seed 26, a worker could be taken for silent. In seed 42, a copy that lacks nothing could get a gap.
     [Theory]
-    [InlineData(26, "*is called silent, although its heartbeats arrive")]
-    [InlineData(42, "*got a gap, although it lacks nothing")]
+    [InlineData(26)]
+    [InlineData(42)]
     [Trait("Category", "Long")]
-    public void Play_IncidentWithAKnownFalseAlarm_FailsOnlyAtLevel10(int seed, string failure)
-    {
-        var scenario = RandomIncident.Of(seed, WorkerKind.FullSnapshots);
-
-        ScenarioVerdict.Play(scenario, hasOperator: true, featureLevel: 10).Failures.Should().ContainMatch(failure);
-        PlayWithOperator(scenario).Failures.Should().BeEmpty();
-    }
+    public void Play_IncidentThatInvitesAFalseAlarm_RaisesNone(int seed) =>
+        PlayWithOperator(RandomIncident.Of(seed, WorkerKind.FullSnapshots)).Failures.Should().BeEmpty();
 
     [Fact]
     [Trait("Category", "Long")]

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
@@ -109,24 +108,6 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         var report = VirtualScenario.Play(ReadScenario("drain-one").WithWorkerKind(WorkerKind.Today) with { Vectors = 0, Idle = true });
 
         report.MissedGoals.Should().BeEmpty("a replica that joins an unwritten shard is proven:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-    }
-
-    [Fact]
-    public void Play_BatchLoadAndElectionsAtFeatureLevel3_LosesCompleteReplicas()
-    {
-        var report = VirtualScenario.Play(ReadScenario("batch-load-then-drained").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.MarkedCopies);
-
-        report.IsPermanentFailure.Should().BeTrue("level 3 takes a short log for proof:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-    }
-
-    [Fact]
-    [Trait("Category", "Long")]
-    public void Play_RebalanceAtTheFirstFeatureLevel_LosesCompleteReplicas()
-    {
-        var report = VirtualScenario.Play(ReadScenario("cluster-doubled").WithWorkerKind(WorkerKind.Today), featureLevel: FeatureLevels.First);
-
-        report.IsPermanentFailure.Should().BeTrue("the first release does not guard against empty copies:\n{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-        report.InvalidInstructions.Should().Contain(text => text.Contains("complete replicas left instead of 3", StringComparison.Ordinal));
     }
 
     private static Scenario ReadScenario(string name) => ScenarioFile.Read(Path.Combine(ScenarioTests.GetScenarioDirectory(), name + ".json"));

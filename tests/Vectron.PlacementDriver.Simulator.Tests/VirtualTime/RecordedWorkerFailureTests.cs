@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
-using Vectron.PlacementDriver.Simulator.Replay;
 using Vectron.PlacementDriver.Simulator.Tests.Replay;
 using Vectron.PlacementDriver.Testing.VirtualTime;
 

@@ -23,7 +23,6 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan WaitPollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ScrubTime = TimeSpan.FromMinutes(1);
     private static readonly DateTimeOffset StartTime = DateTimeOffset.FromUnixTimeSeconds(1_800_000_000);
 
     private readonly Timeline timeline = new(StartTime);
@@ -68,20 +67,14 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="scenario">The scenario.</param>
     /// <param name="onStateChanged">Called with the time and the state after each command.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
-    /// <param name="upgradeAt">When to upgrade to the newest feature level, and to start confirming copies; null for never.</param>
     /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
     /// <param name="prepare">Called before the start, for example to add checks or an operator.</param>
     public static ScenarioReport Play(
-        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest, TimeSpan? upgradeAt = null,
+        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest,
         TimeSpan? firstRoutesWait = null, Action<VirtualScenario>? prepare = null)
     {
         using var instance = new VirtualScenario(scenario, featureLevel, firstRoutesWait);
         instance.Applied += (_, after) => onStateChanged?.Invoke(instance.timeline.Elapsed, after);
-        if (upgradeAt is { } delay)
-        {
-            instance.timeline.Schedule(delay, instance.Upgrade);
-        }
-
         prepare?.Invoke(instance);
         while (instance.run.Report is null && instance.timeline.RunNext())
         {
@@ -203,23 +196,6 @@ internal sealed class VirtualScenario : IDriver, IDisposable
         {
             timeline.Schedule(RetryDelay, LeaveFreeze);
         }
-    }
-
-    private void Upgrade()
-    {
-        driver.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
-        timeline.Schedule(ScrubTime, ConfirmCopies);
-    }
-
-    private void ConfirmCopies()
-    {
-        var state = driver.Current;
-        foreach (var workerId in state.Shards.Values.SelectMany(shard => shard.Replicas.Where(id => !state.GetReplica(shard, id).IsProven)).Distinct())
-        {
-            driver.Apply(new ConfirmCopies(workerId, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));
-        }
-
-        timeline.Schedule(RetryDelay, ConfirmCopies);
     }
 
     private void Tick()

@@ -1,10 +1,12 @@
-# Recorded traffic fills three nodes. They are backed up, lose their majority, and are restored into a new cluster.
+# Simulated workers fill three nodes. They are backed up, lose their majority, and are restored into a new cluster.
 for id in 1 2 3; do
   start_node node$id -node-id $id -grpc-addr localhost:600$id -raft-addr localhost:700$id -http-addr localhost:800$id \
     -initial-members 1:localhost:7001,2:localhost:7002,3:localhost:7003
 done
 await_ready localhost:800{1,2,3}
-extra=--fast example CONTRIBUTING.md 'replay'
+as=simulator vectron-simulator simulate --address localhost:6001,localhost:6002,localhost:6003 --workers 4 --beat 500ms --duration 10m >>simulator.log &
+await_leaders simulator 16
+stop simulator
 example recovery.md 'backup check saved.jsonl'
 
 stop node3

@@ -1,6 +1,7 @@
 using Google.Protobuf;
+using Vectron.PlacementDriver.Simulator.Probing;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>One recorded call.</summary>
 /// <param name="Line">The 1-based line number in the file.</param>

@@ -1,7 +1,8 @@
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks where the driver routes a vector.</summary>
 internal sealed class LookupCheck : IContractCheck

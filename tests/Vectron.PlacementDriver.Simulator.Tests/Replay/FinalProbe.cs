@@ -3,14 +3,15 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Contract;
+using Vectron.PlacementDriver.Simulator.Probing;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
 /// Queries every node at the end of a replay. The inspector checks each node's collections, workers and routes against
 /// what the replay has observed.
 /// </summary>
-internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, ContractInspector inspector)
+internal sealed class FinalProbe(ReplayCaller caller, ContractInspector inspector, int lookupsPerCollection)
 {
     private const string Source = "final probe";
 
@@ -54,7 +55,7 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
                 cancellationToken);
 
             // For a deleted collection, one lookup is enough to check that the answer is NOT_FOUND.
-            var lookupCount = collection.IsDeleted ? 1 : options.LookupsPerCollection;
+            var lookupCount = collection.IsDeleted ? 1 : lookupsPerCollection;
             for (var i = 0; i < lookupCount; i++)
             {
                 // The first lookup uses an empty vector id, which selects the collection's lowest shard.

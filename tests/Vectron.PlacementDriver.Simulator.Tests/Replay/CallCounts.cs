@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>Counts calls by RPC and status code.</summary>
 internal sealed class CallCounts

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks the epochs of shards.</summary>
 internal sealed class ShardEpochCheck : IContractCheck

@@ -1,9 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Simulator.Probing;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
 /// A connection to one node. It bypasses the client library, because a replay must send exactly the recorded calls and
@@ -22,7 +22,6 @@ internal sealed class DriverEndpoint : IDisposable
         var url = address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}";
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = Dialer.DialAsync,
             EnableMultipleHttp2Connections = true,
 
             // Ignore HTTP_PROXY, which is meant for external traffic.
@@ -33,7 +32,7 @@ internal sealed class DriverEndpoint : IDisposable
         invoker = channel.CreateCallInvoker();
     }
 
-    /// <summary>The address as the user entered it.</summary>
+    /// <summary>The address, as host:port.</summary>
     public string Address { get; }
 
     /// <summary>Sends a call once.</summary>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>The results of a replay.</summary>
 internal sealed record ReplayReport
@@ -13,9 +13,6 @@ internal sealed record ReplayReport
     /// <summary>The number of retries after a node was unavailable.</summary>
     public required int Retries { get; init; }
 
-    /// <summary>How long the replay took.</summary>
-    public required TimeSpan Duration { get; init; }
-
     /// <summary>The number of calls by method and status.</summary>
     public required ImmutableArray<(string Method, StatusCode Status, int Count)> Calls { get; init; }
 
@@ -24,7 +21,4 @@ internal sealed record ReplayReport
 
     /// <summary>Every contract breach, in order.</summary>
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
-
-    /// <summary>Each node's log index and state hash, if they were requested.</summary>
-    public required ImmutableArray<NodeState> NodeStates { get; init; }
 }

@@ -1,48 +1,45 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
+using Vectron.PlacementDriver.Simulator.Probing;
+using Vectron.PlacementDriver.Simulator.Tests.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
 /// Plays a recording against a driver, one call at a time and in the recorded order. A call may depend on earlier
 /// calls, and its response is checked against all earlier responses.
 /// </summary>
-internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
+/// <param name="addresses">The addresses of the driver's nodes.</param>
+/// <param name="lookupsPerCollection">How many vectors of each collection are looked up at the end.</param>
+internal sealed class ReplayRun(ImmutableArray<string> addresses, int lookupsPerCollection)
 {
-    private readonly ContractInspector inspector = new(ContractChecks.ForSequentialCalls(options.OptionalMethods));
+    private readonly ContractInspector inspector = new(SequentialChecks.Create());
     private readonly WorkerIdMap workerIds = new();
 
     /// <summary>Plays all calls, then checks the final state on every node.</summary>
     /// <param name="calls">The recording.</param>
-    /// <param name="progress">Receives the number of calls played.</param>
     /// <param name="cancellationToken">Stops the run.</param>
     /// <exception cref="DriverNotEmptyException">The driver already has workers or collections.</exception>
-    public async Task<ReplayReport> RunAsync(
-        ImmutableArray<TraceCall> calls, IProgress<int>? progress, CancellationToken cancellationToken)
+    public async Task<ReplayReport> RunAsync(ImmutableArray<TraceCall> calls, CancellationToken cancellationToken)
     {
-        using var caller = new ReplayCaller(options, time);
+        using var caller = new ReplayCaller(addresses, TimeProvider.System);
         await EnsureDriverIsEmptyAsync(caller, cancellationToken);
-        for (var i = 0; i < calls.Length; i++)
+        foreach (var call in calls)
         {
-            var recordedOffset = calls[i].At - calls[0].At;
-            await WaitUntilDueAsync(recordedOffset, caller, cancellationToken);
-            await PlayAsync(calls[i], caller, cancellationToken);
-            progress?.Report(i + 1);
+            await PlayAsync(call, caller, cancellationToken);
         }
 
-        var unavailableNodes = await new FinalProbe(options, caller, inspector).RunAsync(cancellationToken);
+        var probe = new FinalProbe(caller, inspector, lookupsPerCollection);
+        var unavailableNodes = await probe.RunAsync(cancellationToken);
         return new ReplayReport
         {
             PlayedCalls = calls.Length,
             Retries = caller.Counts.Retries,
-            Duration = caller.Elapsed,
             Calls = [.. caller.Counts.All],
             UnavailableNodes = unavailableNodes,
             Breaches = inspector.Breaches,
-            NodeStates = [],
         };
     }
 
@@ -55,8 +52,7 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         if (workerCount > 0 || collectionCount > 0)
         {
             throw new DriverNotEmptyException(
-                $"the driver already has {Plural.Of(workerCount, "worker")} and "
-                + $"{Plural.Of(collectionCount, "collection")}; a replay needs an empty driver");
+                $"a replay needs an empty driver, but it has workers: {workerCount}, collections: {collectionCount}");
         }
 
         // Returns null if the call failed.
@@ -70,21 +66,6 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         }
     }
 
-    private async Task WaitUntilDueAsync(TimeSpan recordedOffset, ReplayCaller caller, CancellationToken cancellationToken)
-    {
-        // Without a speed, the replay makes no pauses.
-        if (options.Speed is not { } speed)
-        {
-            return;
-        }
-
-        var wait = (recordedOffset / speed) - caller.Elapsed;
-        if (wait > TimeSpan.Zero)
-        {
-            await Task.Delay(wait, time, cancellationToken);
-        }
-    }
-
     private async Task PlayAsync(TraceCall call, ReplayCaller caller, CancellationToken cancellationToken)
     {
         var request = workerIds.Translate(call.Request);
@@ -94,22 +75,6 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         if (call.Response is RegisterWorkerResponse recorded && exchange.Response is RegisterWorkerResponse current)
         {
             workerIds.AddMapping(recorded, current);
-        }
-
-        var goesToEveryNode = options.Route == ReplayRoute.Each && call.Method.IsReadOnly;
-        if (!goesToEveryNode)
-        {
-            return;
-        }
-
-        foreach (var endpoint in caller.Endpoints.Where(endpoint => endpoint.Address != exchange.Node))
-        {
-            var otherExchange = await caller.CallOnceAsync(endpoint, source, call.Method, request, cancellationToken);
-            // A node may be down while the others are available. If the node responds, the response must be correct.
-            if (!ReplayCaller.IsRetryable(otherExchange.Status))
-            {
-                inspector.Inspect(otherExchange with { RecordedResponse = call.Response });
-            }
         }
     }
 }

@@ -1,13 +1,12 @@
-using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks that every call returns the expected status code.</summary>
 /// <remarks>A collection is <i>uncertain</i> while a call to create or delete it has had no response.</remarks>
-internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : IContractCheck
+internal sealed class StatusCheck : IContractCheck
 {
     private static readonly StatusCode[] NoExpectation = [];
 
@@ -17,16 +16,11 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        if (optionalMethods.Contains(exchange.Method) && exchange.Status == StatusCode.Unimplemented)
-        {
-            yield break;
-        }
-
         var expected = GetExpectedStatuses(exchange, cluster);
         var hasExpectation = expected.Length > 0;
         if (hasExpectation && !expected.Contains(exchange.Status))
         {
-            yield return $"{exchange.Status} ({exchange.ErrorDetail}) after {Plural.Of(exchange.Attempts, "attempt")}, "
+            yield return $"{exchange.Status} ({exchange.ErrorDetail}) at attempt {exchange.Attempts}, "
                 + $"expected {string.Join(" or ", expected)}";
         }
         else if (exchange.Status != StatusCode.OK && exchange.ErrorDetail.Length == 0)

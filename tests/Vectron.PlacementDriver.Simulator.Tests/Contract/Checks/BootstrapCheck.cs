@@ -1,4 +1,6 @@
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+using Vectron.PlacementDriver.Simulator.Contract;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks that the driver never sets the bootstrap flag for a group that has already started.</summary>
 internal sealed class BootstrapCheck : IContractCheck

@@ -2,20 +2,23 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Simulator.Contract;
+using Vectron.PlacementDriver.Simulator.Probing;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>Sends calls. Like the recorded clients, it tries one node after another until one answers.</summary>
-internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : IDisposable
+internal sealed class ReplayCaller(ImmutableArray<string> addresses, TimeProvider time) : IDisposable
 {
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PauseBetweenRounds = TimeSpan.FromMilliseconds(100);
 
     private readonly long startTimestamp = time.GetTimestamp();
     private int nodeIndex;
 
-    /// <summary>The nodes, in the same order as <see cref="ReplayOptions.Addresses"/>.</summary>
+    /// <summary>The nodes, in the order of their addresses.</summary>
     public ImmutableArray<DriverEndpoint> Endpoints { get; } =
-        [.. options.Addresses.Select(address => new DriverEndpoint(address, time))];
+        [.. addresses.Select(address => new DriverEndpoint(address, time))];
 
     /// <summary>The number of attempts, including retries, by method and status.</summary>
     public CallCounts Counts { get; } = new();
@@ -23,10 +26,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     /// <summary>Time since the run began.</summary>
     public TimeSpan Elapsed => time.GetElapsedTime(startTimestamp);
 
-    /// <summary>
-    /// Sends a call to the node that <see cref="ReplayOptions.Route"/> selects. Retries on the other nodes until a node
-    /// answers or the timeout expires.
-    /// </summary>
+    /// <summary>Sends a call, and retries on the other nodes until one answers or the timeout expires.</summary>
     public async Task<Exchange> CallAsync(
         string source,
         PlacementMethod method,
@@ -34,13 +34,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         IMessage? recordedResponse,
         CancellationToken cancellationToken)
     {
-        var switchesForEachCall = options.Route != ReplayRoute.First;
-        if (switchesForEachCall)
-        {
-            SwitchToNextNode();
-        }
-
-        var deadline = Elapsed + options.RetryTimeout;
+        var deadline = Elapsed + RetryTimeout;
         for (var attempt = 1; ; attempt++)
         {
             var attemptResult = await CallOnceAsync(Endpoints[nodeIndex], source, method, request, cancellationToken);
@@ -68,7 +62,7 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         IMessage request,
         CancellationToken cancellationToken)
     {
-        var (response, status) = await endpoint.CallAsync(method, request, options.AttemptTimeout, cancellationToken);
+        var (response, status) = await endpoint.CallAsync(method, request, AttemptTimeout, cancellationToken);
         Counts.Add(method.Name, status.StatusCode);
         return new Exchange
         {

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks the status of a collection.</summary>
 internal sealed class CollectionStatusCheck : IContractCheck

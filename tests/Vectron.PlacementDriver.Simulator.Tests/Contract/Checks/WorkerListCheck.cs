@@ -1,7 +1,8 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Contract;
 
-namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
+namespace Vectron.PlacementDriver.Simulator.Tests.Contract.Checks;
 
 /// <summary>Checks which workers are listed, and how they are described.</summary>
 internal sealed class WorkerListCheck : IContractCheck

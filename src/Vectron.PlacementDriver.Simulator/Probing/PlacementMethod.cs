@@ -4,21 +4,11 @@ using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Probing;
 
 /// <summary>One RPC of the service, callable with messages whose type is known only at run time.</summary>
 internal sealed class PlacementMethod
 {
-    private static readonly FrozenSet<string> ReadOnlyMethodNames = FrozenSet.Create(
-        StringComparer.Ordinal,
-        "GetWorker",
-        "ListWorkers",
-        "ListCollections",
-        "GetCollectionStatus",
-        "GetLeader",
-        "ListRerankers",
-        "ListWorkersForCollection");
-
     private static readonly FrozenDictionary<string, PlacementMethod> ByName =
         PlacementService.Descriptor.Methods.ToFrozenDictionary(
             method => method.Name, method => new PlacementMethod(method), StringComparer.Ordinal);
@@ -38,9 +28,6 @@ internal sealed class PlacementMethod
 
     /// <summary>The name, as in the service definition.</summary>
     public string Name => descriptor.Name;
-
-    /// <summary>Whether the RPC is read-only, so that it can be sent to every node.</summary>
-    public bool IsReadOnly => ReadOnlyMethodNames.Contains(Name);
 
     /// <summary>The gRPC method, for use with a call invoker.</summary>
     public Method<IMessage, IMessage> Rpc { get; }

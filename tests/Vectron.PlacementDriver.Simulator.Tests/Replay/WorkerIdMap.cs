@@ -2,7 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Protocol.V1;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
 /// Maps the worker ids in a recording to the ids that the driver under test assigned to the same workers. Each

@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.IO.Compression;
 using System.Text.Json;
 using Google.Protobuf;
+using Vectron.PlacementDriver.Simulator.Probing;
 
-namespace Vectron.PlacementDriver.Simulator.Replay;
+namespace Vectron.PlacementDriver.Simulator.Tests.Replay;
 
 /// <summary>
 /// Reads recorded traffic. Each line is a JSON object with <c>ms</c>, <c>client</c>, <c>method</c>, <c>request</c> and
