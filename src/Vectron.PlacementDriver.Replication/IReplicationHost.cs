@@ -35,6 +35,9 @@ public interface IReplicationHost
     /// </summary>
     /// <param name="command">The command.</param>
     /// <param name="key">The idempotency key, which prevents the command from running twice; may be null.</param>
+    /// <param name="by">
+    /// Who asks, for the history; null for the driver itself. Dropped if the feature level cannot store it.
+    /// </param>
     /// <param name="deadline">
     /// The caller's deadline in UTC; <see cref="DateTime.MaxValue"/> for none. If there is still no leader shortly
     /// before the deadline, the call fails with an exception that explains why.
@@ -46,7 +49,8 @@ public interface IReplicationHost
     /// <exception cref="OperationCanceledException">
     /// <paramref name="cancellationToken"/> was cancelled; the command may still be carried out.
     /// </exception>
-    Task<CommittedCommand> ProposeAsync(Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken);
+    Task<CommittedCommand> ProposeAsync(
+        Command command, IdempotencyKey? key, string? by, DateTime deadline, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns a state that reflects every write acknowledged by any node before this call. Concurrent callers share the work.

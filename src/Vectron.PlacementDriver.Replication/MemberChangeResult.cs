@@ -7,4 +7,7 @@ public sealed record MemberChangeResult(MemberChangeOutcome Outcome, string Mess
 {
     /// <summary>The leader after the request, as far as the node that handled it knows; 0 for none.</summary>
     public ulong LeaderNodeId { get; init; }
+
+    /// <summary>Whether the request is done because the cluster already was as it asks.</summary>
+    public bool IsUnchanged { get; init; }
 }

@@ -73,7 +73,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         describer = new NodeDescriber(node, statusReporter, unreachableLeader, options, time, logger);
         survey = new MemberSurvey(node, describer, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
-        memberChanges = new MemberChangeRouter(node, Members);
+        memberChanges = new MemberChangeRouter(node, Members, new MemberChangeRecorder(this, time, logger));
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
 
         node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
@@ -173,7 +173,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public async Task<CommittedCommand> ProposeAsync(
-        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+        Command command, IdempotencyKey? key, string? by, DateTime deadline, CancellationToken cancellationToken)
     {
         availability.ThrowIfUnavailable();
         var state = placement.Current;
@@ -193,7 +193,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
                 return heartbeatResult;
             }
 
-            var proposal = new Proposal(Guid.CreateVersion7(), command, key);
+            var proposal = new Proposal(Guid.CreateVersion7(), command, key)
+            {
+                By = Proposal.MayNameCaller(state) ? by : null,
+            };
             using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
             var applied = await pending.Completion;
             return new CommittedCommand(applied.Outcome, placement.Current);

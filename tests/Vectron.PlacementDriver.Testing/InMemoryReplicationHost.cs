@@ -116,11 +116,11 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     }
 
     public async Task<CommittedCommand> ProposeAsync(
-        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+        Command command, IdempotencyKey? key, string? by, DateTime deadline, CancellationToken cancellationToken)
     {
         LastIdempotencyKey = key;
         await ApplyFaultsAsync(cancellationToken).ConfigureAwait(false);
-        return Apply(command, key);
+        return Apply(command, key, by);
     }
 
     public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
@@ -167,7 +167,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     }
 
     /// <summary>Applies a command immediately, regardless of the node's role.</summary>
-    public CommandOutcome Apply(Command command) => Apply(command, key: null).Outcome;
+    public CommandOutcome Apply(Command command) => Apply(command, key: null, by: null).Outcome;
 
     /// <summary>
     /// Replaces the state, as happens when a backup is restored or the leader's snapshot is installed.
@@ -182,7 +182,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         }
     }
 
-    private CommittedCommand Apply(Command command, IdempotencyKey? key)
+    private CommittedCommand Apply(Command command, IdempotencyKey? key, string? by)
     {
         lock (sync)
         {
@@ -192,17 +192,17 @@ public sealed class InMemoryReplicationHost : IReplicationHost
                 return new CommittedCommand(SteadyHeartbeat.GetOutcome(worker), current);
             }
 
-            var proposals = BufferedHeartbeats.PrepareForLog(current, [new Proposal(Guid.Empty, command, key)], clock.NowUnixMs);
-            return proposals.Select(proposal => ApplyEntry(proposal.Command, proposal.Key)).ToArray()[^1];
+            var proposal = new Proposal(Guid.Empty, command, key) { By = Proposal.MayNameCaller(current) ? by : null };
+            var proposals = BufferedHeartbeats.PrepareForLog(current, [proposal], clock.NowUnixMs);
+            return proposals.Select(ApplyEntry).ToArray()[^1];
         }
     }
 
-    private CommittedCommand ApplyEntry(Command command, IdempotencyKey? key)
+    private CommittedCommand ApplyEntry(Proposal proposal)
     {
         lock (sync)
         {
-            var batch = new CommandBatch(
-                clock.NowUnixMs, [new Proposal(Guid.NewGuid(), command, key)]);
+            var batch = new CommandBatch(clock.NowUnixMs, [proposal with { Id = Guid.NewGuid() }]);
             var index = status.LastIndex + 1;
             var before = stateMachine.Current;
             var outcome = stateMachine.Apply(RoundTrip(batch, stateMachine.Current.FeatureLevel), index)[0];

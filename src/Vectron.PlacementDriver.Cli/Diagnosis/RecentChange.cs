@@ -16,6 +16,9 @@ internal sealed record RecentChange(long UnixMs, string Kind, string Text)
     /// <summary>The collection that it concerns; empty for none.</summary>
     public string Collection { get; init; } = "";
 
+    /// <summary>Who made the change; empty for a worker's restart, and if it was not recorded.</summary>
+    public string By { get; init; } = "";
+
     /// <summary>Orders changes that have the same time.</summary>
     public long Revision { get; init; }
 
@@ -28,10 +31,12 @@ internal sealed record RecentChange(long UnixMs, string Kind, string Text)
     {
         WorkerId = entry.WorkerId,
         Collection = entry.Collection,
+        By = entry.By,
         Revision = entry.Revision,
         Subject = entry switch
         {
             { WorkerId: not 0 } => $"worker {entry.WorkerId}",
+            { ShardId: not 0 } => $"shard {entry.ShardId}",
             { Collection.Length: > 0 } => $"'{entry.Collection}'",
             _ => entry.Text,
         },
@@ -41,9 +46,9 @@ internal sealed record RecentChange(long UnixMs, string Kind, string Text)
     public static RecentChange Of(SettingsRevision revision, SettingChange change)
     {
         var (from, to) = (Display.Format(change.From), Display.Format(change.To));
-        var author = revision.By.Length > 0 ? $" by {revision.By}" : "";
-        return new(revision.UnixMs, "setting-changed", $"{change.Name} was changed from {from} to {to}{author}")
+        return new(revision.UnixMs, "setting-changed", $"{change.Name} was changed from {from} to {to}")
         {
+            By = revision.By,
             Revision = revision.Revision,
             Subject = $"{change.Name}={to}",
         };

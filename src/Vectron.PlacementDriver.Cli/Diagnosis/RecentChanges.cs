@@ -104,7 +104,8 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
     private string DescribeKind(RecentChange[] alike)
     {
         var newest = alike[0];
-        var line = $"{FormatAge(NowUnixMs - newest.UnixMs)}: {newest.Text}";
+        var author = newest.By.Length > 0 ? $" by {newest.By}" : "";
+        var line = $"{FormatAge(NowUnixMs - newest.UnixMs)}{author}: {newest.Text}";
         if (alike.Length == 1)
         {
             return line;

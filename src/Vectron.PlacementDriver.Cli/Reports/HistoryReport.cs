@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="More">Whether older entries were left out because of the limit.</param>
 internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> Entries, bool More) : Report
 {
-    /// <summary>The revision at which the kept history begins; 0 if it is empty, or the node does not tell.</summary>
+    /// <summary>The revision at which the kept history begins; 0 if it is empty.</summary>
     public long OldestRevision { get; init; }
 
     /// <summary>The time of that revision.</summary>
@@ -22,7 +22,8 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
     /// <summary>Creates the report from a request and its response.</summary>
     public static HistoryReport Of(GetHistoryRequest request, GetHistoryResponse response) => new(
         [.. response.Entries.Select(entry => new HistoryRow(
-            entry.Revision, entry.UnixMs, entry.Subject, entry.WorkerId, entry.ShardId, entry.Collection, entry.Text))],
+            entry.Revision, entry.UnixMs, entry.Subject, entry.WorkerId, entry.ShardId, entry.Collection, entry.Text,
+            entry.By))],
         response.More)
     {
         OldestRevision = response.OldestRevision,
@@ -34,10 +35,10 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
     public override void Render(IAnsiConsole console)
     {
         // A trailing # aligns a column to the right.
-        var table = new TextTable("revision#", "when", "what");
+        var table = new TextTable("revision#", "when", "who", "what");
         foreach (var entry in Entries)
         {
-            table.AddTextRow(Display.Format(entry.Revision), Display.FormatTime(entry.UnixMs), entry.Text);
+            table.AddTextRow(Display.Format(entry.Revision), Display.FormatTime(entry.UnixMs), entry.By, entry.Text);
         }
 
         Display.WriteTable(console, table);
@@ -55,11 +56,6 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
             return "There are older entries: increase --limit to see them.";
         }
 
-        if (OldestRevision == 0)
-        {
-            return "Only the newest entries are kept (setting history_kept), so older ones may be missing.";
-        }
-
         if (AfterRevision >= OldestRevision)
         {
             return null;
@@ -71,5 +67,6 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
 
     /// <summary>One entry. Fields that do not apply to the entry are 0 or empty.</summary>
     internal sealed record HistoryRow(
-        long Revision, long UnixMs, string Subject, ulong WorkerId, ulong ShardId, string Collection, string Text);
+        long Revision, long UnixMs, string Subject, ulong WorkerId, ulong ShardId, string Collection, string Text,
+        string By);
 }

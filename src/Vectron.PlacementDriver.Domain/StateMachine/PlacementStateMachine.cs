@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain;
 
@@ -61,7 +62,7 @@ public sealed class PlacementStateMachine
     {
         if (proposal.Key is not { } key)
         {
-            return Execute(proposal.Command, draft);
+            return Execute(proposal, draft);
         }
 
         if (key.Validate() is { } error)
@@ -82,20 +83,23 @@ public sealed class PlacementStateMachine
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);
         }
 
-        var outcome = Execute(proposal.Command, draft);
+        var outcome = Execute(proposal, draft);
         draft.Idempotency.Add(key, outcome, draft.ClockUnixMs, draft.Settings);
         return outcome;
     }
 
-    private static CommandOutcome Execute(Command command, PlacementDraft draft)
+    private static CommandOutcome Execute(Proposal proposal, PlacementDraft draft)
     {
-        if (command.Validate() is { } error)
+        var caller = Proposal.MayNameCaller(draft) ? proposal.By : null;
+        var callerError = caller is null ? null : TextRule.ValidateRequired("caller", caller);
+        if ((proposal.Command.Validate() ?? callerError) is { } error)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, error);
         }
 
-        var outcome = command.Apply(draft);
-        draft.EndCommand();
-        return outcome.ToStoredForm(draft.FeatureLevel);
+        draft.Caller = caller;
+        var outcome = proposal.Command.Apply(draft).ToStoredForm(draft.FeatureLevel);
+        var hasChanged = draft.EndCommand();
+        return caller is not null && outcome.IsAccepted ? outcome with { Changed = hasChanged } : outcome;
     }
 }

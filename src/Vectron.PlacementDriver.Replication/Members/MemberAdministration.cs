@@ -60,7 +60,7 @@ public sealed class MemberAdministration
         if (CurrentMembers.Find(nodeId) is { } existing)
         {
             return existing.Address.Equals(address)
-                ? Done($"{existing} is already a member; if it lost its data directory, readmit it")
+                ? Unchanged($"{existing} is already a member; if it lost its data directory, readmit it")
                 : Refuse($"{existing} is a member under another address: remove it first");
         }
 
@@ -157,7 +157,7 @@ public sealed class MemberAdministration
         var known = CurrentMembers.Find(nodeId);
         if (known is not null && known.Incarnation == incarnation)
         {
-            return Done($"node {nodeId} is a member with incarnation {incarnation:N}");
+            return Unchanged($"node {nodeId} is a member with incarnation {incarnation:N}");
         }
 
         // If an interrupted readmission has already removed the node, use its address in -initial-members.
@@ -202,7 +202,7 @@ public sealed class MemberAdministration
         // MemberChangeRouter has just checked that this node leads.
         if (nodeId == node.Local.Identity.NodeId)
         {
-            return Done($"node {nodeId} already leads");
+            return Unchanged($"node {nodeId} already leads");
         }
 
         var hasTarget = nodeId != AnyNodeId;
@@ -233,6 +233,8 @@ public sealed class MemberAdministration
     }
 
     private static MemberChangeResult Done(string message) => new(MemberChangeOutcome.Done, message);
+
+    private static MemberChangeResult Unchanged(string message) => Done(message) with { IsUnchanged = true };
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
 

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// Takes an operator's request to the leader's <see cref="MemberAdministration"/>. A follower forwards it over the Raft
 /// connection, because the operator may be unable to reach the address that the leader advertises.
 /// </summary>
-internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration administration)
+internal sealed class MemberChangeRouter(
+    RaftNode node, MemberAdministration administration, MemberChangeRecorder recorder)
 {
     private static readonly MemberChangeResult NotLeading =
         new(MemberChangeOutcome.NotLeader, "no leader is known at the moment: try again");
@@ -33,7 +34,11 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
                 outcome = MemberChangeOutcome.Refused;
             }
 
-            return new MemberChangeResult(outcome, response.Message) { LeaderNodeId = response.LeaderNodeId };
+            return new MemberChangeResult(outcome, response.Message)
+            {
+                LeaderNodeId = response.LeaderNodeId,
+                IsUnchanged = response.Unchanged,
+            };
         }
         catch (RpcException failure)
         {
@@ -46,7 +51,13 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     public async Task<ChangeMembersResponse> HandleForwardedAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
         var result = await ChangeIfLeaderAsync(request, cancellationToken);
-        return new ChangeMembersResponse { Outcome = result.Outcome.ToString(), Message = result.Message, LeaderNodeId = result.LeaderNodeId };
+        return new ChangeMembersResponse
+        {
+            Outcome = result.Outcome.ToString(),
+            Message = result.Message,
+            LeaderNodeId = result.LeaderNodeId,
+            Unchanged = request.By.Length > 0 && result.IsUnchanged,
+        };
     }
 
     private static MemberChangeResult ToFailedForwardResult(RpcException failure, ulong leaderId)
@@ -69,6 +80,11 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         ChangeMembersRequest request, CancellationToken cancellationToken)
     {
         var result = node.IsLeader ? await DispatchAsync(request, cancellationToken) : NotLeading;
+        if (result is { Outcome: MemberChangeOutcome.Done, IsUnchanged: false } && !request.DryRun)
+        {
+            await recorder.RecordAsync(request, node.Local.Identity.NodeId);
+        }
+
         var leaderIdOrZero = node.Leader?.Identity.NodeId ?? 0;
         return result with { LeaderNodeId = leaderIdOrZero };
     }

@@ -33,7 +33,7 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
 
     /// <summary>Proposes a command like <see cref="IReplicationHost.ProposeAsync"/>, unless it is refused.</summary>
     public async Task<CommittedCommand> ProposeAsync(
-        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+        Command command, IdempotencyKey? key, string? by, DateTime deadline, CancellationToken cancellationToken)
     {
         var reports = await members.GetCompleteReportsAsync(deadline, cancellationToken);
         long? reservedBytes;
@@ -46,7 +46,7 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
 
         try
         {
-            return await replication.ProposeAsync(command, key, deadline, cancellationToken);
+            return await replication.ProposeAsync(command, key, by, deadline, cancellationToken);
         }
         finally
         {

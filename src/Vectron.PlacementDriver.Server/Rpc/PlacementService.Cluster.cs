@@ -52,6 +52,10 @@ internal sealed partial class PlacementService
         {
             _ = await proposer.ProposeAsync(command, request, context);
         }
+        else
+        {
+            RpcMetadata.ReportChanged(context, hasChanged: false);
+        }
 
         // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
         // when they were planned.

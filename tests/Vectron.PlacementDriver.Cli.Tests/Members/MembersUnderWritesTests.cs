@@ -63,6 +63,12 @@ public sealed class MembersUnderWritesTests
         membersJson.RootElement.GetProperty("nodes").EnumerateArray().Where(node => node.GetProperty("member").GetBoolean())
             .Select(node => node.GetProperty("nodeId").GetUInt64()).Should().BeEquivalentTo(members.Select(node => node.NodeId));
 
+        var history = await InProcessCli.RunAsync(
+            "history", "--subject", "cluster", "--address", members[0].Addresses.Grpc);
+        history.Output.Should().Match(
+            $"*anonymous at *node 4 was added*node 5 was added*node {deadNode.NodeId} was removed*")
+            .And.Contain($"node {leader.NodeId} was removed");
+
         async Task ChangeMembersAsync(params string[] arguments)
         {
             // Retry, because a new node may be too busy to answer in time.

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
@@ -106,6 +107,7 @@ internal static class SampleCommands
         ["CreateFirstCollection"] = new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 7001 },
         ["RecordOldBackup"] = new RecordOldBackup(2, "10.0.0.3:9191", 3, 16),
         ["AdvanceClock"] = new AdvanceClock(),
+        ["RecordMemberChange"] = new RecordMemberChange(MemberChange.Readmitted, 3),
         ["PauseScheduling"] = new PauseScheduling(SchedulingKind.LeaderBalance, "night shift"),
         ["ResumeScheduling"] = new ResumeScheduling(SchedulingKind.Repair),
         ["StartMoves"] = new StartMoves(

@@ -120,8 +120,7 @@ public sealed class SuspectWorkerTests
         Set(new SettingValue("unhealthy_after_ms", 60_000)).Should().Be(11_000, "an explicit value stays, even if it was the default");
         Set(new SettingValue("suspect_after_ms", 0)).Should().Be(20_000, "0 restores the default");
         Set(new SettingValue("suspect_after_ms", 20_000)).Should().Be(20_000);
-        UpdateSettings.ForAll(fixture.State.Settings).Values.Should().Contain(new SettingValue("suspect_after_ms", 20_000));
-        Set(new SettingValue("unhealthy_after_ms", 90_000)).Should().Be(20_000);
+        Set(new SettingValue("unhealthy_after_ms", 90_000)).Should().Be(30_000, "the shown value changes nothing");
 
         long Set(params SettingValue[] values)
         {

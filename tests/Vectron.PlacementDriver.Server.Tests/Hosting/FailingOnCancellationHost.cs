@@ -27,7 +27,7 @@ internal sealed class FailingOnCancellationHost(IReplicationHost inner) : IRepli
     public HeartbeatBuffer BufferedHeartbeats => inner.BufferedHeartbeats;
 
     public Task<CommittedCommand> ProposeAsync(
-        Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
+        Command command, IdempotencyKey? key, string? by, DateTime deadline, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref proposalCount);
         return FailAsync<CommittedCommand>(cancellationToken);

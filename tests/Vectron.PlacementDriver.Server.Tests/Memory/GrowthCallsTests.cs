@@ -146,7 +146,8 @@ public sealed class GrowthCallsTests : ServiceFixture
         Replication.Pause();
 
         var creations = Enumerable.Range(0, 20).Select(number => Guard.ProposeAsync(
-            new CreateCollection($"c{number:D3}", 4, Distance.Cosine), key: null, DateTime.MaxValue, default)).ToArray();
+            new CreateCollection($"c{number:D3}", 4, Distance.Cosine), key: null, by: null, DateTime.MaxValue, default))
+            .ToArray();
         Replication.Resume();
 
         await Assert.ThrowsAsync<RpcException>(() => Task.WhenAll(creations).WaitAsync(Eventually.Limit));
@@ -170,7 +171,7 @@ public sealed class GrowthCallsTests : ServiceFixture
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => isDryRun
             ? guard.ThrowIfRefusedAsync(creation, starting.Current, DateTime.MaxValue, CancellationToken.None)
-            : guard.ProposeAsync(creation, key: null, DateTime.MaxValue, CancellationToken.None));
+            : guard.ProposeAsync(creation, key: null, by: null, DateTime.MaxValue, CancellationToken.None));
 
         refusal.StatusCode.Should().Be(StatusCode.ResourceExhausted);
     }

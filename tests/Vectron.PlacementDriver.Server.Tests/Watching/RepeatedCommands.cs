@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Peers;
@@ -41,6 +42,7 @@ internal static class RepeatedCommands
         new(RepeatFirstCommands, WithoutEffect),
         new(ChangeSettings, typeof(UpdateSettings)),
         new(ReplaceNode, typeof(RegisterPeer)),
+        new(AddNode, typeof(RecordMemberChange)),
         new(RegisterInALoop, typeof(RegisterWorker)),
         new(RestartWorker, typeof(RegisterWorker), typeof(RecordHeartbeat)),
         new(ReturnToOlderBuild, typeof(DeclareDiskSound)),
@@ -88,6 +90,9 @@ internal static class RepeatedCommands
 
     private static void ReplaceNode(RepeatingCluster cluster) => cluster.Apply(
         new RegisterPeer(1, $"{cluster.Text(1)}:1", $"{cluster.Text(2)}:2", new string('b', 32), "1.0.0"));
+
+    private static void AddNode(RepeatingCluster cluster) =>
+        cluster.Apply(new RecordMemberChange(MemberChange.Added, NodeId: 2));
 
     private static void RegisterInALoop(RepeatingCluster cluster)
     {

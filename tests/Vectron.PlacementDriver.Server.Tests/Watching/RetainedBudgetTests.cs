@@ -84,7 +84,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
             // Any event makes the archive take the state, with whatever else has changed.
             var pause = new PauseScheduling(SchedulingKind.LeaderBalance, $"round {cluster.Round}");
             var key = new IdempotencyKey($"key-{cluster.Round}", new string('a', 64));
-            await cluster.Host.ProposeAsync(pause, key, DateTime.MaxValue, CancellationToken.None);
+            await cluster.Host.ProposeAsync(pause, key, by: null, DateTime.MaxValue, CancellationToken.None);
             cluster.Time.Advance(TimeSpan.FromSeconds(1));
             archive.GetNextCommand();
         }

@@ -61,6 +61,7 @@ namespace Vectron.PlacementDriver.Domain;
 [JsonDerivedType(typeof(RecordOldBackup), "recordOldBackup")]
 [JsonDerivedType(typeof(RecordNewerBackup), "recordNewerBackup")]
 [JsonDerivedType(typeof(AdvanceClock), "advanceClock")]
+[JsonDerivedType(typeof(History.RecordMemberChange), "recordMemberChange")]
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
 [JsonDerivedType(typeof(ResumeScheduling), "resumeScheduling")]
 [JsonDerivedType(typeof(StartMoves), "startMoves")]

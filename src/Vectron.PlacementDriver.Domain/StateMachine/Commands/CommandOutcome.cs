@@ -40,6 +40,13 @@ public sealed record CommandOutcome
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public long? HeartbeatUnixMs { get; init; }
 
+    /// <summary>
+    /// Whether an accepted command changed the state. Null unless its proposal has <see cref="Proposal.By"/>, because
+    /// only such a caller is told.
+    /// </summary>
+    [SinceLevel(FeatureLevels.QuietRepeats)]
+    public bool? Changed { get; init; }
+
     /// <summary>Whether the command was accepted.</summary>
     [JsonIgnore]
     public bool IsAccepted => Reason is null;
@@ -56,7 +63,10 @@ public sealed record CommandOutcome
         Rejected(reason, CodedMessage.FromText(message));
 
     /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
-    /// <remarks>Only the outcomes of log entries are stored, and those have no <see cref="HeartbeatUnixMs"/>.</remarks>
+    /// <remarks>
+    /// Only the outcomes of log entries are stored, and those have no <see cref="HeartbeatUnixMs"/>. A rejection has no
+    /// <see cref="Changed"/>.
+    /// </remarks>
     internal CommandOutcome ToStoredForm(int featureLevel)
     {
         var storedMessage = Message.ToFeatureLevel(featureLevel);

@@ -69,6 +69,11 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
         }
 
+        if (draft.FeatureLevel >= FeatureLevels.QuietRepeats && IsRepeat(draft, worker, heldShards))
+        {
+            return CommandOutcome.Accepted((ulong)heldShards.Length);
+        }
+
         foreach (var shard in heldShards)
         {
             if (NeedsConfirmation(draft, shard, worker))
@@ -176,6 +181,14 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         return null;
+    }
+
+    // A first confirmation counts even if no copy needs it, because it outdates the readings of running scrubs.
+    private static bool IsRepeat(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        var lastEvent = draft.History.Entries.FindLast(entry => entry.WorkerId == worker.Id);
+        return lastEvent?.Text.Code == MessageCode.CopiesConfirmed
+            && !heldShards.Any(shard => NeedsConfirmation(draft, shard, worker));
     }
 
     private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)

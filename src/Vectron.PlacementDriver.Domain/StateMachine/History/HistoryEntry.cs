@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.History;
 
@@ -11,4 +12,16 @@ namespace Vectron.PlacementDriver.Domain.History;
 /// <param name="Collection">The affected collection; empty for none.</param>
 /// <param name="Text">The description of the event.</param>
 public sealed record HistoryEntry(
-    long Revision, long UnixMs, HistorySubject Subject, ulong WorkerId, ulong ShardId, string Collection, CodedMessage Text);
+    long Revision, long UnixMs, HistorySubject Subject, ulong WorkerId, ulong ShardId, string Collection,
+    CodedMessage Text)
+{
+    /// <summary>The caller whose request caused the event; null if there was none, or if it was not recorded.</summary>
+    [SinceLevel(FeatureLevels.HistoryActors)]
+    public string? By { get; init; }
+
+    /// <summary>
+    /// Returns the kind of change that the entry records, such as "collection-deleted". Empty for the driver's routine,
+    /// and null for plain text, which could say anything.
+    /// </summary>
+    public string? FindChangeKind() => Text.Code is { } code ? ChangeKinds.Of(code, hasCaller: By is not null) : null;
+}

@@ -165,5 +165,11 @@ internal static partial class EnglishMessages
         (MessageCode.ImportTooManyWorkers, "the cluster would have {0} workers, but the limit is {1}: raise max_workers"),
         (MessageCode.ImportTooManyCollections, "the cluster would have {0} collections, but the limit is {1}: raise max_collections"),
         (MessageCode.ImportTooManyShards, "the cluster would have {0} shards, but the limit is {1}: raise max_shards"),
+
+        // An operator's changes of the driver's own nodes.
+        (MessageCode.NodeAdded, "node {0} was added to the driver's members"),
+        (MessageCode.NodeRemoved, "node {0} was removed from the driver's members"),
+        (MessageCode.NodeReadmitted, "node {0} was readmitted with a new data directory"),
+        (MessageCode.LeadershipHandedOver, "node {0} handed its leadership to another node"),
     ];
 }

@@ -87,7 +87,7 @@ public static class CommandBatchCodec
         var version = featureLevel;
         foreach (var proposal in proposals)
         {
-            version = Math.Max(version, proposal.Command.GetRequiredFeatureLevel());
+            version = Math.Max(version, proposal.GetRequiredFeatureLevel());
         }
 
         return version;

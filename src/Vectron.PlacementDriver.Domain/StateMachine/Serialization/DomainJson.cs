@@ -36,6 +36,7 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
         typeof(PersistedEnumConverter<RejectionReason>),
         typeof(PersistedEnumConverter<SchedulingKind>),
         typeof(PersistedEnumConverter<HistorySubject>),
+        typeof(PersistedEnumConverter<MemberChange>),
         typeof(PersistedEnumConverter<Copies.CopyVerdict>),
         typeof(PersistedEnumConverter<Copies.CopyReason>),
         typeof(PersistedEnumConverter<MoveKind>),

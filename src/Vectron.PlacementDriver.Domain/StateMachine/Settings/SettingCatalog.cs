@@ -133,7 +133,6 @@ public static class SettingCatalog
             (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewWorkerWait.DefaultMs) })
         { SinceFeatureLevel = FeatureLevels.PatientPlanning },
         // This default depends on another setting, so only ResetToDerivedDefault is stored as null.
-        // Any other value stays fixed, even if it equals the current default.
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),

@@ -33,7 +33,7 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
         foreach (var setting in SettingCatalog.AtLevel(featureLevel))
         {
             var requested = Values.FirstOrDefault(value => value.Name == setting.Name);
-            if (requested is not null && setting.IsChangedBy(settings, requested.Value))
+            if (requested is not null && IsChange(setting, settings, requested.Value, featureLevel))
             {
                 changes.Add(new SettingChange(setting.Name, From: setting.Read(settings), To: requested.Value));
 
@@ -62,6 +62,13 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
 
         var revision = draft.ChangeSettings(settings, changes, By);
         return CommandOutcome.Accepted((ulong)revision);
+    }
+
+    private static bool IsChange(SettingDefinition setting, ClusterSettings settings, long value, int featureLevel)
+    {
+        // The value that is shown can be set again without fixing a setting that follows its derived default.
+        var isShownValue = featureLevel >= FeatureLevels.QuietRepeats && setting.Read(settings) == value;
+        return !isShownValue && setting.IsChangedBy(settings, value);
     }
 
     private static int GetFeatureLevelOfSetting(SettingValue value) =>

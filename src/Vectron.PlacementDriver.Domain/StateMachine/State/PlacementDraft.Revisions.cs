@@ -37,7 +37,8 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>Finishes a command, and increments the revision if it changed anything.</summary>
-    public void EndCommand()
+    /// <returns>Whether it changed anything.</returns>
+    public bool EndCommand()
     {
         if (shouldUpdateSearchOnlyWorkers)
         {
@@ -58,7 +59,8 @@ internal sealed partial class PlacementDraft
         }
 
         // A changed list counts too, because Put has set hasChanges.
-        if (hasChanges)
+        var hasChanged = hasChanges;
+        if (hasChanged)
         {
             CurrentRevision++;
         }
@@ -67,5 +69,6 @@ internal sealed partial class PlacementDraft
         hasChanges = false;
         shouldRaiseAssignmentsEpoch = false;
         shouldUpdateSearchOnlyWorkers = false;
+        return hasChanged;
     }
 }

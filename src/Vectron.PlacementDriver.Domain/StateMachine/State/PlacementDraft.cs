@@ -71,6 +71,9 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public IdempotencyDraft Idempotency { get; }
 
+    /// <summary>Who asked for the current command. See <see cref="Proposal.By"/>.</summary>
+    public string? Caller { get; set; }
+
     /// <inheritdoc/>
     public int FeatureLevel { get; private set; }
 
@@ -294,7 +297,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     {
         var storedMessage = ToStoredForm(message);
         var entry = new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, storedMessage);
-        history = history.Add(entry, Settings.HistoryKept);
+        history = history.Add(entry with { By = Caller }, Settings.HistoryKept);
         hasChanges = true;
     }
 

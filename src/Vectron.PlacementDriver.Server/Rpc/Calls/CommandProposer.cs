@@ -5,6 +5,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Rerankers;
+using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Shared;
@@ -12,8 +15,8 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Proposes the command of a gRPC call, with the call's deadline and idempotency key. Reports the applied index in a
-/// trailer.
+/// Proposes the command of a gRPC call, with the call's deadline, idempotency key and caller. Trailers report the
+/// applied index, and whether the command changed anything.
 /// </summary>
 internal sealed class CommandProposer(
     IReplicationHost replication, StateReader reader, DeadlineTokens deadlines, GrowthGuard growth,
@@ -39,10 +42,16 @@ internal sealed class CommandProposer(
         // Writes ignore the consistency header, but an invalid value is still an error.
         RpcMetadata.ValidateConsistency(call);
         var key = CreateIdempotencyKey(request, call);
+        var by = IsOwnReport(command) ? null : CallerName.Of(call);
         var committed = GrowthGuard.Guards(command)
-            ? await growth.ProposeAsync(command, key, CallDeadline.Of(call), deadlines.GetToken(call))
-            : await replication.ProposeAsync(command, key, CallDeadline.Of(call), deadlines.GetToken(call));
+            ? await growth.ProposeAsync(command, key, by, CallDeadline.Of(call), deadlines.GetToken(call))
+            : await replication.ProposeAsync(command, key, by, CallDeadline.Of(call), deadlines.GetToken(call));
         AppliedIndexTrailer.Set(call, committed.Snapshot);
+        if (committed.Outcome.Changed is { } hasChanged)
+        {
+            RpcMetadata.ReportChanged(call, hasChanged);
+        }
+
         return committed;
     }
 
@@ -69,6 +78,10 @@ internal sealed class CommandProposer(
         warnings.Record(command, forecastWarnings, committed.Snapshot, call);
         return committed;
     }
+
+    // A worker or reranker only reports about itself. What follows from that is the driver's decision.
+    private static bool IsOwnReport(Command command) =>
+        command is RecordHeartbeat or RegisterWorker or RecordRerankerHeartbeat or RegisterReranker;
 
     private static IdempotencyKey? CreateIdempotencyKey(IMessage request, ServerCallContext call)
     {

@@ -29,6 +29,9 @@ internal static class RpcMetadata
     /// <summary>Trailer: the log index of the state that the response is based on.</summary>
     public const string AppliedIndex = "vectron-applied-index";
 
+    /// <summary>Trailer of a successful write: "true" or "false", whether it changed anything.</summary>
+    public const string Changed = "vectron-changed";
+
     /// <summary>Trailer: the role of the node that answered, in lower case.</summary>
     public const string Role = "vectron-role";
 
@@ -67,6 +70,15 @@ internal static class RpcMetadata
 
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
+
+    /// <summary>Tells the caller of a successful write whether it changed anything. A dry run is told nothing.</summary>
+    public static void ReportChanged(ServerCallContext call, bool hasChanged)
+    {
+        if (!DryRunContext.IsDryRun(call))
+        {
+            call.ResponseTrailers.Add(Changed, hasChanged ? "true" : "false");
+        }
+    }
 
     // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
     // present.

@@ -50,7 +50,7 @@ internal sealed record HistoryFilter(
             OldestRevision = oldest?.Revision ?? 0,
             OldestUnixMs = oldest?.UnixMs ?? 0,
             ChangeKindsKnown = !history.Entries.Any(
-                entry => entry.UnixMs >= SinceUnixMs && entry.Text.ChangeKind is null),
+                entry => entry.UnixMs >= SinceUnixMs && entry.FindChangeKind() is null),
         };
         response.Entries.AddRange(matching.TakeLast(Limit).Select(Describe));
         return response;
@@ -64,7 +64,7 @@ internal sealed record HistoryFilter(
             return false;
         }
 
-        if (OnlyChanges && string.IsNullOrEmpty(entry.Text.ChangeKind))
+        if (OnlyChanges && string.IsNullOrEmpty(entry.FindChangeKind()))
         {
             return false;
         }
@@ -85,7 +85,8 @@ internal sealed record HistoryFilter(
         ShardId = entry.ShardId,
         Collection = entry.Collection,
         Text = entry.Text,
-        ChangeKind = entry.Text.ChangeKind ?? "",
+        ChangeKind = entry.FindChangeKind() ?? "",
+        By = entry.By ?? "",
     };
 
     private static HistorySubject? ParseSubject(string name)

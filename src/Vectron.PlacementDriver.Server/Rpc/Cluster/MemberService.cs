@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
@@ -81,8 +82,15 @@ internal sealed class MemberService(IReplicationHost replication, DeadlineTokens
     {
         var dryRunContext = DryRunContext.Of(context);
         change.DryRun = dryRunContext is not null;
+        var isRecorded = Proposal.MayNameCaller(replication.Current);
+        change.By = isRecorded ? CallerName.Of(context) : "";
         var result = await replication.ChangeMembersAsync(change, deadlines.GetToken(context));
         dryRunContext?.AddMessage(result.Message);
+        if (isRecorded && result.Outcome == MemberChangeOutcome.Done)
+        {
+            RpcMetadata.ReportChanged(context, hasChanged: !result.IsUnchanged);
+        }
+
         return result.Outcome switch
         {
             MemberChangeOutcome.Done => result,

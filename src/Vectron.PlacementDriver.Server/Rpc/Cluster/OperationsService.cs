@@ -98,6 +98,7 @@ internal sealed class OperationsService(
 
         if (plan.Moves.IsEmpty)
         {
+            RpcMetadata.ReportChanged(context, hasChanged: false);
             return new ApplyPlanResponse();
         }
 
