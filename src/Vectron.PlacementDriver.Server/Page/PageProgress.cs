@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Revision">The revision of the state that the progress was computed from.</param>
 /// <param name="Moving">The number of moves in progress.</param>
 /// <param name="Wanted">The number of moves that are needed but have not started.</param>
-/// <param name="Completed">The number of moves completed in the last ten minutes.</param>
+/// <param name="Completed">The number of completed moves of the present <see cref="MoveRun"/>.</param>
 /// <param name="Sentences">A text summary of the progress, with an estimate of the remaining work.</param>
 internal sealed record PageProgress(
     long Revision, int Moving, int Wanted, int Completed, IReadOnlyList<string> Sentences)
@@ -20,7 +20,7 @@ internal sealed record PageProgress(
             Revision: state.Revision,
             Moving: progress.MovingShards.Length,
             Wanted: progress.PlannedCount,
-            Completed: progress.RecentlyCompletedCount,
+            Completed: MoveRun.CountCompleted(state),
             Sentences: progress.Describe(state));
     }
 }

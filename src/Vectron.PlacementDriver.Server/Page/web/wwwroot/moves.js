@@ -60,7 +60,7 @@ export function Moves() {
       emptyText=${movingShards.length ? "No move matches." : "No moves in progress."} />`;
 }
 
-/** Returns the completed percentage of all recent, running and pending moves; null if none is running or pending. */
+/** Returns the completed percentage of the present run of moves; null if none is running or pending. */
 function getPercentComplete({ moving = 0, wanted = 0, completed = 0 }) {
   const total = moving + wanted + completed;
   return moving + wanted === 0 ? null : Math.round((100 * completed) / total);
