@@ -42,7 +42,9 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
         await fixture.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "live", Dimension = 4 });
 
         await Assertions.Expect(FindTile(fixture, "Shards")).ToContainTextAsync("48");
-        await Assertions.Expect(fixture.Page.Locator(".entries")).ToContainTextAsync("collection live: created with 16 shards, replication factor 3");
+        var newestEvent = fixture.Page.Locator(".entries li").First;
+        await Assertions.Expect(newestEvent).ToContainTextAsync("collection 'live' was created with 16 shards");
+        await Assertions.Expect(newestEvent).ToContainTextAsync("by anonymous at 127.0.0.1");
         fixture.BrowserErrors.Should().BeEmpty();
         fixture.RequestedUrls.Should().OnlyContain(url => url.Authority == fixture.Server.Http.Authority, "the page loads nothing from other hosts");
     }

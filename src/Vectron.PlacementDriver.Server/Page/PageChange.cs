@@ -56,8 +56,8 @@ internal sealed record PageChange
     /// <summary>The ids of removed shards.</summary>
     public required IReadOnlyList<ulong> ShardsGone { get; init; }
 
-    /// <summary>New journal entries, oldest first.</summary>
-    public required IReadOnlyList<JournalEntry> Journal { get; init; }
+    /// <summary>The new events.</summary>
+    public required PageHistory History { get; init; }
 
     /// <summary>New chart samples, oldest first.</summary>
     public IReadOnlyList<ChartSample> Samples { get; init; } = [];
@@ -67,9 +67,8 @@ internal sealed record PageChange
     /// <param name="current">The state to send.</param>
     /// <param name="node">The node that serves the page.</param>
     /// <param name="status">The cluster's nodes and health.</param>
-    /// <param name="journal">The journal entries that were added since the last message.</param>
     public static PageChange Between(
-        PageState? previous, PageState current, PageNode node, GetClusterStatusResponse status, IReadOnlyList<JournalEntry> journal)
+        PageState? previous, PageState current, PageNode node, GetClusterStatusResponse status)
     {
         var newSnapshot = current.Snapshot;
         var oldSnapshot = previous?.Snapshot ?? PlacementSnapshot.Empty;
@@ -101,7 +100,7 @@ internal sealed record PageChange
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
             Shards = changedShards.Select(shard => PageShard.Of(current, shard)),
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
-            Journal = journal,
+            History = PageHistory.Between(oldSnapshot, newSnapshot),
         };
     }
 

@@ -18,7 +18,6 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// </summary>
 internal sealed class PageFeed(
     IReplicationHost replication,
-    Journal journal,
     ChartHistory charts,
     MemberMonitor members,
     HealthReportCache healthReports,
@@ -104,11 +103,10 @@ internal sealed class PageFeed(
 
     private PageChange DescribeChangesSince(FeedPosition position, PageState state)
     {
-        var newEntries = journal.GetEntriesAfter(position.JournalSequence);
         var newSamples = charts.GetSamplesAfter(position.ChartSequence);
         var localNode = replication.Status;
         var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
-        var change = PageChange.Between(position.State, state, DescribeNode(localNode), status, newEntries);
+        var change = PageChange.Between(position.State, state, DescribeNode(localNode), status);
         return change with { Samples = newSamples, Clock = replication.NowUnixMs };
     }
 
@@ -153,18 +151,11 @@ internal sealed class PageFeed(
     {
         public PageState? State { get; private set; }
 
-        public long JournalSequence { get; private set; }
-
         public long ChartSequence { get; private set; }
 
         public void Advance(PageState sentState, PageChange sentChange)
         {
             State = sentState;
-            if (sentChange.Journal.Count > 0)
-            {
-                JournalSequence = sentChange.Journal[^1].Sequence;
-            }
-
             if (sentChange.Samples.Count > 0)
             {
                 ChartSequence = sentChange.Samples[^1].Sequence;

@@ -11,12 +11,10 @@ internal static class PageSetup
     /// <summary>Registers the services that the page needs.</summary>
     public static IServiceCollection AddPage(this IServiceCollection services) => services
         .AddSingleton<PageAssets>()
-        .AddSingleton<Journal>()
         .AddSingleton<ChartHistory>()
         .AddSingleton<PageFeed>()
         .AddSingleton<PageApi>()
-        .AddHostedService(provider => provider.GetRequiredService<ChartHistory>())
-        .AddHostedService<JournalUpdater>();
+        .AddHostedService(provider => provider.GetRequiredService<ChartHistory>());
 
     /// <summary>Maps the page's static files, its update feed and its API endpoints.</summary>
     public static IEndpointRouteBuilder MapPage(this IEndpointRouteBuilder endpoints)

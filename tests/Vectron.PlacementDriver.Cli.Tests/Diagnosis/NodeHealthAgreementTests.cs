@@ -44,7 +44,6 @@ public sealed partial class NodeHealthAgreementTests : IDisposable
         await cluster.Nodes[2].KillAsync();
         await ExpectInAllViewsAsync(cluster.Nodes[0], "unavailable", "leader", "node-down", "node-down", "node-waiting");
         (await RunAsync(cluster.Nodes[0], "status")).ExitCode.Should().Be(3);
-        (await ReadPageAsync(cluster.Nodes[0])).GetProperty("journal").EnumerateArray().Select(entry => GetString(entry, "text")).Should().Contain("node 3 is unreachable");
     }
 
     // The follower misses the writes. Then its link carries a status call in time, but not the entries or the heartbeats behind them.

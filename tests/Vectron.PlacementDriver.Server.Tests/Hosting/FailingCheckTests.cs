@@ -27,7 +27,6 @@ public sealed class FailingCheckTests
         await using var authority = TestAuthority.Create();
         var (certificate, key) = authority.IssueCertificateFiles("node-1", "vectron://1/peer/1");
         var (credentials, charts) = (new RecordingLogger<CredentialReload>(), new RecordingLogger<ChartHistory>());
-        var events = new RecordingLogger<JournalUpdater>();
         await using var server = await RunningServer.StartAsync(
             cluster,
             time,
@@ -35,13 +34,12 @@ public sealed class FailingCheckTests
             options => options with { Tls = new TlsFiles(certificate, key, authority.CertificatePath) },
             services => services
                 .AddSingleton<ILogger<CredentialReload>>(credentials)
-                .AddSingleton<ILogger<ChartHistory>>(charts)
-                .AddSingleton<ILogger<JournalUpdater>>(events));
+                .AddSingleton<ILogger<ChartHistory>>(charts));
 
         await Eventually.TrueAsync(() =>
         {
             time.Advance(TimeSpan.FromSeconds(1));
-            return new[] { credentials.Lines, charts.Lines, events.Lines }.All(lines =>
+            return new[] { credentials.Lines, charts.Lines }.All(lines =>
                 lines.Any(line => line.Message.EndsWith("failed, and the node runs on", StringComparison.Ordinal)));
         });
 

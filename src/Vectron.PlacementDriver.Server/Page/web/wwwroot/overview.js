@@ -44,8 +44,8 @@ export function Overview() {
           getValue=${sample => sample.queries} />`}
     </section>
     <section class="card" aria-labelledby="recent"><h2 id="recent">Recent</h2>
-      ${store.journal.length ? html`<${ActivityList} entries=${store.journal.slice(0, RECENT_ENTRY_COUNT)} />
-        <p><a href="#/activity">All activity</a></p>` : html`<p class="muted">Nothing has happened since this node started.</p>`}
+      ${store.events.length ? html`<${ActivityList} entries=${store.events.slice(0, RECENT_ENTRY_COUNT)} />
+        <p><a href="#/activity">All activity</a></p>` : html`<p class="muted">Nothing has happened yet.</p>`}
     </section>`;
 }
 

@@ -1,14 +1,15 @@
 // The page's copy of the cluster state. The feed sends the full state, then only changes; see PageChange in the server.
 export const store = {
   connected: false, loaded: false, updatedAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
-  health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), journal: [],
+  health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
   samples: [], hasSeenQueries: false, version: 0,
 };
 
-const MAX_JOURNAL_ENTRIES = 500;
+const MAX_EVENTS = 500;
 const MAX_SAMPLES = 180;
 const listeners = new Set();
 let isNotificationScheduled = false;
+let lastEventKey = 0;
 
 /** Calls the listener after the store changes, at most once per frame. Returns a function that unsubscribes. */
 export function subscribe(listener) {
@@ -62,7 +63,6 @@ function applyChange(change) {
     store.workers.clear();
     store.collections.clear();
     store.shards.clear();
-    store.journal = [];
     store.samples = [];
   }
   upsertAll(store.workers, change.workers, worker => worker.id);
@@ -71,9 +71,9 @@ function applyChange(change) {
   change.workersGone?.forEach(id => store.workers.delete(id));
   change.collectionsGone?.forEach(name => store.collections.delete(name));
   change.shardsGone?.forEach(id => store.shards.delete(id));
-  if (change.journal?.length) {
-    store.journal = [...change.journal.toReversed(), ...store.journal].slice(0, MAX_JOURNAL_ENTRIES);
-  }
+  const newEvents = change.history.events.map(event => ({ ...event, key: ++lastEventKey })).reverse();
+  const keptEvents = change.whole || change.history.whole ? [] : store.events;
+  store.events = [...newEvents, ...keptEvents].slice(0, MAX_EVENTS);
   Object.assign(store, {
     loaded: true, connected: true, updatedAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
     cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, health: change.health, node: change.node, members: change.members ?? [],
