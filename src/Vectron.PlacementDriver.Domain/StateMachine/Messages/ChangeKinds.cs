@@ -6,7 +6,7 @@ internal static class ChangeKinds
     /// <summary>The kind of change that a code records; empty for routine. Scripts match these names.</summary>
     /// <param name="code">The code of the history entry.</param>
     /// <param name="hasCaller">Whether a caller asked for it. Otherwise a move is routine.</param>
-    public static string Of(MessageCode code, bool hasCaller = false) => code switch
+    public static string Of(MessageCode code, bool hasCaller) => code switch
     {
         MessageCode.MoveBegun when hasCaller => "move-begun",
         MessageCode.MoveGivenUp or MessageCode.MoveRolledBack when hasCaller => "move-cancelled",

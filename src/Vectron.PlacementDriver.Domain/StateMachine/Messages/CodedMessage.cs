@@ -79,22 +79,6 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         ? Level1Messages.SaysCompleted(Text)
         : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;
 
-    /// <summary>
-    /// Whether the message may say that a worker or collection came or went, or that a worker's health changed.
-    /// Always true for plain text, which could say anything.
-    /// </summary>
-    public bool MayIndicateStatus => Code is null or MessageCode.CollectionCreated or MessageCode.CollectionDeleted
-        or MessageCode.WorkerRegistered or MessageCode.WorkerRegisteredAndBack or MessageCode.WorkerRegisteredElsewhere
-        or MessageCode.WorkerRemoved or MessageCode.WorkerForgotten or MessageCode.RetiredWorkerForgotten
-        or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
-        or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
-
-    /// <summary>
-    /// The kind of change that the message records, such as "collection-deleted". Empty for the driver's routine, and
-    /// null for plain text, which could say anything.
-    /// </summary>
-    public string? ChangeKind => Code is { } code ? ChangeKinds.Of(code) : null;
-
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     /// <remarks>Stored text is recognized only for a code without arguments.</remarks>
     internal bool HasCode(MessageCode code)
