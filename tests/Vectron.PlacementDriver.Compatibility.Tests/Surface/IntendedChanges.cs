@@ -19,6 +19,15 @@ internal static class IntendedChanges
 
         // A node no longer warns of a volume without locks, but refuses it.
         ["event 2118: DirectoryNotLocked"] = null,
+
+        // A node refuses to start if it cannot convert the log of level 1.
+        ["event 2110: LogNotConverted"] = null,
+
+        // No node serves at a level that cannot guard against a lost state.
+        ["event 3263: LevelTooLow"] = null,
+
+        // Only nodes older than the newest release needed this option.
+        ["vectron-pd haproxy-config --tls-checks: optional, 0 to 1 Boolean"] = null,
     };
 
     /// <summary>Returns the lines that this build must have in place of the released ones.</summary>
