@@ -57,8 +57,9 @@ internal static class RecordSize
     {
         var vectorIdBytes = (shard.MissingVectors?.Sum(vector => OfTexts(vector.Id)) ?? 0)
             + (shard.Scrub?.Differences?.Sum(difference => OfTexts(difference.VectorId ?? "")) ?? 0);
+        var nodeBytes = shard.Nodes is { } nodes ? OfArray(nodes) : 0;
         var moveBytes = shard.Move is null ? 0 : BytesPerMove;
-        return BytesPerRecord + OfArray(shard.FormerHosts) + vectorIdBytes + moveBytes;
+        return BytesPerRecord + OfArray(shard.FormerHosts) + nodeBytes + vectorIdBytes + moveBytes;
     }
 
     /// <summary>A collection with its routes and rules.</summary>

@@ -87,13 +87,11 @@ internal static class OperatorObstacle
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false);
         return snapshot.Workers.Values
             .Where(worker => worker is { IsRetired: false, IsDraining: false, IsSearchOnly: false })
-            .Where(worker => rules.Allows(worker) && !IsOrWasMember(shard, worker))
+            .Where(worker => rules.Allows(worker) && !shard.IsHost(worker.Id))
+            .Where(worker => !ReturnRule.IsBarred(snapshot, shard, worker))
             .Select(worker => new PlacementRequest(context, worker, shard, wait.Kind, wait.WorkerId))
             .Any(request => IsPassing(DeciderChain.FindObjectingDecider(request)?.ShortReason.Code));
     }
-
-    private static bool IsOrWasMember(Shard shard, Worker worker) =>
-        shard.IsHost(worker.Id) || shard.FormerHosts.Any(host => host.WasMember && host.WorkerId == worker.Id);
 
     /// <summary>Whether a decider's refusal ends without an operator.</summary>
     public static bool IsPassing(MessageCode? refusal) => refusal

@@ -60,7 +60,8 @@ internal static class RefusalExplainer
     private static Phrase Describe(CodedMessage refusal, Worker worker) => refusal.Code switch
     {
         MessageCode.WorkersHavingShard => AlreadyHoldsShard,
-        MessageCode.WorkersFormerMembers => new("is a former member", "are former members"),
+        MessageCode.WorkersFormerMembers => new(
+            "is a former member without 'rejoin' (change 16)", "are former members without 'rejoin' (change 16)"),
         // A new replica on this worker might not receive the shard's data.
         MessageCode.WorkersWithoutCopy => new("might get an empty copy", "might get an empty copy"),
         MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => WithHasOrHave("too little disk space"),

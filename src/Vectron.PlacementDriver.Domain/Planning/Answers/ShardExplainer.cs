@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -37,7 +38,10 @@ public static class ShardExplainer
         ulong[] formerMembers = [.. shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId)];
         if (formerMembers.Length > 0)
         {
-            sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}. Former members cannot rejoin it.");
+            var canAllReturn = formerMembers.Select(snapshot.FindWorker).OfType<Worker>()
+                .All(worker => !ReturnRule.IsBarred(snapshot, shard, worker));
+            var limit = canAllReturn ? "" : " " + Wording.ToSentence(ReplicaAdvice.ReturnNeedsRejoin);
+            sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}.{limit}");
         }
 
         var everPlacedByHand = shard.PlacedByHand ?? [];

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Warns when moves use up a shard's last spare worker (an eligible worker that was never a member).</summary>
+/// <summary>Warns when moves use up a shard's last spare worker (an eligible worker that could join it).</summary>
 public static class SpareWorkerWarnings
 {
     /// <summary>Describes a shard without a spare worker; null if it has one.</summary>

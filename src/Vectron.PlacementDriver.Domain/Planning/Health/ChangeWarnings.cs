@@ -76,6 +76,7 @@ public static class ChangeWarnings
         var context = new HealthContext(snapshot);
         var formerShardIds = context.Shards
             .Where(shard => shard.IsRemovedMember(workerId) || IsStillLeaving(snapshot, shard, workerId))
+            .Where(shard => !ReturnRule.GetsOwnNodeId(snapshot, shard, snapshot.FindWorker(workerId)))
             .Select(shard => shard.Id)
             .ToArray();
         if (formerShardIds.Length == 0)
@@ -84,7 +85,7 @@ public static class ChangeWarnings
         }
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards(formerShardIds)} back: ")
-            + "former members cannot rejoin a shard. To make the worker eligible for all shards again, "
+            + $"{ReplicaAdvice.ReturnNeedsRejoin}. Otherwise, to make the worker eligible for all shards again, "
             + "give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
 
         var idsWithoutSpare = formerShardIds.Where(id => !context.HasSpareWorker(snapshot.Shards[id])).ToArray();

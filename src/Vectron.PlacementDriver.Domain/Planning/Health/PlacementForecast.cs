@@ -126,7 +126,7 @@ internal static class PlacementForecast
         var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
         if (wasSourceMember)
         {
-            // A removed member can never rejoin, so later rounds must not choose the source as a target.
+            // Later rounds may choose the source as a target only if it can return.
             // The address and the time are placeholders.
             formerHosts = formerHosts.Add(new FormerHost(move.SourceId, RaftAddress: "", WasMember: true, UnixMs: 0));
         }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared.Health;
@@ -14,6 +15,10 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
     /// <summary>Where the manual describes basic workers.</summary>
     internal const string SeeBasicManual = "see 'The programs of the specification' in docs/connect.md";
+
+    /// <summary>Why a former member cannot get a shard back, and what lifts that limit.</summary>
+    internal const string ReturnNeedsRejoin =
+        "former members can return only with the capability 'rejoin' (change 16 in docs/worker-changes.md)";
 
     /// <summary>How a cluster gets its first workers.</summary>
     internal const string FirstWorkers =
@@ -68,6 +73,14 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>Like <see cref="PrependRemedy"/>, but keeps the advice if all the shards can move right now.</summary>
     internal AdviceText PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, AdviceText advice) =>
         FindUnmovable(shardIds).Any() ? PrependRemedy(shardIds, advice) : advice;
+
+    /// <summary>Adapts advice to add workers, if a former member would help but cannot return to its shard.</summary>
+    internal string AppendLimitOnReturns(IEnumerable<ulong> shardIds, string advice) =>
+        GetActiveShards(shardIds).Any(HasBarredWorker) ? $"{advice}; {ReturnNeedsRejoin}" : advice;
+
+    private bool HasBarredWorker(Shard shard) => shard.FormerHosts.Any(host =>
+        snapshot.FindWorker(host.WorkerId) is { IsRetired: false } worker
+        && ReturnRule.IsBarred(snapshot, shard, worker));
 
     /// <summary>Says what it means that the shards have no spare worker.</summary>
     internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => DescribeObstacle(shardIds) is { } obstacle

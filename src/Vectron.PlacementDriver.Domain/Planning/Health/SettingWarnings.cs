@@ -73,7 +73,7 @@ public static class SettingWarnings
         "unhealthy_after_ms" or "suspect_after_ms" when GetTimeInRoutes(settings) > MinuteMs =>
             $"calls may go to a frozen worker, and fail, for {Wording.FormatDuration(GetTimeInRoutes(settings))}",
         "down_after_ms" when settings.EffectiveDownAfterMs < 2 * MinuteMs =>
-            "a worker that only restarts may have its replicas replaced, and it can never rejoin those shards",
+            "a worker that only restarts may have its replicas replaced, and needs 'rejoin' to get them back",
         "down_after_ms" when settings.EffectiveDownAfterMs > HourMs =>
             $"the shards of a dead worker lack a replica for {Wording.FormatDuration(settings.EffectiveDownAfterMs)} "
             + "before a repair starts",
@@ -98,7 +98,7 @@ public static class SettingWarnings
             "each change of a shard's members can delay its leader's heartbeat by 10 s, "
             + "so that worker may count as silent, and clients' calls may fail",
         "load_tolerance_percent" when settings.LoadTolerancePercent < 10 =>
-            "small changes of the load make replicas move, and each move uses up a spare worker of its shard",
+            "small changes of the load make replicas move, and each move copies a whole shard",
         "route_grace_ms" when settings.RouteGraceMs > MinuteMs =>
             $"each move from a live worker takes {Wording.FormatDuration(settings.RouteGraceMs.Value)} longer",
         _ => null,

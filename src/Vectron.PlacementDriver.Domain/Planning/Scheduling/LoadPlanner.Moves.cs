@@ -52,7 +52,14 @@ internal sealed partial class LoadPlanner
     // Whether a shard from FindMovableShards may go to this particular worker.
     private bool MayMoveBetween(Shard shard, int from, int to) =>
         planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
+        && !HasLeftRecently(shard, GetWorkerId(to))
         && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
+
+    // Reported loads fluctuate, and must not send a replica back and forth between workers that can return.
+    private bool HasLeftRecently(Shard shard, ulong workerId) => shard.FormerHosts.Any(host =>
+        host.WorkerId == workerId
+        && host.WasMember
+        && planning.Snapshot.ClockUnixMs - host.UnixMs < MoveLimits.BalancingCooldownMs);
 
     // With one more replica on the source, a single move keeps the counts balanced: 5 and 4 become 4 and 5. So
     // RebalancePlanner will not undo it. The counts are comparable only at equal capacities.

@@ -35,7 +35,11 @@ public static class SteadyHeartbeat
         }
 
         var before = worker.WithHeartbeatDataOf(bufferedWorker);
-        if (SteadyHeartbeatShortcut.TryEvaluate(state, heartbeat, before, unixMs) is not { } after)
+        var translated = NodeIdTranslation.Translate(state, worker, heartbeat);
+
+        // A member list that the translation has dropped may still show a later state.
+        var hasAllMemberLists = translated.Memberships.Length == heartbeat.Memberships.Length;
+        if (!hasAllMemberLists || SteadyHeartbeatShortcut.TryEvaluate(state, translated, before, unixMs) is not { } after)
         {
             return EvaluateOnDraft(state, heartbeat, before, unixMs);
         }

@@ -18,6 +18,8 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 /// on the worker.</para>
 /// <para>Numbers are written without quotes, up to <see cref="ulong.MaxValue"/>. Shards and members are sorted by
 /// id.</para>
+/// <para>The list names replicas by their node ids. Only that of a search-only worker has worker ids, because such a
+/// worker looks up the address of the leader.</para>
 /// </remarks>
 public static class AssignmentList
 {
@@ -109,12 +111,24 @@ public static class AssignmentList
     private static void WriteReplica(
         ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        WriteShardInfo(ref json, shard, shard.LeaderId);
+        WriteShardInfo(ref json, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
+        if (shard.FindNode(workerId) is { } node)
+        {
+            json.WriteNumber(",\"node_id\":"u8, node.Id);
+        }
+
         WriteMemberAddresses(ref json, snapshot, shard);
         var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
         json.WriteBoolean(",\"bootstrap\":"u8, mustBootstrap);
         json.Write("}"u8);
     }
+
+    // The result is only for writing, because its ids are not those of workers.
+    private static Shard WithNodeIds(Shard shard) => shard.Nodes is null ? shard : shard with
+    {
+        Replicas = [.. shard.Replicas.Select(shard.GetNodeId)],
+        PreferredLeaderId = shard.GetNodeId(shard.PreferredLeaderId),
+    };
 
     // Despite its name, initial_members maps the ids of the current replicas to their Raft addresses.
     private static void WriteMemberAddresses(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
@@ -125,7 +139,7 @@ public static class AssignmentList
         {
             if (FindMember(snapshot, memberId) is { } worker)
             {
-                json.WriteNumber(prefix, memberId);
+                json.WriteNumber(prefix, shard.GetNodeId(memberId));
                 json.WriteString("\":"u8, worker.RaftAddress);
                 prefix = ",\""u8;
             }

@@ -65,7 +65,9 @@ public static partial class AssignmentListSize
         // Any other active shard has as many replicas as its factor.
         var unusualCounts = state.MisreplicatedShards.Select(id => state.FindShard(id)!.Replicas.Length);
         var replicaCount = unusualCounts.Append(CollectionRule.MaxReplicationFactor).Max();
-        return EstimateEntry(nameBytes, replicaCount, (long)replicaCount * addressBytes);
+        var mayHaveNodeIds = state.AllWorkers.Any(worker => worker.SupportsRejoin);
+        var nodeIdBytes = mayHaveNodeIds ? EstimateNodeIds(state, replicaCount) : 0;
+        return EstimateEntry(nameBytes, replicaCount, (long)replicaCount * addressBytes) + nodeIdBytes;
     }
 
     // A retiring shard is measured, because its collection may be gone.

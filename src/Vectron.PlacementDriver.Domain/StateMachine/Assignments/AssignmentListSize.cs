@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Assignments;
@@ -139,12 +140,26 @@ public static partial class AssignmentListSize
     private static long EstimateEntry(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
     {
         var addressBytes = 0L;
+        var mayHaveNodeIds = false;
         foreach (var replica in replicas)
         {
-            addressBytes += state.FindWorker(replica)?.RaftAddress.Length ?? 0;
+            var worker = state.FindWorker(replica);
+            addressBytes += worker?.RaftAddress.Length ?? 0;
+            mayHaveNodeIds |= worker is { SupportsRejoin: true };
         }
 
-        return EstimateEntry(CountJsonBytes(collection), replicas.Length, addressBytes);
+        var nodeIdBytes = mayHaveNodeIds ? EstimateNodeIds(state, replicas.Length) : 0;
+        return EstimateEntry(CountJsonBytes(collection), replicas.Length, addressBytes) + nodeIdBytes;
+    }
+
+    // The room that an entry needs once moves have given all its replicas node ids of their own.
+    private static long EstimateNodeIds(IPlacementState state, int replicaCount)
+    {
+        // A node id has up to 10 digits more than a worker id. Each replica appears twice, and two may be leaders.
+        const int ExtraDigits = 10;
+        const int NodeIdFieldBytes = 31;
+        var idCount = (2 * replicaCount) + 2;
+        return state.FeatureLevel >= FeatureLevels.Rejoins ? NodeIdFieldBytes + (ExtraDigits * idCount) : 0;
     }
 
     private static int CountJsonBytes(string name) =>

@@ -77,14 +77,18 @@ internal static class CopyTrust
             .WithLegacyMark(workerId, isMarked: false)
             .WithMissingVector(workerId, vectorId: null);
 
-    /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
-    public static Shard WithoutCopy(this Shard shard, ulong workerId)
-    {
-        var cleared = shard.WithoutReason(workerId)
+    /// <summary>Returns the shard with a worker taken off all lists about copies.</summary>
+    public static Shard WithoutRecordsOfCopy(this Shard shard, ulong workerId) =>
+        shard.WithoutReason(workerId)
             .WithoutLegacyEntries(workerId)
             .WithPoorIndex(workerId, isPoor: false)
             .WithoutNewcomer(workerId)
             .WithoutMemberLackingWrites(workerId);
+
+    /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
+    public static Shard WithoutCopy(this Shard shard, ulong workerId)
+    {
+        var cleared = shard.WithoutRecordsOfCopy(workerId);
 
         // Replicas still includes the leaving replica.
         var remainingCount = shard.Replicas.Length - 1;

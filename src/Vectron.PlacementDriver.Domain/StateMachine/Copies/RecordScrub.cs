@@ -102,7 +102,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
             {
-                UpdateShard(draft, shard, scrubbed, events);
+                UpdateShard(draft, shard, scrubbed.WithoutFormerReplicas(shard), events);
                 SearchOnlyChecks.Record(draft, scrubbed);
             }
         }

@@ -74,6 +74,18 @@ public sealed record ScrubRecord
     /// <summary>Whether one replica lacks something that another one holds.</summary>
     public bool Lacks(ulong workerId, ulong holderId) => FindDifference(workerId, holderId) is not null;
 
+    /// <summary>Returns the record as if no scrub had read a worker's copy.</summary>
+    internal ScrubRecord Without(ulong workerId)
+    {
+        var differences = (Differences ?? []).RemoveAll(pair => pair.WorkerId == workerId || pair.HolderId == workerId);
+        return this with
+        {
+            ComparedIds = ComparedIds.Remove(workerId),
+            Differences = CopyRecords.NullIfEmpty(differences),
+            DifferencesRevision = differences.IsEmpty ? null : DifferencesRevision,
+        };
+    }
+
     /// <summary>The record that one replica lacks something that another one holds; null if there is none.</summary>
     internal CopyDifference? FindDifference(ulong workerId, ulong holderId)
     {

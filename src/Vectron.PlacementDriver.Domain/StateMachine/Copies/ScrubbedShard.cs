@@ -54,6 +54,14 @@ public sealed record ScrubbedShard(
         Result = Result?.Without(workerId),
     };
 
+    /// <summary>Returns the record without what the scrub may have read from the workers' former replicas.</summary>
+    internal ScrubbedShard WithoutFormerReplicas(Shard shard)
+    {
+        // A replica becomes a member at a later epoch than the one in its node id.
+        var laterNodes = (shard.Nodes ?? []).Where(node => NodeId.GetEpoch(node.Id) >= Epoch);
+        return laterNodes.Aggregate(this, (scrubbed, node) => scrubbed.Without(node.WorkerId));
+    }
+
     /// <summary>Estimates the record's size in a log entry.</summary>
     internal int EstimateBytes()
     {

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
@@ -15,12 +16,24 @@ internal static class MembershipAdoption
 {
     /// <summary>
     /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
+    /// Their node ids must match too.
     /// </summary>
     public static bool MatchesReplicas(Shard shard, ReportedGroup group)
     {
+        if (group.Members.Any(id => group.GetNodeId(id) != shard.GetNodeId(id)))
+        {
+            return false;
+        }
+
         if (HaveSameIds(group.Members, shard.Replicas))
         {
             return true;
+        }
+
+        // The group may have added and removed the target since, and would then never take its node id again.
+        if (shard.Move is { Phase: MovePhase.Adding } move && shard.HasOwnNodeId(move.TargetId))
+        {
+            return false;
         }
 
         var earlierMemberships = shard.Move?.Earlier ?? [];
@@ -35,7 +48,7 @@ internal static class MembershipAdoption
     {
         foreach (var member in group.Members)
         {
-            if (!CanBeMember(state, shard, member))
+            if (!CanBeMember(state, shard, group, member))
             {
                 var isKnownWorker = state.FindWorker(member) is not null;
                 var code = isKnownWorker ? MessageCode.MemberCannotBeOne : MessageCode.MemberNotKnown;
@@ -57,6 +70,8 @@ internal static class MembershipAdoption
     {
         if (MatchesReplicas(shard, group))
         {
+            shard = CancelStartUnderOldNodeId(draft, shard);
+
             // The members stay. If the state knows of no leader yet, the report supplies the first.
             return shard.Bootstrapped ? shard : shard with { Bootstrapped = true, LeaderId = group.LeaderId };
         }
@@ -67,18 +82,26 @@ internal static class MembershipAdoption
             return shard;
         }
 
-        var newFormerHosts = shard.Hosts
-            .Where(host => !members.Contains(host))
-            .Select(host => CreateFormerHost(draft, host));
-        draft.AddHistoryEntry(
-            HistorySubject.Move,
-            MessageCode.GroupAdopted.With(shard.Id, members, shard.Replicas),
-            shardId: shard.Id,
-            collection: shard.Collection);
+        var hasSameWorkers = HaveSameIds(members, shard.Replicas);
+        if (!hasSameWorkers || group.NodeIds is null)
+        {
+            AddHistoryEntry(draft, shard, MessageCode.GroupAdopted.With(shard.Id, members, shard.Replicas));
+        }
+
+        var updated = shard;
+        foreach (var member in members.Where(id => IsNewReplica(shard, group, id)))
+        {
+            updated = AdoptReplica(draft, updated, member, group.GetNodeId(member));
+        }
+
+        foreach (var host in shard.Hosts.Where(host => !members.Contains(host)))
+        {
+            updated = AddFormerMember(draft, updated, host);
+        }
 
         // If the reported leader could not be adopted, later heartbeats will show who leads.
         var leaderId = members.Contains(group.LeaderId) ? group.LeaderId : members[0];
-        return WithNewMembersUnproven(draft, shard, members) with
+        return updated with
         {
             Replicas = members,
             Move = null,
@@ -86,8 +109,19 @@ internal static class MembershipAdoption
             LeaderId = leaderId,
             Bootstrapped = true,
             LeaderViews = [],
-            FormerHosts = [.. shard.FormerHosts, .. newFormerHosts],
         };
+    }
+
+    // The lost state may have used up the target's node id. A new move gets one from the raised epoch.
+    private static Shard CancelStartUnderOldNodeId(PlacementDraft draft, Shard shard)
+    {
+        if (!shard.HasOwnNodeId(shard.JoiningWorkerId))
+        {
+            return shard;
+        }
+
+        MoveSteps.Cancel(draft, shard, MessageCode.NodeIdMayBeUsed.With(), barsTarget: false);
+        return draft.FindShard(shard.Id)!;
     }
 
     // The replicas that stay keep their order, and the new members follow.
@@ -95,35 +129,50 @@ internal static class MembershipAdoption
     {
         var stayingIds = shard.Replicas.Where(id => group.Members.Contains(id));
         var newIds = group.Members.Where(id => !shard.Replicas.Contains(id));
-        return [.. stayingIds.Concat(newIds).Where(id => CanBeMember(draft, shard, id))];
+        return [.. stayingIds.Concat(newIds).Where(id => CanBeMember(draft, shard, group, id))];
     }
 
-    private static FormerHost CreateFormerHost(PlacementDraft draft, ulong workerId)
+    private static Shard AddFormerMember(PlacementDraft draft, Shard shard, ulong workerId)
     {
-        var raftAddress = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        return new FormerHost(workerId, raftAddress, WasMember: true, draft.ClockUnixMs);
-    }
-
-    private static Shard WithNewMembersUnproven(PlacementDraft draft, Shard shard, ImmutableArray<ulong> members)
-    {
-        var updated = shard;
-        foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
+        if (draft.FeatureLevel >= FeatureLevels.Rejoins)
         {
-            // The removal rules readily give up a newcomer's copy. That is safe here only if a snapshot can rebuild the
-            // copy, because the unknown move that added this member may have relied on it.
-            var mayBeGivenUpReadily = draft.FindWorker(member)!.HasFullSnapshots;
-            updated = draft.CopyRules.WithUnprovenCopy(draft, updated, member, isNewcomer: mayBeGivenUpReadily);
+            return FormerHostLedger.AddFormerMember(draft, shard, workerId);
         }
 
-        return updated;
+        // These levels keep the worker's earlier records.
+        var raftAddress = draft.FindWorker(workerId)?.RaftAddress ?? "";
+        var formerHost = new FormerHost(workerId, raftAddress, WasMember: true, draft.ClockUnixMs);
+        return shard with { FormerHosts = shard.FormerHosts.Add(formerHost) };
     }
 
-    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
+    // A worker with another node id has left the shard and returned, so it holds another copy than the state knows.
+    private static bool IsNewReplica(Shard shard, ReportedGroup group, ulong workerId) =>
+        !shard.Replicas.Contains(workerId) || group.GetNodeId(workerId) != shard.GetNodeId(workerId);
+
+    private static Shard AdoptReplica(PlacementDraft draft, Shard shard, ulong workerId, ulong nodeId)
     {
-        // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
-        return !shard.IsRemovedMember(workerId)
-            && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+        if (nodeId != workerId)
+        {
+            shard = FormerReplica.Forget(draft, shard, workerId).WithNode(new ReplicaNode(nodeId));
+            shard = FormerHostLedger.Remove(shard, workerId);
+            AddHistoryEntry(draft, shard, MessageCode.NodeIdAdopted.With(shard.Id, workerId, nodeId));
+        }
+
+        // The removal rules readily give up a newcomer's copy. That is safe here only if a snapshot can rebuild the
+        // copy, because the unknown move that added this member may have relied on it.
+        var mayBeGivenUpReadily = draft.FindWorker(workerId)!.HasFullSnapshots;
+        return draft.CopyRules.WithUnprovenCopy(draft, shard, workerId, isNewcomer: mayBeGivenUpReadily);
     }
+
+    private static bool CanBeMember(IPlacementState state, Shard shard, ReportedGroup group, ulong workerId)
+    {
+        // A removed member returns only under a new node id, so a report with its plain id is outdated or wrong.
+        var isRemoved = shard.IsRemovedMember(workerId) && group.GetNodeId(workerId) == workerId;
+        return !isRemoved && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+    }
+
+    private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>
+        draft.AddHistoryEntry(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
 
     private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right) =>
         left.Length == right.Length && left.All(id => right.Contains(id));

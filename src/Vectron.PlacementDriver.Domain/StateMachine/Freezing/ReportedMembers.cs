@@ -13,9 +13,15 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// Below the feature level <c>ConfirmedFreezes</c>, a stranger is believed without it.
 /// <para>A shard stores one confirmed stranger in <see cref="Shard.NamedLeaderId"/>, and one unconfirmed claimant in
 /// <see cref="Shard.ClaimedById"/>.</para>
+/// <para>This class reads node ids as they were reported, because the group may have ids that the state never gave
+/// out.</para>
 /// </remarks>
 internal static class ReportedMembers
 {
+    /// <summary>The worker that a reported node id belongs to.</summary>
+    public static ulong GetWorkerId(IPlacementState state, ulong nodeId) =>
+        state.FeatureLevel >= FeatureLevels.Rejoins ? NodeId.GetWorkerId(nodeId) : nodeId;
+
     public static void Record(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
@@ -25,14 +31,15 @@ internal static class ReportedMembers
         }
 
         // Epochs are recorded only after a restore, because routes then use the workers' epochs (see RestoredRoute).
-        if (draft.Freeze?.EpochsRaisedBy is not null)
+        if (draft.Freeze?.EpochsRaisedBy is not null && draft.FindWorker(heartbeat.WorkerId) is { } sender)
         {
-            EpochReports.Record(draft, heartbeat);
+            EpochReports.Record(draft, NodeIdTranslation.Translate(draft, sender, heartbeat));
         }
 
         foreach (var report in heartbeat.Memberships)
         {
-            if (FindShardIfReportIsValid(draft, heartbeat.WorkerId, report) is not { } shard)
+            var group = ToGroup(draft, heartbeat.WorkerId, report);
+            if (FindShardIfReportIsValid(draft, group, report) is not { } shard)
             {
                 continue;
             }
@@ -44,16 +51,23 @@ internal static class ReportedMembers
             }
             else
             {
-                RecordGroupAndSettleClaim(draft, shard, heartbeat.WorkerId, report);
+                RecordGroupAndSettleClaim(draft, shard, group, report);
             }
         }
+    }
+
+    private static ReportedGroup ToGroup(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
+    {
+        var group = new ReportedGroup(senderId, [.. report.Members.Select(nodeId => GetWorkerId(draft, nodeId))]);
+        return group.Members.SequenceEqual(report.Members) ? group : group with { NodeIds = report.Members };
     }
 
     // A known member confirms a stranger's claim by naming it as leader.
     private static void RecordConfirmedStrangers(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
+        foreach (var (shardId, leaderNodeId) in LeaderViews.Of(heartbeat))
         {
+            var leaderId = GetWorkerId(draft, leaderNodeId);
             var namesLeader = leaderId != 0;
             if (!namesLeader || draft.FindShard(shardId) is not { Retiring: false } shard)
             {
@@ -73,9 +87,10 @@ internal static class ReportedMembers
     private static bool IsMemberOrConfirmedStranger(Shard shard, ulong workerId) =>
         IsKnownMember(shard, workerId) || shard.NamedLeaderId == workerId;
 
-    private static Shard? FindShardIfReportIsValid(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
+    private static Shard? FindShardIfReportIsValid(
+        PlacementDraft draft, ReportedGroup group, ShardMembershipReport report)
     {
-        if (!report.Members.Contains(senderId))
+        if (!group.Members.Contains(group.LeaderId))
         {
             return null;
         }
@@ -90,8 +105,9 @@ internal static class ReportedMembers
             return null;
         }
 
-        var hasDuplicates = report.Members.Distinct().Count() != report.Members.Length;
-        return hasDuplicates ? null : shard;
+        var hasDuplicates = group.Members.Distinct().Count() != group.Members.Length;
+        var namesFormerReplica = group.Members.Any(id => group.GetNodeId(id) < shard.GetNodeId(id));
+        return hasDuplicates || namesFormerReplica ? null : shard;
     }
 
     private static void RecordClaimIfNone(PlacementDraft draft, Shard shard, ulong claimantId)
@@ -103,7 +119,7 @@ internal static class ReportedMembers
     }
 
     private static void RecordGroupAndSettleClaim(
-        PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport report)
+        PlacementDraft draft, Shard shard, ReportedGroup group, ShardMembershipReport report)
     {
         var isOutdated = report.ConfigChangeId < shard.ConfigChangeId;
         if (isOutdated)
@@ -111,8 +127,7 @@ internal static class ReportedMembers
             return;
         }
 
-        var group = new ReportedGroup(leaderId, report.Members);
-        if (IsClaimantAmongMembers(shard, report))
+        if (IsClaimantAmongMembers(shard, group))
         {
             // The claimant belongs to the group after all, so its claim no longer blocks the end of the freeze.
             draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = null });
@@ -126,6 +141,6 @@ internal static class ReportedMembers
         }
     }
 
-    private static bool IsClaimantAmongMembers(Shard shard, ShardMembershipReport report) =>
-        shard.ClaimedById is { } claimantId && report.Members.Contains(claimantId);
+    private static bool IsClaimantAmongMembers(Shard shard, ReportedGroup group) =>
+        shard.ClaimedById is { } claimantId && group.Members.Contains(claimantId);
 }

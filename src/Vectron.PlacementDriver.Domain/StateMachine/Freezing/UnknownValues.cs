@@ -42,7 +42,8 @@ internal readonly record struct UnknownValues(ulong WorkerId, ulong ShardId, ulo
             shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, report.ShardId));
             foreach (var member in report.Members)
             {
-                workerId = Math.Max(workerId, GetIdIfNeverIssued(member, draft.NextWorkerId));
+                var memberId = ReportedMembers.GetWorkerId(draft, member);
+                workerId = Math.Max(workerId, GetIdIfNeverIssued(memberId, draft.NextWorkerId));
             }
         }
 

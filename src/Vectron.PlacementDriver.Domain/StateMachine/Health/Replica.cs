@@ -103,8 +103,8 @@ public readonly partial struct Replica
         }
     }
 
-    /// <summary>Whether the replica is one of the group's initial members.</summary>
-    public bool IsInitialMember => Shard.BootstrapMembers.AsSpan().Contains(WorkerId);
+    /// <summary>Whether the replica is one of the group's initial members. A founder's later replica is not.</summary>
+    public bool IsInitialMember => Shard.BootstrapMembers.AsSpan().Contains(WorkerId) && !Shard.HasOwnNodeId(WorkerId);
 
     private bool IsMoveTarget => Shard.Move is { } move && move.TargetId == WorkerId;
 

@@ -35,7 +35,7 @@ internal static partial class EnglishMessages
         (MessageCode.NoMoveToCancel, "shard {0} has no move in progress"),
         // {0} names the move, and {1} is its source.
         (MessageCode.RemovalAlreadyServed,
-            "the {0} cannot be cancelled: the shard's leader was already told to remove worker {1}, and a removed member cannot rejoin"),
+            "the {0} cannot be cancelled: the shard's leader was already told to remove worker {1}"),
         (MessageCode.MoveAlreadyRolledBack, "the move of shard {0} is already being rolled back"),
         // Cancelling would remove the new replica, which may hold a better copy than the source does.
         (MessageCode.CancelWouldLoseCopy,
@@ -79,6 +79,10 @@ internal static partial class EnglishMessages
             "the removal of worker {0} at epoch {1} has yet to be confirmed by a leader on another worker"),
         (MessageCode.TargetSilent, "the target, worker {0}, is silent"),
         (MessageCode.TargetNotRunning, "worker {0} has yet to report the shard as running"),
+        (MessageCode.NewNodeNotRunning,
+            "worker {0} has yet to report the shard as running under the node id {1}, without an applied index"),
+        (MessageCode.NodeIdMayBeUsed, "the new replica's node id dates from before the freeze, so it may be used up"),
+        (MessageCode.NodeIdAdopted, "shard {0} has a new replica on worker {1}, as its leader reported (node id {2})"),
         (MessageCode.ReplicaSilent,
             "the replica on worker {0} is silent or not running yet, so the quorum would depend on the new replica"),
         (MessageCode.NoReplicaToSpare, "worker {0} has no replica that can be removed"),

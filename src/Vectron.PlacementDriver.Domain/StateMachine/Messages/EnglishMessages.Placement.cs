@@ -32,7 +32,7 @@ internal static partial class EnglishMessages
         (MessageCode.WorkersBusy, "busy with moves"),
         (MessageCode.WorkersStaying, "draining or in maintenance"),
         (MessageCode.WorkersThatFailed, "with a recent failure"),
-        (MessageCode.WorkersFormerMembers, "former members"),
+        (MessageCode.WorkersFormerMembers, "former members (to return, a worker needs 'rejoin': change 16)"),
         (MessageCode.WorkersHavingShard, "already holding the shard"),
         (MessageCode.WorkersJoining, "joining"),
         (MessageCode.WorkersInReserve, "kept in reserve"),
@@ -76,9 +76,16 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderHasShard, "worker {0} already holds shard {1}"),
         (MessageCode.DeciderNeverMember, "worker {0} was never a member of shard {1}"),
         (MessageCode.DeciderFormerMember,
-            "worker {0} at {1} was a member of shard {2} before, and a removed member cannot rejoin. "
+            "worker {0} at {1} was a member of shard {2} before, and can return only with the capabilities rejoin and "
+            + "full_snapshots: see change 16 in docs/worker-changes.md. "
             + "To let it join with an empty disk and a new id, "
             + "drain it and then run 'vectron-pd worker disk-lost {0}'"),
+        (MessageCode.DeciderMayReturn, "worker {0} was a member of shard {1} before, and can return"),
+        (MessageCode.ReturnNeedsProof,
+            "worker {0} would erase its old copy of shard {1}, and no live replica is proven to hold all vectors"),
+        (MessageCode.RegistrationWithoutRejoin,
+            "worker {0} no longer announces rejoin, but holds shard {1} under a node id that needs it. "
+            + "Start its former build again. To go back to a build without rejoin, drain the worker first"),
         (MessageCode.DeciderAddressInUse,
             "worker {0} has the address {1} of another member of shard {2}, which must be removed first"),
         (MessageCode.DeciderReportsMembers, "the workers can report membership changes of shard {0}"),

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Cancels a shard's move at an operator's request. If the shard's Raft group has not changed yet, the move ends at
-/// once. If the target worker has already joined the group, it is removed again and can never rejoin. In that case the
-/// command returns the target's id.
+/// once. If the target worker has already joined the group, it is removed again. In that case the command
+/// returns the target's id.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with

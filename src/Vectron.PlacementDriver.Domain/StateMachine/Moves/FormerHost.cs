@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <param name="RaftAddress">The worker's address in the shard's group.</param>
 /// <param name="WasMember">
 /// Whether the shard's leader was ever told to add the worker as a member. If so, the worker may have joined, and the
-/// workers' Raft library (dragonboat 3.3) never lets a former member's id rejoin a group.
+/// workers' Raft library (dragonboat 3.3) never takes its node id back. See <see cref="ReturnRule"/>.
 /// </param>
 /// <param name="UnixMs">
 /// When the shard left the worker's assignment list, by the cluster clock. It is 0 if the move to this worker was

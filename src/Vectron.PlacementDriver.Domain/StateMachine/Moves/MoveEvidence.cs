@@ -137,6 +137,10 @@ internal static class MoveEvidence
 
         switch (move.Phase)
         {
+            // The answer to this heartbeat would make the target erase its old copy, so this cannot wait for a review.
+            case MovePhase.Starting when ReturnRule.FindObstacleToStart(draft, shard, move) is { } obstacle:
+                MoveSteps.Cancel(draft, shard, obstacle, barsTarget: false);
+                break;
             case MovePhase.Starting when MayChangeMembership(draft, shard, isLeader):
                 MoveSteps.AddTarget(draft, shard);
                 break;

@@ -8,7 +8,7 @@ public static class MoveLimits
 
     /// <summary>
     /// How many times the deadline for a reversible membership change is extended. The limit is high because giving up
-    /// is costly: if the target worker joins the shard's Raft group and is then removed, it can never rejoin.
+    /// is costly: if the target worker joins the shard's Raft group and is then removed, its copy is lost.
     /// </summary>
     public const int MaxMembershipChangeAttempts = 6;
 

@@ -51,7 +51,9 @@ public static class MoveObstacle
 
         if (!move.IsReportedRunningBy(move.TargetId))
         {
-            return MessageCode.TargetNotRunning.With(move.TargetId);
+            return shard.FindNode(move.TargetId) is { } node
+                ? MessageCode.NewNodeNotRunning.With(move.TargetId, node.Id)
+                : MessageCode.TargetNotRunning.With(move.TargetId);
         }
 
         return GroupReadiness.FindObstacleToAdding(state, shard, move)

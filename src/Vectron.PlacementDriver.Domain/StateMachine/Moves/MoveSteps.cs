@@ -38,13 +38,22 @@ internal static class MoveSteps
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
         };
-        draft.Put(shard with { Move = move });
-        if (phase == MovePhase.Starting)
+        var updated = phase == MovePhase.Starting ? AssignToTarget(draft, shard, start.TargetId) : shard;
+        draft.Put(updated with { Move = move });
+        AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
+    }
+
+    // Every added member raises the epoch, and so does every restore. So the group has never had this node id.
+    private static Shard AssignToTarget(PlacementDraft draft, Shard shard, ulong targetId)
+    {
+        draft.MarkWorkerListChanged(targetId);
+        if (!ReturnRule.GetsOwnNodeId(draft, shard, draft.FindWorker(targetId)))
         {
-            draft.MarkWorkerListChanged(start.TargetId);
+            return shard;
         }
 
-        AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
+        var node = new ReplicaNode(NodeId.Create(shard.Epoch, targetId));
+        return FormerReplica.Forget(draft, shard, targetId).WithNode(node);
     }
 
     /// <summary>Adds the target to the replicas.</summary>
@@ -52,6 +61,12 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = ShardLeadership.AddView(shard);
+        if (shard.HasOwnNodeId(move.TargetId))
+        {
+            // A confirmation, or a buffered heartbeat, may have given the empty replica an index since its start.
+            updated = FormerHostLedger.Remove(FormerReplica.Forget(draft, updated, move.TargetId), move.TargetId);
+        }
+
         updated = draft.CopyRules.WithUnprovenCopy(draft, updated, move.TargetId, isNewcomer: true);
         var getsAllVectors = draft.CopyRules.WillGetAllVectors(draft, shard, move.TargetId);
         long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;
@@ -96,6 +111,10 @@ internal static class MoveSteps
         var move = shard.Move!;
         var updated = ShardLeadership.RemoveLeavingView(shard);
         updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
+        if (move.IsRollBack)
+        {
+            updated = FormerHostLedger.StartCooldown(draft, updated, move.SourceId);
+        }
 
         // The shard's leader has confirmed the current members, so it can no longer go by an earlier membership.
         updated = updated with { Move = move.WithoutEarlierMemberships() };
@@ -108,14 +127,15 @@ internal static class MoveSteps
         }
 
         // The target may no longer be able to take the replica, for example because an operator has removed it.
-        if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
+        var refusal = MoveTimeouts.FindTargetRefusal(draft, move.TargetId)
+            ?? ReturnRule.FindObstacleToStart(draft, updated, move);
+        if (refusal is not null)
         {
             End(draft, updated, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
             return;
         }
 
-        EnterPhase(draft, updated, MovePhase.Starting);
-        draft.MarkWorkerListChanged(move.TargetId);
+        EnterPhase(draft, AssignToTarget(draft, updated, move.TargetId), MovePhase.Starting);
     }
 
     /// <summary>
@@ -205,6 +225,13 @@ internal static class MoveSteps
         // A copy has failed if the target caught up, but could not be proven. Later plans take that into account.
         var hasCopyFailed = draft.CopyRules.HasCopyFailed(draft, shard, move);
         var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
+
+        // A target that can return would otherwise be chosen again and again, although it always fails.
+        var hasTargetFailed = cause.Code != MessageCode.CancelledByOperator;
+        if (hasTargetFailed && shard.HasOwnNodeId(move.TargetId) && draft.FindWorker(move.TargetId) is { } target)
+        {
+            draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
+        }
 
         // The move turns into a plain removal, whose source is the former target.
         var rollBack = move with

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
 /// A retry costs nothing, because every heartbeat's answer repeats the assignments. A rollback is the last resort,
-/// because the removed target can never rejoin the group.
+/// because it discards the target's copy, and only some workers can return to a group.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -115,7 +115,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.RollBack, reason);
         }
 
-        // The target has joined, but has not caught up. A removed member cannot rejoin, so a hung target is removed
+        // The target has joined, but has not caught up. It may be unable to return, so a hung target is removed
         // only if another worker can take its place. Otherwise the move waits for the target to restart.
         if (state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard))
         {
@@ -153,6 +153,11 @@ public static class MoveTimeouts
         if (move.HasTarget && FindTargetRefusal(state, move.TargetId) is { } refusal)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
+        }
+
+        if (ReturnRule.FindObstacleToStart(state, shard, move) is { } obstacleToReturn)
+        {
+            return new MoveVerdict(MoveAction.Cancel, obstacleToReturn);
         }
 
         if (LeaderIndexRule.FindNeedForWrite(state, shard, move.HasTarget) is { } needForWrite)

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Finds moves that are no longer needed. Such a move should be cancelled, because its source could never rejoin the
-/// shard once it is removed.
+/// Finds moves that are no longer needed. Such a move should be cancelled, because it copies a shard in vain,
+/// and its source may be unable to return.
 /// </summary>
 internal static class ObsoleteMoves
 {

@@ -63,11 +63,12 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
         return shares;
     }
 
-    /// <summary>Whether some eligible worker was never a member of the shard, and so could replace a dead replica.</summary>
+    /// <summary>Whether some eligible worker could join the shard, and so replace a dead replica.</summary>
     public bool HasSpareWorker(Shard shard) => HasEnoughSpareWorkers(shard, needed: 1);
 
     /// <summary>Whether a shard has a spare worker left after one more move.</summary>
-    public bool HasSpareWorkerAfterMove(Shard shard) => HasEnoughSpareWorkers(shard, needed: 2);
+    public bool HasSpareWorkerAfterMove(Shard shard) =>
+        HasEnoughSpareWorkers(shard, needed: 2) || ReturnRule.CanAllReplicasReturn(context.State, shard);
 
     private bool HasEnoughSpareWorkers(Shard shard, int needed)
     {
@@ -78,7 +79,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
         return minSpareCount >= needed || CountSpareWorkers(shard) >= needed;
     }
 
-    /// <summary>Counts the eligible workers that were never members of the shard, and are not the target of its move.</summary>
+    /// <summary>Counts the eligible workers that could join the shard, and are not the target of its move.</summary>
     public int CountSpareWorkers(Shard shard)
     {
         var spareCount = EligibleWorkers.Length;
@@ -96,13 +97,16 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
 
         foreach (var formerHost in shard.FormerHosts)
         {
-            if (formerHost.WasMember && !shard.IsHost(formerHost.WorkerId))
+            if (formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) && !CanReturn(formerHost.WorkerId))
             {
                 SubtractIfEligible(formerHost.WorkerId);
             }
         }
 
         return spareCount;
+
+        bool CanReturn(ulong workerId) =>
+            ReturnRule.GetsOwnNodeId(context.State, shard, context.State.FindWorker(workerId));
 
         void SubtractIfEligible(ulong workerId)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
@@ -9,9 +10,18 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 [method: JsonConstructor]
 public sealed record ReportedGroup(ulong LeaderId, ImmutableArray<ulong> Members)
 {
+    /// <summary>The members' node ids, in the same order; null if they are all plain.</summary>
+    [SinceLevel(FeatureLevels.Rejoins)]
+    public ImmutableArray<ulong>? NodeIds { get; init; }
+
+    /// <summary>The node id of one of the <see cref="Members"/>.</summary>
+    internal ulong GetNodeId(ulong workerId) => NodeIds is { } ids ? ids[Members.IndexOf(workerId)] : workerId;
+
     /// <inheritdoc/>
     public bool Equals(ReportedGroup? other) =>
-        other is not null && LeaderId == other.LeaderId && Members.SequenceEqual(other.Members);
+        other is not null
+        && LeaderId == other.LeaderId
+        && (NodeIds ?? Members).SequenceEqual(other.NodeIds ?? other.Members);
 
     /// <inheritdoc/>
     public override int GetHashCode() => LeaderId.GetHashCode();

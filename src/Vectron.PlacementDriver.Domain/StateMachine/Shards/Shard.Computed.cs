@@ -116,9 +116,19 @@ public sealed partial record Shard
         return hasEntry ? epochs[position] : 0;
     }
 
-    /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
-    internal bool IsRemovedMember(ulong workerId) =>
-        FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
+    /// <summary>Whether a worker was removed from the shard's group, and has not become a member again.</summary>
+    internal bool IsRemovedMember(ulong workerId)
+    {
+        foreach (var formerHost in FormerHosts)
+        {
+            if (formerHost.WasMember && formerHost.WorkerId == workerId)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;
 

@@ -76,5 +76,7 @@ public sealed partial record Shard
         public ulong? ClaimedById { get; init; }
 
         public ImmutableArray<ulong>? ReportedEpochs { get; init; }
+
+        public ImmutableArray<ReplicaNode>? Nodes { get; init; }
     }
 }

@@ -301,4 +301,11 @@ public sealed partial record Shard
         get => Rare.ReportedEpochs;
         init => Rare = Rare with { ReportedEpochs = value };
     }
+
+    /// <summary>
+    /// The node ids of the hosts and former hosts that have ids of their own, in order of worker id; null for none.
+    /// All other members of this record hold worker ids.
+    /// </summary>
+    [SinceLevel(FeatureLevels.Rejoins)]
+    public ImmutableArray<ReplicaNode>? Nodes { get => Rare.Nodes; init => Rare = Rare with { Nodes = value }; }
 }

@@ -66,6 +66,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         && before.LeavingWorkerId == after.LeavingWorkerId
         && before.JoiningWorkerId == after.JoiningWorkerId
         && before.Retiring == after.Retiring
+        && (before.Nodes is null) == (after.Nodes is null)
         && before.Bootstrapped == after.Bootstrapped
         && before.IsMoving == after.IsMoving;
 
@@ -105,6 +106,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
             RetiringShards = AddOrRemove(worker.RetiringShards, shardId, shard.Retiring),
             MovingShards = AddOrRemove(worker.MovingShards, shardId, shard.IsMoving),
+            SeesNodeIds = shard.Nodes is null ? worker.SeesNodeIds : true,
         });
     }
 

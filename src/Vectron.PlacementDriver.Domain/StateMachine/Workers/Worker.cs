@@ -16,13 +16,14 @@ public sealed partial record Worker
 {
     private readonly ShardIdSet shards = ShardIdSet.Empty;
 
-    // Scans ask for these two capabilities once per replica, so they are looked up only when they are set.
+    // Scans ask for these capabilities once per replica, so they are looked up only when they are set.
     private readonly bool isSearchOnly;
     private readonly bool hasFullSnapshots;
+    private readonly bool announcesRejoin;
 
     /// <summary>
-    /// The worker's id, starting at 1. The id is permanently bound to the worker's Raft address, and is also the
-    /// worker's node id in every shard's Raft group.
+    /// The worker's id, starting at 1. The id is permanently bound to the worker's Raft address, and is also its
+    /// node id in each Raft group, unless <see cref="Shard.Nodes"/> has another.
     /// </summary>
     public required ulong Id { get; init; }
 
@@ -41,6 +42,7 @@ public sealed partial record Worker
             field = value;
             isSearchOnly = value.AsSpan().Contains(WorkerCapability.SearchOnly);
             hasFullSnapshots = value.AsSpan().Contains(WorkerCapability.FullSnapshots);
+            announcesRejoin = value.AsSpan().Contains(WorkerCapability.Rejoin);
         }
     } = [];
 
@@ -259,6 +261,13 @@ public sealed partial record Worker
     public ImmutableArray<ulong>? UnreportedIndexes { get; init; }
 
     /// <summary>
+    /// True once the worker has hosted a shard that has <see cref="Shard.Nodes"/>; otherwise null. It spares the
+    /// heartbeats of all other workers the search for such shards.
+    /// </summary>
+    [SinceLevel(FeatureLevels.Rejoins)]
+    public bool? SeesNodeIds { get; init; }
+
+    /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
     [JsonIgnore]
@@ -320,6 +329,9 @@ public sealed partial record Worker
     /// <summary>Whether the worker sends and accepts snapshots that contain all vectors.</summary>
     [JsonIgnore]
     public bool HasFullSnapshots => hasFullSnapshots;
+
+    /// <summary>Whether the worker can erase its copy of a shard, and get a complete one under a new node id.</summary>
+    internal bool SupportsRejoin => announcesRejoin && hasFullSnapshots;
 
     /// <summary>Whether some of the worker's replicas do not respond, although it sends heartbeats.</summary>
     [JsonIgnore]

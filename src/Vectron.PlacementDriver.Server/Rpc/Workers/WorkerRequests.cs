@@ -54,6 +54,9 @@ internal static class WorkerRequests
         {
             ShardLoads = ToShardLoads(request.ShardMetrics),
             Origins = origins,
+            Nodes = request.ShardNodes.Count == 0
+                ? null
+                : Map(request.ShardNodes, info => new ShardNodeReport(info.ShardId, info.NodeId)),
         };
         return validator.EnsureValid(command);
     }

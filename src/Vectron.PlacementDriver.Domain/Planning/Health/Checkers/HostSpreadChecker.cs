@@ -35,7 +35,7 @@ internal sealed class HostSpreadChecker : SpreadChecker
         var risk = wouldAllStop ? ", and would stop if that host failed" : "";
         var advice = context.GetMatchingWorkers(example).Known.HostCount < HostsToSurviveFailure
             ? "add workers on a third host"
-            : "add workers on the other hosts; former members cannot rejoin a shard";
+            : context.Advice.AppendLimitOnReturns(shardIds, "add workers on the other hosts");
         return ShardsHave(
             Severity.Warning,
             shardIds,

@@ -20,7 +20,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one rack",
         context.Advice.PrependRemedyIfUnmovable(
-            shardIds, "add workers to the other racks; former members cannot rejoin a shard"));
+            shardIds, context.Advice.AppendLimitOnReturns(shardIds, "add workers to the other racks")));
 
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
     protected override bool HasEnoughLocations(Topology topology) => topology.RackCount > topology.ZoneCount;

@@ -1,11 +1,12 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Warns about shards that have no spare worker for a repair. A former member can never rejoin a shard's Raft group, so
-/// every move uses up one of the shard's spare workers.
+/// Warns about shards that have no spare worker for a repair. A move uses up one of the shard's spare workers, unless
+/// its source can return.
 /// </summary>
 internal sealed class SpareChecker : ShardChecker
 {
@@ -30,7 +31,8 @@ internal sealed class SpareChecker : ShardChecker
 
         // The cluster is too small for a spare worker, which RepairHeadroomChecker or ReplicationFactorChecker reports
         // once for all shards. So only a shard that also has former members is reported here.
-        return shard.FormerHosts.Any(formerHost => formerHost.WasMember);
+        return shard.FormerHosts.Any(formerHost => formerHost.WasMember)
+            && !ReturnRule.CanAllReplicasReturn(context.Snapshot, shard);
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";
@@ -38,6 +40,11 @@ internal sealed class SpareChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} {context.Advice.DescribeNoSpare(shardIds)}",
-        context.Advice.PrependRemedy(shardIds, "add a worker: former members of a shard cannot rejoin it; "
-            + "with reserve_spare_worker=1, balancing keeps one spare worker for each shard"));
+        context.Advice.PrependRemedy(shardIds, Advise(context, shardIds)));
+
+    private static string Advise(HealthContext context, IReadOnlyList<ulong> shardIds) =>
+        shardIds.All(id => ReturnRule.CanAllReplicasReturn(context.Snapshot, context.Snapshot.Shards[id]))
+            ? context.Advice.AppendLimitOnReturns(shardIds, "add a worker")
+            : $"add a worker: {ReplicaAdvice.ReturnNeedsRejoin}; "
+                + "with reserve_spare_worker=1, balancing keeps one spare worker for each shard";
 }

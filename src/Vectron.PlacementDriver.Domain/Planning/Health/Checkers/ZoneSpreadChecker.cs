@@ -27,7 +27,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
                 + DescribeRisk(shardsAtRisk, shardIds.Count),
             context.Advice.PrependRemedyIfUnmovable(
-                shardIds, "add workers to the other zones; former members cannot rejoin a shard"));
+                shardIds, context.Advice.AppendLimitOnReturns(shardIds, "add workers to the other zones")));
     }
 
     protected override bool HasEnoughLocations(Topology topology) => topology.ZoneCount > 1;

@@ -1,9 +1,13 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Prevents a move from replacing an existing replica with a new replica that might be empty.</summary>
+/// <summary>
+/// Prevents a move from replacing an existing replica, or a former member's old copy, with a new replica that might be
+/// empty.
+/// </summary>
 internal sealed class CopyDecider : IDecider
 {
     /// <inheritdoc/>
@@ -24,13 +28,25 @@ internal sealed class CopyDecider : IDecider
 
         var state = request.Context.State;
         var mayReplace = state.CopyRules.MayReplace(state, request.Shard!, kind, request.SourceId, request.Worker);
-        return mayReplace ? Verdict.Yes : Verdict.No;
+        return mayReplace && !MayEraseNeededCopy(request) ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        Evaluate(request) == Verdict.Yes
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var (state, shard) = (request.Context.State, request.Shard!);
+        if (Evaluate(request) == Verdict.Yes)
+        {
             // The placement is allowed, because it puts no complete copy at risk.
-            ? MessageCode.DeciderCopy.With(request.Worker.Id, request.Shard!.Id)
-            : request.Context.State.CopyRules.ExplainWhyKept(request.Context.State, request.Shard!, request.SourceId);
+            return MessageCode.DeciderCopy.With(request.Worker.Id, shard.Id);
+        }
+
+        return MayEraseNeededCopy(request)
+            ? MessageCode.ReturnNeedsProof.With(request.Worker.Id, shard.Id)
+            : state.CopyRules.ExplainWhyKept(state, shard, request.SourceId);
+    }
+
+    private static bool MayEraseNeededCopy(in PlacementRequest request) =>
+        request.Worker.SupportsRejoin
+        && ReturnRule.MayEraseNeededCopy(request.Context.State, request.Shard!, request.Worker.Id);
 }

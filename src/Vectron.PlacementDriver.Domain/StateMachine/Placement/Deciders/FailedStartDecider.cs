@@ -9,6 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>
 /// Keeps moves away from a worker to which a recent move was <em>aborted</em>, that is, ended before the worker joined
 /// the shard's group. Some aborted moves are also a <em>failed start</em>: the worker never got the shard running.
+/// For a worker that can return to the shard, a rollback counts as both. One that an operator asked for counts only as
+/// aborted.
 /// </summary>
 /// <remarks>
 /// There are three rules:
@@ -80,6 +82,12 @@ internal sealed class FailedStartDecider : IDecider
 
     private static bool WasTargetOfRecentAbortedMove(Worker worker, Shard shard, long nowUnixMs)
     {
+        var failedUnixMs = shard.FindNode(worker.Id)?.FailedUnixMs ?? 0;
+        if (failedUnixMs != 0 && nowUnixMs - failedUnixMs < AbortedMoveCooldownMs)
+        {
+            return true;
+        }
+
         foreach (var formerHost in shard.FormerHosts)
         {
             // An aborted move leaves its target behind as a former host that never became a member.

@@ -1,11 +1,13 @@
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects former members of the shard's Raft group. Also rejects a worker with the Raft address of another of the
-/// shard's hosts, unless that host is retired and this move replaces it. Early feature levels make no such exception.
+/// Rejects former members of the shard's Raft group, unless they can return (<see cref="ReturnRule"/>). Also rejects a
+/// worker with the Raft address of another of the shard's hosts, unless that host is retired and this move replaces it.
+/// Early feature levels make no such exception.
 /// </summary>
 internal sealed class FormerMemberDecider : IDecider
 {
@@ -19,22 +21,32 @@ internal sealed class FormerMemberDecider : IDecider
     public Verdict Evaluate(in PlacementRequest request) => FindObjection(request) is null ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) => FindObjection(request) is { } objection
-        ? objection.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id)
-        : MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var (worker, shard) = (request.Worker, request.Shard!);
+        if (FindObjection(request) is { } objection)
+        {
+            return objection.With(worker.Id, worker.RaftAddress, shard.Id);
+        }
+
+        var code = shard.IsRemovedMember(worker.Id) ? MessageCode.DeciderMayReturn : MessageCode.DeciderNeverMember;
+        return code.With(worker.Id, shard.Id);
+    }
 
     private static MessageCode? FindObjection(in PlacementRequest request)
     {
         // At early levels a group never reuses an address: a worker at a known address counts as a former member.
         var identifiesMembersByAddress = request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById;
-        if (IsFormerMember(request, alsoByAddress: identifiesMembersByAddress))
+        if (ReturnRule.IsBarred(request.Context.State, request.Shard!, request.Worker))
         {
             return MessageCode.DeciderFormerMember;
         }
 
         if (identifiesMembersByAddress)
         {
-            return HasAddressOfOtherHost(request, ignoresRetiredSource: false) ? MessageCode.DeciderFormerMember : null;
+            var isAddressUsed =
+                HasAddressOfFormerMember(request) || HasAddressOfOtherHost(request, ignoresRetiredSource: false);
+            return isAddressUsed ? MessageCode.DeciderFormerMember : null;
         }
 
         // Suppose that worker 3 loses its disk, is retired, and comes back at its old address as worker 7. While the
@@ -42,13 +54,11 @@ internal sealed class FormerMemberDecider : IDecider
         return HasAddressOfOtherHost(request, ignoresRetiredSource: true) ? MessageCode.DeciderAddressInUse : null;
     }
 
-    private static bool IsFormerMember(in PlacementRequest request, bool alsoByAddress)
+    private static bool HasAddressOfFormerMember(in PlacementRequest request)
     {
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            var isSameWorker = formerHost.WorkerId == request.Worker.Id
-                || (alsoByAddress && formerHost.RaftAddress == request.Worker.RaftAddress);
-            if (formerHost.WasMember && isSameWorker)
+            if (formerHost.WasMember && formerHost.RaftAddress == request.Worker.RaftAddress)
             {
                 return true;
             }

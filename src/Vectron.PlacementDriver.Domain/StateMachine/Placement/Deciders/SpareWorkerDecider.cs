@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Reserves a shard's last spare worker for repairs, by refusing it to rebalancing moves.</summary>
 /// <remarks>
-/// A spare worker is an eligible worker that was never a member of the shard. Every move to a worker uses one up,
-/// because former members cannot rejoin.
+/// A spare worker is an eligible worker that could get a replica of the shard. A move uses one up, unless its source
+/// can return.
 /// </remarks>
 internal sealed class SpareWorkerDecider : IDecider
 {
@@ -21,7 +21,7 @@ internal sealed class SpareWorkerDecider : IDecider
 
     /// <summary>Whether the shard would still have a spare worker after a move has used one.</summary>
     public static bool HasSpareAfterMove(PlacementContext context, Shard shard) =>
-        CountSpareWorkers(context, shard) > 1;
+        CountSpareWorkers(context, shard) > 1 || ReturnRule.CanAllReplicasReturn(context.State, shard);
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)

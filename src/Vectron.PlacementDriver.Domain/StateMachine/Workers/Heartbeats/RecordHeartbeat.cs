@@ -40,6 +40,9 @@ public sealed record RecordHeartbeat(
     /// </summary>
     public long? SentUnixSeconds { get; init; }
 
+    /// <summary>The running replicas that have node ids of their own; null for none.</summary>
+    public ImmutableArray<ShardNodeReport>? Nodes { get; init; }
+
     /// <summary>Returns the heartbeat with the worker's timestamp, if there is one and the level knows it.</summary>
     public RecordHeartbeat WithTimestamp(long unixSeconds, int featureLevel) =>
         unixSeconds > 0 && featureLevel >= FeatureLevels.CutOffFollowers
@@ -47,8 +50,15 @@ public sealed record RecordHeartbeat(
             : this;
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() =>
-        SentUnixSeconds is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CutOffFollowers;
+    public override int GetRequiredFeatureLevel()
+    {
+        if (Nodes is not null)
+        {
+            return FeatureLevels.Rejoins;
+        }
+
+        return SentUnixSeconds is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CutOffFollowers;
+    }
 
     /// <inheritdoc/>
     public override string? Validate()
@@ -59,6 +69,7 @@ public sealed record RecordHeartbeat(
             || Memberships.IsDefault
             || ShardLoads.IsDefault
             || Origins.IsDefault
+            || Nodes is { IsDefault: true }
             || Memberships.Any(report => report.Members.IsDefault);
         return isListMissing ? "a list of reports is missing" : null;
     }
@@ -72,6 +83,7 @@ public sealed record RecordHeartbeat(
         const int NumbersPerProgress = 3;
         const int NumbersPerLoad = 3;
         const int NumbersPerOrigin = 4;
+        const int NumbersPerNode = 2;
         const int NumbersBesidesMembers = 2;
 
         var numberCount = (SentUnixSeconds is null ? 0 : 1)
@@ -79,7 +91,8 @@ public sealed record RecordHeartbeat(
             + (NumbersPerLeader * Leaders.Length)
             + (NumbersPerProgress * Progress.Length)
             + (NumbersPerLoad * ShardLoads.Length)
-            + (NumbersPerOrigin * Origins.Length);
+            + (NumbersPerOrigin * Origins.Length)
+            + (NumbersPerNode * (Nodes?.Length ?? 0));
         foreach (var report in Memberships)
         {
             numberCount += NumbersBesidesMembers + report.Members.Length;
@@ -110,11 +123,16 @@ public sealed record RecordHeartbeat(
             return CommandOutcome.Rejected(RejectionReason.NotFound, reason);
         }
 
+        // The checks above need every report as it was sent. The rules below know only worker ids.
+        var heartbeat = NodeIdTranslation.Translate(draft, worker, this);
+
         // A basic worker does not list its running shards, so they are derived from its leader reports.
         var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
-        var heartbeat = protocol == WorkerProtocol.Basic
-            ? this with { RunningShards = BasicWorkers.FindRunningShards(this) }
-            : this;
+        if (protocol == WorkerProtocol.Basic)
+        {
+            heartbeat = heartbeat with { RunningShards = BasicWorkers.FindRunningShards(heartbeat) };
+        }
+
         heartbeat.Record(draft, worker, protocol, showsLaterState);
         return CommandOutcome.Accepted(WorkerId);
     }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <summary>The members of a shard's Raft group, as the shard's leader reports them.</summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="ConfigChangeId">Grows with every configuration change of the group.</param>
-/// <param name="Members">The worker ids of the members.</param>
+/// <param name="Members">The node ids of the members.</param>
 [method: JsonConstructor]
 public readonly record struct ShardMembershipReport(
     ulong ShardId, ulong ConfigChangeId, ImmutableArray<ulong> Members);

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
@@ -21,7 +22,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// would exceed the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
 /// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
 /// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>. A known worker that has
-/// stopped announcing it may be rejected in the same way: see <see cref="MissingData"/>.
+/// stopped announcing it may be rejected in the same way: see <see cref="MissingData"/>. So is a worker that does not
+/// announce <see cref="WorkerCapability.Rejoin"/>, although one of its replicas has a node id of its own.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -92,6 +94,13 @@ public sealed record RegisterWorker(
                 MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly));
         }
 
+        // Without the capability, the worker would start the replica under an id that the group does not have.
+        if (!Capabilities.Contains(WorkerCapability.Rejoin) && FindShardWithOwnNodeId(draft, known) is { } shard)
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.FailedPrecondition, MessageCode.RegistrationWithoutRejoin.With(known.Id, shard.Id));
+        }
+
         if (MissingData.RefuseAndRecord(draft, known, this) is { } refusal)
         {
             return refusal;
@@ -104,6 +113,10 @@ public sealed record RegisterWorker(
 
         return AddOrUpdate(draft, known);
     }
+
+    private static Shard? FindShardWithOwnNodeId(PlacementDraft draft, Worker worker) => worker.SeesNodeIds is null
+        ? null
+        : worker.ShardIds.Select(draft.FindShard).FirstOrDefault(shard => shard?.HasOwnNodeId(worker.Id) == true);
 
     // "before" is the worker's old record: a listed worker, an absent one that has come back, or a blank new one.
     private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
