@@ -20,15 +20,18 @@ internal sealed class Explorer(int depth, int interruptions)
     private readonly HashSet<(UInt128 Hash, int Interruptions)> played = [];
     private readonly Queue<Node> queue = [];
 
-    /// <summary>Chooses the events to try. The default omits those about participation, scrubs and indexes.</summary>
+    /// <summary>Chooses the events to try. The default omits those that are about one special subject.</summary>
     public Func<WorldEvent, bool> Filter { get; init; } =
-        next => next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false };
+        next => next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false, IsAboutReturns: false };
 
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;
 
     /// <summary>The number of those reactions in which a replica was removed.</summary>
     public int RemovalCount { get; private set; }
+
+    /// <summary>The number of those reactions in which a former member became a replica again.</summary>
+    public int ReturnCount { get; private set; }
 
     /// <summary>Lets time pass until the driver is at rest, or has broken a rule.</summary>
     /// <param name="world">The world to advance.</param>
@@ -92,6 +95,7 @@ internal sealed class Explorer(int depth, int interruptions)
         var mayInterrupt = node.Depth < depth && node.Interruptions < interruptions;
         RunUntilRest(world, mayInterrupt ? () => Enqueue(Now() with { Interruptions = node.Interruptions + 1 }) : null);
         RemovalCount += node.World.Shard.Replicas.Except(world.Shard.Replicas).Any() ? 1 : 0;
+        ReturnCount += world.Shard.Replicas.Any(node.World.Shard.IsRemovedMember) ? 1 : 0;
         var end = Now();
         Enqueue(end);
         return world.Rules.Violation is { } violation ? new Counterexample(violation, string.Join(", ", end.Trace)) : null;

@@ -27,6 +27,9 @@ internal sealed record ModelGroup
 
     public ImmutableSortedSet<ulong> Members { get; private set; } = [];
 
+    /// <summary>The node ids that the group has removed, and never takes back.</summary>
+    public ImmutableSortedSet<ulong> RemovedNodeIds { get; private set; } = [];
+
     /// <summary>The leader; 0 while the group has no majority.</summary>
     public ulong LeaderId { get; private set; }
 
@@ -37,12 +40,17 @@ internal sealed record ModelGroup
     /// <summary>The log indexes of each batch of writes.</summary>
     public ImmutableArray<WriteBatch> Writes { get; private set; } = [];
 
+    private ImmutableDictionary<ulong, ulong> MemberNodeIds { get; set; } = ImmutableDictionary<ulong, ulong>.Empty;
+
     private ulong SnapshotIndex => GetLastSnapshotUpTo(LastIndex);
 
     public ModelGroup Copy() => this with { Workers = [.. Workers.Select(worker => worker with { })] };
 
     /// <summary>Returns the worker with this id, or null if its disk is lost.</summary>
     public ModelWorker? Find(ulong id) => Workers.FirstOrDefault(worker => worker.Id == id && !worker.HasLostDisk);
+
+    /// <summary>The node id of a member, or else that of the replica on the worker's disk.</summary>
+    public ulong GetNodeId(ulong id) => MemberNodeIds.GetValueOrDefault(id, Find(id)?.OwnNodeId ?? id);
 
     /// <summary>Whether a worker holds all vectors, or can still get the missing ones from the group.</summary>
     public bool IsComplete(ulong id) => Find(id) is { HasGap: false } worker && !FindBatchesToSkip(worker).Any();
@@ -140,7 +148,8 @@ internal sealed record ModelGroup
             return;
         }
 
-        foreach (var id in replicas.Except(Members))
+        // A removed node id cannot be added, and the leader tries again with its next list.
+        foreach (var id in replicas.Except(Members).Where(id => !RemovedNodeIds.Contains(GetNodeId(id))))
         {
             // It matters who sends the snapshot if leaders can forget their index, so an event may come first.
             ChangeMembers(Members.Add(id), catchesUp: !ForgetsIndex);
@@ -164,8 +173,9 @@ internal sealed record ModelGroup
         return heartbeat with
         {
             RunningShards = [ShardId],
-            Leaders = [new ShardLeaderReport(ShardId, TakesPart(worker) ? LeaderId : 0)],
-            Memberships = isLeader ? [new ShardMembershipReport(ShardId, ConfigChangeId, [.. Members])] : [],
+            Leaders = [new ShardLeaderReport(ShardId, TakesPart(worker) ? GetNodeId(LeaderId) : 0)],
+            Memberships = isLeader ? [new(ShardId, ConfigChangeId, [.. Members.Select(GetNodeId)])] : [],
+            Nodes = worker.OwnNodeId is { } nodeId ? [new ShardNodeReport(ShardId, nodeId)] : null,
             Progress = [new ShardProgressReport(ShardId, worker.IsOpening ? 0 : worker.ReportedIndex, worker.Epoch)],
         };
     }
@@ -195,6 +205,8 @@ internal sealed record ModelGroup
         // An earlier change may have cost the group its majority.
         if (LeaderId != 0)
         {
+            RemovedNodeIds = RemovedNodeIds.Union(Members.Except(newMembers).Select(GetNodeId));
+            MemberNodeIds = newMembers.ToImmutableDictionary(id => id, GetNodeId);
             Members = newMembers;
             ConfigChangeId = LastIndex + 1;
             Append(1, catchesUp);

@@ -10,6 +10,12 @@ internal sealed record ModelWorker
 
     public ulong Id { get; set; }
 
+    /// <summary>Whether the worker announces that it can return to the shard.</summary>
+    public bool CanReturn { get; init; }
+
+    /// <summary>The node id of the replica on the worker's disk; null while that is the worker's id.</summary>
+    public ulong? OwnNodeId { get; set; }
+
     public bool IsUp { get; set; }
 
     public bool HasLostDisk { get; set; }
@@ -67,6 +73,13 @@ internal sealed record ModelWorker
 
     /// <summary>When the driver last received a heartbeat from this worker.</summary>
     public long HeardUnixMs { get; set; }
+
+    /// <summary>Stops the replica and deletes its copy.</summary>
+    public void Erase()
+    {
+        (RunsShard, IsOpening, LogIndex, LogStart, ReportedIndex, HeardIndex) = (false, false, 0, 0, 0, 0);
+        (SkippedBatches, IsGapHidden, IsGapSuspected, OwnNodeId) = (0, false, false, null);
+    }
 
     /// <summary>Ends the process, which loses everything that is not on its disk.</summary>
     public void Stop() => (IsUp, RunsShard, IsOpening, Epoch, ReportedIndex, DelayedHeartbeat) = (false, false, false, 0, 0, null);

@@ -28,6 +28,9 @@ internal sealed record SafetyRules
     /// <summary>Whether the last scrub missed a loss, or a member has lost vectors unseen since.</summary>
     public bool HasUnseenLoss { get; set; }
 
+    /// <summary>Whether the driver has restored a backup, and so may have forgotten former members.</summary>
+    public bool WasRestored { get; set; }
+
     /// <summary>The differences that scrubs have found. They never end, because nothing refills a copy.</summary>
     public ImmutableArray<CopyDifference> Findings { get; set; } = [];
 
@@ -94,6 +97,42 @@ internal sealed record SafetyRules
         if (addsMember || removesCopyFirst)
         {
             Violation ??= ViolationKind.MovedUnderLeaderWithoutIndex;
+        }
+    }
+
+    /// <summary>Checks an order to erase a copy and to start a replica under a new node id.</summary>
+    public void CheckErase(ModelWorker worker, ulong nodeId, ModelGroup group)
+    {
+        var holdsLastCopy = group.HoldsVectors(worker.Id) && !group.Members.Any(group.IsComplete);
+        if (holdsLastCopy || group.Members.Contains(worker.Id) || nodeId < worker.OwnNodeId)
+        {
+            Violation ??= ViolationKind.NeededCopyErased;
+        }
+    }
+
+    /// <summary>Checks that the driver takes no replica for another one on the same worker.</summary>
+    public void CheckNodes(World world)
+    {
+        if (world.State.Freeze is not null)
+        {
+            return;
+        }
+
+        var (shard, group) = (world.Shard, world.Group);
+        foreach (var id in shard.Replicas.Where(id => group.Find(id) is not null))
+        {
+            var nodeId = shard.GetNodeId(id);
+            var mayBeForgotten = WasRestored && nodeId == id;
+            if (nodeId != group.GetNodeId(id) || (group.RemovedNodeIds.Contains(nodeId) && !mayBeForgotten))
+            {
+                Violation ??= ViolationKind.WrongNodeId;
+            }
+
+            var isEmpty = nodeId != id && !group.Writes.IsEmpty && !group.HoldsVectors(id);
+            if (isEmpty && world.State.GetReplica(shard, id).IsProven)
+            {
+                Violation ??= ViolationKind.EmptyCopyProven;
+            }
         }
     }
 

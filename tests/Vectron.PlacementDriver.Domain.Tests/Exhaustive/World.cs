@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Tests.Restoring;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
@@ -49,9 +51,13 @@ internal sealed class World
 
     public long UnixMs { get; private set; }
 
+    /// <summary>The state at the last backup; null for none.</summary>
+    public PlacementSnapshot? Backup { get; set; }
+
     /// <summary>Starts the workers and creates a collection with one shard. The shard has no leader yet.</summary>
     public static World Create(
-        int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, bool forgetsIndex = false)
+        int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, bool forgetsIndex = false,
+        int returningCount = 0)
     {
         var world = new World(
             PlacementSnapshot.Empty with { FeatureLevel = featureLevel, Settings = Settings with { ReplicationFactor = replicationFactor } },
@@ -59,7 +65,11 @@ internal sealed class World
             {
                 HasFullSnapshots = hasFullSnapshots,
                 ForgetsIndex = forgetsIndex,
-                Workers = [.. Enumerable.Range(1, workerCount).Select(number => new ModelWorker { Number = number })],
+                Workers =
+                [
+                    .. Enumerable.Range(1, workerCount)
+                        .Select(number => new ModelWorker { Number = number, CanReturn = number <= returningCount }),
+                ],
             },
             new SafetyRules(),
             unixMs: 1_000_000);
@@ -75,7 +85,17 @@ internal sealed class World
         return world;
     }
 
-    public World Copy() => new(State, Group.Copy(), Rules with { }, UnixMs);
+    public World Copy() => new(State, Group.Copy(), Rules with { }, UnixMs) { Backup = Backup };
+
+    /// <summary>Replaces the driver with a new one that has restored the backup, and is frozen.</summary>
+    public void RestoreBackup()
+    {
+        var cluster = RestoreSteps.CreateCluster();
+        cluster.UnixMs = UnixMs;
+        cluster.Restore(Backup! with { Identity = RestoreSteps.NewIdentity }).Message.Should().BeEmpty();
+        machine.Restore(cluster.Current);
+        Rules.WasRestored = true;
+    }
 
     /// <summary>Applies commands as one log entry.</summary>
     public ImmutableArray<CommandOutcome> Apply(params ImmutableArray<Command> commands) => machine.Apply(
@@ -86,8 +106,8 @@ internal sealed class World
     {
         if (worker.HasLostDisk)
         {
-            (worker.HasLostDisk, worker.LogIndex, worker.SkippedBatches, worker.HeardIndex) = (false, 0, 0, 0);
-            (worker.LogStart, worker.IsGapHidden, worker.IsGapSuspected) = (0, false, false);
+            worker.HasLostDisk = false;
+            worker.Erase();
         }
         else if (Group.Members.Contains(worker.Id))
         {
@@ -95,7 +115,9 @@ internal sealed class World
             Rules.HasFreshScrub = false;
         }
 
-        worker.Id = Apply(TestCluster.Registration(worker.Number, "", Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : []))[0].Id;
+        string[] capabilities = Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : [];
+        capabilities = worker.CanReturn ? [.. capabilities, WorkerCapability.Rejoin] : capabilities;
+        worker.Id = Apply(TestCluster.Registration(worker.Number, "", capabilities))[0].Id;
         (worker.IsUp, worker.NamedLeader, worker.LedWithoutIndex) = (true, false, false);
     }
 
@@ -107,6 +129,12 @@ internal sealed class World
         if (!senders.IsEmpty)
         {
             Deliver(senders);
+        }
+
+        // The operator ends a freeze as soon as the driver agrees.
+        if (State.Freeze is not null)
+        {
+            Apply(new LeaveFreeze(Force: false));
         }
 
         if (LivenessCheck.FindSilent(State, UnixMs, 0) is { IsEmpty: false } silentWorkers)
@@ -133,6 +161,7 @@ internal sealed class World
         Rules.CheckStops(this);
         Rules.CheckRoute(this);
         Rules.CheckGaps(this);
+        Rules.CheckNodes(this);
     }
 
     /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
@@ -156,7 +185,7 @@ internal sealed class World
             }
 
             // Without this shard the list is empty, and workers ignore an empty list.
-            if (State.Workers[worker.Id].Shards.Contains(after.Id))
+            if (GetsLists(worker) && State.Workers[worker.Id].Shards.Contains(after.Id))
             {
                 ReceiveList(worker, after);
             }
@@ -170,7 +199,7 @@ internal sealed class World
 
         Rules.CheckChange(before, after, Group);
         Group.Replicate();
-        if (senders.Any(worker => worker.Id == Group.LeaderId))
+        if (senders.Any(worker => worker.Id == Group.LeaderId && GetsLists(worker)))
         {
             Group.Reconcile(after.Replicas);
         }
@@ -178,8 +207,18 @@ internal sealed class World
         Rules.CheckReplacement(after, Group);
     }
 
+    private bool GetsLists(ModelWorker worker) =>
+        State.Freeze is null && !State.Workers[worker.Id].AreAssignmentsWithheld;
+
     private void ReceiveList(ModelWorker worker, Shard shard)
     {
+        if (shard.FindNode(worker.Id) is { } node && node.Id != worker.OwnNodeId)
+        {
+            Rules.CheckErase(worker, node.Id, Group);
+            worker.Erase();
+            worker.OwnNodeId = node.Id;
+        }
+
         worker.Epoch = shard.Epoch;
         if (!worker.RunsShard)
         {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 
@@ -24,6 +25,15 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
 
     public static WorldEvent RestartAll { get; } = new("all workers restart", RestartHosts) { IsAboutIndexes = true };
 
+    public static WorldEvent TakeBackup { get; } =
+        new("a backup is taken", world => world.Backup = world.State) { IsAboutReturns = true };
+
+    public static WorldEvent RestoreBackup { get; } =
+        new("the backup is restored", world => world.RestoreBackup()) { IsAboutReturns = true };
+
+    /// <summary>Whether the event is tried only with workers that can return to the shard.</summary>
+    public bool IsAboutReturns { get; private init; }
+
     /// <summary>Whether the event is tried only where it matters which index the leader reports.</summary>
     public bool IsAboutIndexes { get; private init; }
 
@@ -47,10 +57,35 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
         WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5), .. ScrubEvents.OfShard,
-        HoldElection, RestartAll,
+        HoldElection, RestartAll, .. ListReturnEvents(world),
         .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker))
             .SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker)).Concat(ScrubEvents.ListPossible(world, worker))),
     ];
+
+    private static IEnumerable<WorldEvent> ListReturnEvents(World world)
+    {
+        yield return TakeBackup;
+        if (world.Backup is not null)
+        {
+            yield return RestoreBackup;
+        }
+
+        if (world.Shard.Move is not null)
+        {
+            yield return new("the move is cancelled", copy => copy.Apply(new CancelMove(ModelGroup.ShardId)))
+            {
+                IsAboutReturns = true,
+            };
+        }
+
+        foreach (var id in world.State.Workers.Values.Where(worker => worker.IsDraining).Select(worker => worker.Id))
+        {
+            yield return new($"worker {id} is undrained", copy => copy.Apply(new UndrainWorker(id)))
+            {
+                IsAboutReturns = true,
+            };
+        }
+    }
 
     private static IEnumerable<WorldEvent> ListParticipationEvents(World world, ModelWorker subject)
     {

@@ -22,7 +22,9 @@ internal sealed class WorldHasher
     {
         nowUnixMs = world.UnixMs;
         var content = new { world.Group, world.Rules, world.Shard, Workers = world.State.Workers.Values, IsScrubFresh = SurplusRule.HasFreshScrub(world.State, world.Shard) };
-        return BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(content, options)));
+        var backup = new { Shards = world.Backup?.Shards.Values, Workers = world.Backup?.Workers.Values };
+        object[] parts = [content, backup, world.State.Freeze is null];
+        return BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts, options)));
     }
 
     private void Normalize(JsonTypeInfo type)

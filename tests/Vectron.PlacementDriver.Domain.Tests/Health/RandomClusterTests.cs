@@ -26,14 +26,16 @@ public sealed class RandomClusterTests
     public static IEnumerable<object[]> Clusters =>
         from seed in Seeds.Take(SeedCount)
         from sharesHosts in (bool[])[false, true]
-        select new object[] { seed, sharesHosts };
+        from canReturn in (bool[])[false, true]
+        select new object[] { seed, sharesHosts, canReturn };
 
     [Theory]
     [MemberData(nameof(Clusters))]
     [Trait("Category", "Long")]
-    public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(int seed, bool sharesHosts)
+    public void AfterMovesEnd_EachViolationIsFixedOrExplainedAndNothingMovesAgain(
+        int seed, bool sharesHosts, bool canReturn)
     {
-        var fleet = CreateFleetWithRandomEvents(new Random(seed), sharesHosts);
+        var fleet = CreateFleetWithRandomEvents(new Random(seed), sharesHosts, canReturn);
         var addedBefore = fleet.Workers.AddedReplicaCount;
 
         // Run until nothing has happened for 11 minutes, because the driver's longest delay is 10 minutes.
@@ -80,10 +82,16 @@ public sealed class RandomClusterTests
 
     private static string FormatRecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
-    private static Fleet CreateFleetWithRandomEvents(Random random, bool sharesHosts)
+    private static Fleet CreateFleetWithRandomEvents(Random random, bool sharesHosts, bool canReturn)
     {
         var (usedZoneCount, racks) = (random.Next(1, 5), random.Next(0, 3));
         var fleet = new Fleet(string.Join(' ', Enumerable.Range(0, random.Next(4, 9)).Select(_ => CreateRandomLocation(usedZoneCount))));
+        if (canReturn)
+        {
+            fleet.Workers.Capabilities = Moves.MoveTestCluster.Rejoin;
+            fleet.StartWorkers([.. fleet.State.Workers.Keys]);
+        }
+
         var otherDiskUsage = new SortedDictionary<ulong, int>();
         fleet.Workers.DiskUsageProvider = (id, replicas) => Math.Min(otherDiskUsage.GetValueOrDefault(id, 5_000) + (replicas * 3_000), 100_000);
         fleet.Cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 4)]));
@@ -123,7 +131,7 @@ public sealed class RandomClusterTests
         Worker[] members = [.. shard.Replicas.Select(id => state.Workers[id])];
         Worker[] allowedWorkers = [.. state.Workers.Values.Where(worker => !avoidedZones.Contains(worker.Location.Zone))];
         Worker[] nonHosts = [.. allowedWorkers.Where(worker => !shard.IsHost(worker.Id))];
-        Worker[] targets = [.. nonHosts.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWaterMilliPercent } && !shard.IsFormerHost(worker.Id) && !worker.IsUnstableAt(state.ClockUnixMs))];
+        Worker[] targets = [.. nonHosts.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWaterMilliPercent } && (worker.SupportsRejoin || !shard.IsFormerHost(worker.Id)) && !worker.IsUnstableAt(state.ClockUnixMs))];
         Worker[] targetsWithSpace = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWaterMilliPercent && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
         var liveCount = members.Count(worker => worker.IsServing);
         var isIntact = liveCount == members.Length && liveCount == shard.ReplicationFactor;

@@ -1,9 +1,13 @@
+using Vectron.PlacementDriver.Domain.Shards;
+
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
-/// <summary>A model of a shard's Raft group.</summary>
+/// <summary>A model of a shard's Raft group. Its ids are those of workers, unless they are called node ids.</summary>
 internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
 {
-    private readonly SortedSet<ulong> formerMembers = [];
+    private readonly SortedSet<ulong> removedNodeIds = [];
+    private readonly SortedDictionary<ulong, ulong> memberNodeIds = [];
+    private readonly SortedDictionary<ulong, ulong> nodeIdsOnDisk = [];
     private readonly SortedDictionary<ulong, ulong> appliedIndexes = [];
     private ulong writeCount;
 
@@ -32,7 +36,19 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
     public void TransferLeadership(ulong[] candidates, Func<ulong, bool> isLive) =>
         Leader = candidates.FirstOrDefault(id => Members.Contains(id) && RunningWorkers.Contains(id) && isLive(id), Leader);
 
-    public ulong GetLeaderSeenBy(ulong worker) => Members.Contains(worker) ? Leader : 0;
+    public ulong GetLeaderSeenBy(ulong worker) => Members.Contains(worker) ? GetMemberNodeId(Leader) : 0;
+
+    public ulong GetMemberNodeId(ulong worker) => memberNodeIds.GetValueOrDefault(worker, worker);
+
+    /// <summary>The node id under which the worker has last started the shard.</summary>
+    public ulong GetNodeIdOnDisk(ulong worker) => nodeIdsOnDisk.GetValueOrDefault(worker, worker);
+
+    /// <summary>Erases a worker's copy, which it replaces with one under another node id.</summary>
+    public void Erase(ulong worker, ulong newNodeId)
+    {
+        StopReplica(worker);
+        nodeIdsOnDisk[worker] = newNodeId;
+    }
 
     public void ReplicateWrite()
     {
@@ -51,16 +67,23 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
         appliedIndexes.Remove(worker);
     }
 
-    public bool TryAddMember(ulong worker)
+    public bool TryAddMember(ulong nodeId)
     {
         ConfigChangeId++;
-        return !formerMembers.Contains(worker) && Members.Add(worker);
+        var worker = NodeId.GetWorkerId(nodeId);
+        if (removedNodeIds.Contains(nodeId) || !Members.Add(worker))
+        {
+            return false;
+        }
+
+        memberNodeIds[worker] = nodeId;
+        return true;
     }
 
     public void RemoveMember(ulong worker)
     {
         ConfigChangeId++;
-        formerMembers.Add(worker);
+        removedNodeIds.Add(GetMemberNodeId(worker));
         Members.Remove(worker);
     }
 

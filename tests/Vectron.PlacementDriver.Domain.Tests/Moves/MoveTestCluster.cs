@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 
@@ -16,6 +17,28 @@ internal static class MoveTestCluster
         var cluster = TestCluster.WithWorkers(workerCount, settings ?? Settings);
         cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
         return (cluster, new SimulatedWorkers(cluster).Bootstrap());
+    }
+
+    /// <summary>The capabilities of a worker that can return to a shard.</summary>
+    public static string[] Rejoin => [WorkerCapability.FullSnapshots, WorkerCapability.Rejoin];
+
+    /// <summary>
+    /// Like <see cref="Create"/>, but copies must be proven, and all workers announce full snapshots. They can also
+    /// return to shards, except for the given ones.
+    /// </summary>
+    public static (TestCluster Cluster, SimulatedWorkers Workers) CreateWithRejoin(
+        int workerCount, ClusterSettings? settings = null, params ulong[] except)
+    {
+        var cluster = TestCluster.WithWorkers(0, settings ?? Settings);
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
+        foreach (var number in Enumerable.Range(1, workerCount))
+        {
+            var capabilities = except.Contains((ulong)number) ? [WorkerCapability.FullSnapshots] : Rejoin;
+            cluster.SendHeartbeat(cluster.Register(number, "", capabilities).Id);
+        }
+
+        cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
+        return (cluster, new SimulatedWorkers(cluster) { Capabilities = Rejoin }.Bootstrap());
     }
 
     /// <summary>

@@ -27,8 +27,10 @@ internal sealed class ParsedAssignmentLists
             [.. shard.GetProperty("replicas").EnumerateArray().Select(replica => replica.GetUInt64())],
             shard.GetProperty("epoch").GetUInt64(),
             assignment.GetProperty("bootstrap").GetBoolean(),
-            shard.TryGetProperty("preferred_leader", out var leader) ? leader.GetUInt64() : null);
+            shard.TryGetProperty("preferred_leader", out var leader) ? leader.GetUInt64() : null,
+            assignment.TryGetProperty("node_id", out var nodeId) ? nodeId.GetUInt64() : null);
     }
 
-    internal sealed record Assignment(ulong ShardId, ulong[] Replicas, ulong Epoch, bool Bootstrap, ulong? PreferredLeader);
+    internal sealed record Assignment(
+        ulong ShardId, ulong[] Replicas, ulong Epoch, bool Bootstrap, ulong? PreferredLeader, ulong? NodeId);
 }

@@ -25,18 +25,37 @@ public sealed class RandomFaultTests
         Gen.Select(Gen.Int[0, 9], Gen.ULong[1, WorkerCount], Gen.Int[1, 30]);
 
     [Fact]
-    public void RandomFaults_CauseNoViolationAndEndInFullRedundancy() => RunRandomScenarios(ShortRunCount);
+    public void RandomFaults_CauseNoViolationAndEndInFullRedundancy() =>
+        RunRandomScenarios(ShortRunCount, () => MoveTestCluster.Create(WorkerCount));
 
     [Fact]
     [Trait("Category", "Long")]
-    public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() => RunRandomScenarios(LongRunCount);
+    public void RandomFaults_InManyRuns_CauseNoViolationAndEndInFullRedundancy() =>
+        RunRandomScenarios(LongRunCount, () => MoveTestCluster.Create(WorkerCount));
 
-    private static void RunRandomScenarios(int runCount) => FaultEventGenerator.Array[1, 12].Seeded().Sample(
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData]
+    [InlineData(2UL, 5UL)]
+    public void RandomFaults_WithReturningWorkers_CauseNoViolationAndEndInFullRedundancy(params ulong[] except) =>
+        RunRandomScenarios(LongRunCount, () =>
+        {
+            // In so small a cluster, most moves after this drain are returns.
+            var (cluster, workers) = MoveTestCluster.CreateWithRejoin(workerCount: 5, except: except);
+            cluster.Apply(new DrainWorker(1));
+            workers.RunUntil(() => cluster.Worker(1).Shards.IsEmpty);
+            cluster.Apply(new UndrainWorker(1));
+            return (cluster, workers);
+        });
+
+    private static void RunRandomScenarios(
+        int runCount, Func<(TestCluster, SimulatedWorkers)> create) => FaultEventGenerator.Array[1, 12].Seeded().Sample(
         events =>
         {
-            var (cluster, workers) = MoveTestCluster.Create(WorkerCount);
-            foreach (var (eventKind, worker, steps) in events)
+            var (cluster, workers) = create();
+            foreach (var (eventKind, number, steps) in events)
             {
+                var worker = 1 + ((number - 1) % (ulong)cluster.Current.Workers.Count);
                 InjectEvent(cluster, workers, eventKind, worker);
                 for (var step = 0; step < steps; step++)
                 {
@@ -60,7 +79,7 @@ public sealed class RandomFaultTests
         },
         iter: runCount);
 
-    // After many failures and drains, a shard can run out of eligible workers, because former members never rejoin it.
+    // After many failures and drains, a shard can run out of eligible workers, if its former members cannot return.
     private static bool HasNoEligibleWorker(TestCluster cluster, ulong shardId)
     {
         var context = new PlacementContext(cluster.Current);
@@ -115,6 +134,7 @@ public sealed class RandomFaultTests
                 .Should().BeTrue();
             shard.RouteReplicas.Should().NotBeEmpty();
             shard.LeaderViews.Length.Should().BeOneOf(0, shard.MemberCount);
+            shard.FormerHosts.Should().OnlyHaveUniqueItems(host => host.WorkerId);
         }
     }
 }

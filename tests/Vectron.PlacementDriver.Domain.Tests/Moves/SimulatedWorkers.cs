@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
@@ -117,15 +118,20 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             _ = shard;
         }
 
+        var nodes = running
+            .Select(entry => new ShardNodeReport(entry.Shard, entry.Group.GetNodeIdOnDisk(id)))
+            .Where(report => report.NodeId != id)
+            .ToImmutableArray();
         var heartbeat = TestCluster.Heartbeat(id) with
         {
+            Nodes = nodes.IsEmpty ? null : nodes,
             Load = WorkerLoad.None with { DiskMilliPercent = DiskUsageProvider?.Invoke(id, running.Length) ?? 0 },
             RunningShards = [.. running.Select(entry => entry.Shard)],
             Leaders = [.. running.Where(entry => entry.Group.Leader != 0).Select(entry => new ShardLeaderReport(entry.Shard, entry.Group.GetLeaderSeenBy(id)))],
             Memberships = [.. running.Where(entry => isMembershipReportDue && entry.Group.Leader == id).Select(
-                entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId, [.. entry.Group.Members]))],
+                entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId, [.. entry.Group.Members.Select(entry.Group.GetMemberNodeId)]))],
             Progress = [.. running.Select(
-                entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
+                entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) && IsStuck(id, entry.Group) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
             ShardLoads = ShardLoadProvider is null ? [] : [.. running.Select(entry => ShardLoadProvider(id, entry.Shard))],
         };
         cluster.Apply(AreBasic ? TestCluster.Heartbeat(id) with { Leaders = heartbeat.Leaders } : heartbeat);
@@ -194,6 +200,10 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     private IEnumerable<(ulong Shard, FakeRaftGroup Group)> GetRunningShards(ulong worker) =>
         groups.Where(entry => entry.Value.RunningWorkers.Contains(worker)).Select(entry => (entry.Key, entry.Value));
 
+    // An erased replica has no index until it is a member.
+    private static bool IsStuck(ulong worker, FakeRaftGroup group) =>
+        group.GetNodeIdOnDisk(worker) == worker || group.Members.Contains(worker);
+
     private bool IsLive(ulong worker) => !DeadWorkers.Contains(worker);
 
     private void ElectLeaders()
@@ -245,6 +255,17 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             groups[shard] = group = new FakeRaftGroup(assignment.Replicas);
         }
 
+        var nodeId = assignment.NodeId ?? id;
+        if (nodeId != group.GetNodeIdOnDisk(id))
+        {
+            if (nodeId < group.GetNodeIdOnDisk(id) || group.Members.Contains(id))
+            {
+                Violations.Add($"worker {id} was told to replace a newer replica or a member of shard {shard}");
+            }
+
+            group.Erase(id, nodeId);
+        }
+
         group.RunningWorkers.Add(id);
         epochs[(id, shard)] = assignment.Epoch;
         if (group.Leader == id && group.HasQuorum(IsLive))
@@ -258,24 +279,25 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     {
         if (cluster.Worker(id).Capabilities.Contains(WorkerCapability.LeaderTransfer) && preferredLeader is { } preferred)
         {
-            group.TransferLeadership([preferred], IsLive);
+            group.TransferLeadership([NodeId.GetWorkerId(preferred)], IsLive);
         }
     }
 
-    private void ReconcileMembers(ulong id, ulong shard, FakeRaftGroup group, ulong[] replicas)
+    private void ReconcileMembers(ulong id, ulong shard, FakeRaftGroup group, ulong[] nodeIds)
     {
+        var replicas = Array.ConvertAll(nodeIds, NodeId.GetWorkerId);
         if (!replicas.Contains(id))
         {
             group.TransferLeadership(replicas, IsLive);
             return;
         }
 
-        foreach (var addedMember in replicas.Where(entry => !group.Members.Contains(entry)))
+        foreach (var nodeId in nodeIds.Except(group.Members.Select(group.GetMemberNodeId)).ToArray())
         {
             AddedReplicaCount++;
-            if (!group.TryAddMember(addedMember))
+            if (nodeId != group.GetNodeIdOnDisk(NodeId.GetWorkerId(nodeId)) || !group.TryAddMember(nodeId))
             {
-                Violations.Add($"worker {addedMember} was added to shard {shard} although it is a former member");
+                Violations.Add($"node {nodeId} was added to shard {shard} although it is removed or was never started");
             }
         }
 
