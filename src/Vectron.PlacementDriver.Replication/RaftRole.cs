@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// <summary>A node's role in the cluster.</summary>
 public enum RaftRole
 {
-    /// <summary>The node has not joined the cluster yet, or has left it.</summary>
+    /// <summary>The node has not joined the cluster yet, has left it, or cannot serve at its feature level.</summary>
     Stopped,
 
     /// <summary>The node follows a leader, or is waiting for one.</summary>

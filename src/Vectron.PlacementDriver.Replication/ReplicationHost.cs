@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
@@ -13,6 +14,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.Replication.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication;
 
@@ -32,6 +34,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly ProposalBatcher batcher;
     private readonly SteadyHeartbeatHandler heartbeats;
     private readonly ReadBarrier barrier;
+    private readonly ServingGate gate;
+    private readonly FeatureLevelKeeper levelKeeper;
     private readonly NodeDescriber describer;
     private readonly MemberSurvey survey;
     private readonly MemberChangeRouter memberChanges;
@@ -66,7 +70,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         comparison = new StateComparison(
             node, placement, digests, quarantine, options.NodeId, options.StateComparisonInterval, time, logger);
         unreachableLeader = new UnreachableLeaderMonitor(node, options.Timings, time, logger);
-        statusReporter = new StatusReporter(node, quarantine, unreachableLeader, options.NodeId);
+        statusReporter = new StatusReporter(node, placement, quarantine, unreachableLeader, options.NodeId);
         availability = new AvailabilityGuard(statusReporter, leaderMonitor, unreachableLeader, timeForOneElection);
 
         // These parts query and change the members.
@@ -92,6 +96,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         batcher = new ProposalBatcher(
             queue, router, leaderMonitor, () => Math.Max(0, node.CommitIndex - node.AppliedIndex), time, logger);
         barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.MessageForFailedCall, time);
+        gate = new ServingGate(barrier, leaderMonitor, time);
+        levelKeeper = new FeatureLevelKeeper(node, placement, survey, committer, options, time, logger);
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);
         RegisterPeerHandlers(new ForwardedProposalHandler(committer, heartbeats), readIndexHandler);
@@ -148,6 +154,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         await node.StartAsync(cancellationToken);
         batcher.Start();
         node.Loops.Start(nameof(ProposalBatcher), batcher.MonitorAsync);
+        node.Loops.Start(nameof(FeatureLevelKeeper), levelKeeper.RunAsync);
         node.Loops.Start(nameof(StateComparison), comparison.RunAsync);
         node.Loops.Start(nameof(WipedMemberMonitor), wipedMemberMonitor.RunAsync);
         node.Loops.Start(nameof(UnreachableLeaderMonitor), unreachableLeader.RunAsync);
@@ -177,6 +184,12 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     {
         availability.ThrowIfUnavailable();
         var state = placement.Current;
+        if (!ServingGate.IsOpen(state) || command.CheckFeatureLevel(state) is not null)
+        {
+            // This node may only lag behind the founding or a raise.
+            state = await gate.ReadAsync(deadline, cancellationToken);
+        }
+
         if (command.CheckFeatureLevel(state) is { } rejection)
         {
             return new CommittedCommand(rejection, state);
@@ -220,7 +233,9 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {
         availability.ThrowIfUnavailable();
-        return barrier.ReadAsync(deadline, cancellationToken);
+        return ServingGate.IsOpen(placement.Current)
+            ? barrier.ReadAsync(deadline, cancellationToken)
+            : gate.ReadAsync(deadline, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -229,7 +244,9 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>
-        memberChanges.ChangeAsync(request, cancellationToken);
+        ServingGate.FindLevelProblem(placement.Current) is { } problem
+            ? Task.FromResult(new MemberChangeResult(MemberChangeOutcome.NotLeader, problem))
+            : memberChanges.ChangeAsync(request, cancellationToken);
 
     /// <inheritdoc/>
     public void Observe(Action<PlacementSnapshot, StateChanges?> observer) => placement.Observe(observer);
@@ -267,8 +284,16 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private void RegisterPeerHandlers(ForwardedProposalHandler proposalHandler, ReadIndexHandler readIndexHandler)
     {
         var handlers = node.PeerHandlers;
-        handlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
-        handlers.ChangeMembers = memberChanges.HandleForwardedAsync;
+        handlers.Propose = (request, context) =>
+        {
+            RefuseForwardedCallUnlessServing();
+            return proposalHandler.HandleAsync(request, context.CancellationToken);
+        };
+        handlers.ChangeMembers = (request, cancellationToken) =>
+        {
+            RefuseForwardedCallUnlessServing();
+            return memberChanges.HandleForwardedAsync(request, cancellationToken);
+        };
         handlers.Describe = describer.DescribeThisNode;
         handlers.CompareState = quarantine.HandleCompareStateAsync;
         handlers.ReadIndex = async (follower, context) =>
@@ -276,6 +301,15 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             var commitIndex = await readIndexHandler.GetForFollowerAsync(follower, context.CancellationToken);
             return new ReadIndexResponse { CommitIndex = commitIndex };
         };
+    }
+
+    // With this status, the follower knows that nothing was appended, and may send the call again.
+    private void RefuseForwardedCallUnlessServing()
+    {
+        if (!ServingGate.IsOpen(placement.Current))
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node does not serve yet"));
+        }
     }
 
     // A node that needs an operator, for example in quarantine, no longer takes part in the cluster. So its lost files

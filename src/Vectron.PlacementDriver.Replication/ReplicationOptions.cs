@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -10,8 +11,6 @@ namespace Vectron.PlacementDriver.Replication;
 /// </summary>
 public sealed record ReplicationOptions
 {
-    internal const int DefaultLogPageSize = 1 << 20;
-
     /// <summary>This node's id, at least 1. It must be one of the <see cref="InitialMembers"/>.</summary>
     public required ulong NodeId { get; init; }
 
@@ -42,8 +41,14 @@ public sealed record ReplicationOptions
     /// <summary>The version of the program, sent to this node's peers.</summary>
     public string Version { get; init; } = string.Empty;
 
-    /// <summary>The highest feature level that this node supports, at most <see cref="FeatureLevels.Newest"/>.</summary>
+    /// <summary>
+    /// The highest feature level that this node supports, from <see cref="FeatureLevels.OldestServed"/> to
+    /// <see cref="FeatureLevels.Newest"/>.
+    /// </summary>
     public int MaxFeatureLevel { get; init; } = FeatureLevels.Newest;
+
+    /// <summary>The settings of a new cluster, if this node founds it.</summary>
+    public ClusterSettings FirstSettings { get; init; } = ClusterSettings.OfNewCluster;
 
     /// <summary>Timeouts and intervals for communication between nodes.</summary>
     public RaftTimings Timings { get; init; } = new();
@@ -100,9 +105,6 @@ public sealed record ReplicationOptions
 
     /// <summary>How often the leader compares the nodes' states.</summary>
     internal TimeSpan StateComparisonInterval { get; init; } = TimeSpan.FromSeconds(5);
-
-    /// <summary>Size of a log page in bytes, at least 1 MiB. Fixed when the log is created.</summary>
-    internal int LogPageSize { get; init; } = DefaultLogPageSize;
 
     /// <summary>The largest snapshot in bytes that this node accepts from a peer.</summary>
     internal long MaxSnapshotBytes { get; init; } = 4L << 30;

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Processes;
@@ -63,24 +62,21 @@ public sealed class DataDirectoryTests
         File.GetUnixFileMode(cluster.GetDataDirectory(node)).Should().Be(permissiveMode);
     }
 
-    [Theory]
-    [InlineData("checkpoint", 1)]
-    [InlineData("state", 1)]
-    [InlineData("*.log", FeatureLevels.Newest)]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile(string filePattern, int featureLevel)
+    public async Task Start_WithAMissingLogFile_IsRefusedAndNamesTheFile()
     {
-        await using var cluster = await ProcessCluster.StartAsync(1, "-max-feature-level", $"{featureLevel}");
+        await using var cluster = await ProcessCluster.StartAsync(1);
         var node = cluster.Nodes[0];
         await cluster.EnrollWorkerAsync();
         await node.KillAsync();
-        var path = Directory.GetFiles(cluster.GetDataDirectory(node), filePattern, SearchOption.AllDirectories).Single();
+        var path = Directory.GetFiles(cluster.GetDataDirectory(node), "*.log", SearchOption.AllDirectories).Single();
         File.Delete(path);
 
         node.Start();
 
         (await node.WaitForExitAsync()).Should().Be(DirectoryRefusedExitCode, node.Output);
-        node.Output.Should().Contain(featureLevel == 1 ? path : Path.GetDirectoryName(path));
+        node.Output.Should().Contain(Path.GetDirectoryName(path));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class MixedClusterTests
     private const int SnapshotInterval = 100;
 
     // Each feature level has its own snapshot format, which omits the properties that later levels added.
-    public static TheoryData<int> Levels => [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest)];
+    public static TheoryData<int> Levels => [FeatureLevels.OldestServed, FeatureLevels.Newest];
 
     [SkippableTheory]
     [MemberData(nameof(Levels))]
@@ -28,7 +28,7 @@ public sealed class MixedClusterTests
         await StartAndVerifyProgramsAsync(cluster);
         await Eventually.ResultAsync(
             async () => (await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new GetClusterStatusRequest())).FeatureLevel,
-            reportedLevel => Math.Max(reportedLevel, FeatureLevels.First) == level);
+            reportedLevel => reportedLevel == level);
         await WriteThroughEachNodeAsync(cluster, "before");
         await Eventually.TrueAsync(
             () => Task.FromResult(cluster.Nodes.All(node => HasSnapshot(cluster.GetDataDirectory(node)))),

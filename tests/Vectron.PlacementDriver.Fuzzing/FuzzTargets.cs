@@ -85,27 +85,20 @@ public static class FuzzTargets
     private static byte[] EncodeSampleSeal()
     {
         var bytes = new byte[LogSealRecord.Size];
-        (LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 }).Encode(bytes);
+        "VDSEAL01"u8.CopyTo(bytes);
         return bytes;
     }
 
-    // Recomputes the checksum, so that the input reaches the parser. A record must survive a round trip unchanged.
+    // Recomputes the checksum, so that the input reaches the parser. A vote must be whole or absent.
     private static void ReadSeal(byte[] bytes)
     {
         Array.Resize(ref bytes, LogSealRecord.Size);
         _ = LogSealRecord.Decode(bytes);
         var content = bytes.AsSpan(0, LogSealRecord.Size - SHA256.HashSizeInBytes);
         _ = SHA256.HashData(content, bytes.AsSpan(content.Length));
-        if (LogSealRecord.Decode(bytes) is not { } record)
+        if (LogSealRecord.Decode(bytes) is { Vote.Length: not (0 or 28) })
         {
-            return;
-        }
-
-        record.Encode(bytes);
-        var decoded = LogSealRecord.Decode(bytes)!;
-        if (decoded with { Vote = record.Vote } != record || !decoded.Vote.Span.SequenceEqual(record.Vote.Span))
-        {
-            throw new InvalidOperationException("the seal changed in a round trip");
+            throw new InvalidOperationException("the seal has a part of a vote");
         }
     }
 

@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
@@ -83,11 +85,19 @@ public sealed class RunningServer : IAsyncDisposable
             LogThreshold = LogThreshold.Error,
             // Most tests ask for routes before their workers have sent another heartbeat.
             FirstRoutesWait = TimeSpan.Zero,
-            Seed = Domain.Settings.ClusterSettings.Default,
+            Seed = ClusterSettings.Default,
             FirstShardId = 1,
         };
+        options = configureOptions(options);
+        if (replication is InMemoryReplicationHost { Current.Identity: null } newCluster)
+        {
+            // A real host founds its cluster before it serves.
+            var identity = new ClusterIdentity(options.ClusterId, Uid: Guid.NewGuid().ToString("N"));
+            newCluster.Apply(new InitializeCluster(identity, options.Seed));
+        }
+
         var app = PlacementDriverApp.Build(
-            configureOptions(options),
+            options,
             builder =>
             {
                 builder.Services

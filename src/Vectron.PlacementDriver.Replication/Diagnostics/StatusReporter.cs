@@ -1,13 +1,17 @@
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Members;
+using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
 /// <remarks>A reason or a problem is the empty string if there is none.</remarks>
-internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, UnreachableLeaderMonitor unreachableLeader, ulong nodeId)
+internal sealed class StatusReporter(
+    RaftNode node, ReplicatedPlacement placement, Quarantine quarantine, UnreachableLeaderMonitor unreachableLeader,
+    ulong nodeId)
 {
     /// <summary>Why this node cannot serve until an operator intervenes.</summary>
     public string NeedsOperatorReason
@@ -80,12 +84,17 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
             if (node.Leader is null)
             {
                 return "no leader is known: an election is in progress, or a majority of the nodes cannot be reached"
-                    + GetLookupHint() + GetAddressMismatchHint() + node.Local.ListenerHint;
+                    + GetLookupHint() + GetAddressMismatchHint() + node.Local.ListenerHint + GetLevelHint();
             }
 
             if (unreachableLeader.Problem is { Length: > 0 } leaderProblem)
             {
                 return leaderProblem;
+            }
+
+            if (ServingGate.FindLevelProblem(placement.Current) is { } levelProblem)
+            {
+                return levelProblem;
             }
 
             if (node.StateMachine.SnapshotProblem is { Length: > 0 } snapshotProblem)
@@ -114,7 +123,8 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
         get
         {
             var hasFailed = node.Failure.IsCompleted;
-            if (hasFailed || NeedsOperator || !node.Local.IsAdmitted)
+            var isLevelTooLow = ServingGate.FindLevelProblem(placement.Current) is not null;
+            if (hasFailed || isLevelTooLow || NeedsOperator || !node.Local.IsAdmitted)
             {
                 return RaftRole.Stopped;
             }
@@ -138,6 +148,9 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     {
         IsSecondCluster = node.SecondCluster.IsDetected,
     };
+
+    private string GetLevelHint() =>
+        ServingGate.FindLevelProblem(placement.Current) is { } problem ? $"; {problem}" : "";
 
     private string GetLookupHint() => string.Concat(
         node.Engine.Members.Select(member => member.UnansweredLookup).OfType<string>().Select(text => $"; {text}"));

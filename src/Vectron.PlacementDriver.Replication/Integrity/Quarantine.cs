@@ -31,15 +31,16 @@ internal sealed class Quarantine(
     public async Task<CompareStateResponse> HandleCompareStateAsync(CompareStateRequest request, ServerCallContext context)
     {
         await HashIfAppliedAsync(request.WantedIndex).WaitAsync(context.CancellationToken);
-        if (DigestFields.FindVerdict(request) is { } majorityDigest)
+        if (request.VersionedVerdict is { } verdict)
         {
-            await QuarantineOnMismatchAsync(majorityDigest.Index, DigestFields.ToStateHash(majorityDigest));
+            await QuarantineOnMismatchAsync(verdict.Index, new StateHash((int)verdict.Version, verdict.Hash));
         }
 
         var response = new CompareStateResponse();
         foreach (var (index, hash) in digests.RecentHashes)
         {
-            DigestFields.Add(response, index, hash);
+            response.VersionedDigests.Add(
+                new StateDigest { Index = index, Hash = hash.Hash, Version = (uint)hash.Version });
         }
 
         return response;

@@ -127,11 +127,9 @@ internal sealed class StateComparison(
         try
         {
             var response = await peer.Channel!.CompareStateAsync(request, cancellationToken);
-
-            // Hashes of later versions have their own field, which hides them from nodes at feature level 1.
-            return response.Digests
-                .Concat(response.VersionedDigests)
-                .Select(digest => new NodeHash(peer.Identity.NodeId, digest.Index, DigestFields.ToStateHash(digest)))
+            return response.VersionedDigests
+                .Select(digest => new NodeHash(
+                    peer.Identity.NodeId, digest.Index, new StateHash((int)digest.Version, digest.Hash)))
                 .ToArray();
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
@@ -217,8 +215,11 @@ internal sealed class StateComparison(
     // A verdict is a request for hashes that also carries the majority's hash. The peer quarantines itself if its own
     // hash differs.
     private static async Task SendVerdictAsync(
-        PeerMember peer, long index, StateHash expected, CancellationToken cancellationToken) =>
-        _ = await RequestHashesAsync(peer, DigestFields.CreateVerdictRequest(index, expected), cancellationToken);
+        PeerMember peer, long index, StateHash expected, CancellationToken cancellationToken)
+    {
+        var verdict = new StateDigest { Index = index, Hash = expected.Hash, Version = (uint)expected.Version };
+        _ = await RequestHashesAsync(peer, new CompareStateRequest { VersionedVerdict = verdict }, cancellationToken);
+    }
 
     /// <summary>The hash of one node's state after the log entry at an index.</summary>
     private readonly record struct NodeHash(ulong NodeId, long Index, StateHash StateHash);

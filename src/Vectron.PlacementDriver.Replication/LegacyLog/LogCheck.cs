@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
 /// Checks two files before DotNext reads them: the checkpoint (commit index and last index) and the state file (term
-/// and vote). They are compared with the <see cref="LogSeal"/>, our checksummed copy of the same values.
+/// and vote). They are compared with the <see cref="LogSealRecord"/>, which has a checksum.
 /// </summary>
 internal static class LogCheck
 {
@@ -23,12 +23,6 @@ internal static class LogCheck
 
     private static void CheckVote(string path, LogSealRecord seal)
     {
-        if (!File.Exists(path))
-        {
-            // The file does not exist before the first start. On later starts, DataDirectory detects a missing file.
-            return;
-        }
-
         var bytes = File.ReadAllBytes(path);
         var voteFlag = bytes[LogFiles.VoteFlagOffset];
         var vote = bytes.AsSpan(LogFiles.VoteOffset, ClusterMemberId.Size);
@@ -49,7 +43,6 @@ internal static class LogCheck
         }
     }
 
-    // Unlike the state file, the checkpoint always exists: LogFiles.Prepare creates it if it is missing.
     private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
     {
         var bytes = File.ReadAllBytes(path);

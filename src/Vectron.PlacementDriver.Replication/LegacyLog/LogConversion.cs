@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Wal;
 using Vectron.PlacementDriver.Shared;
+using WriteAheadLog = DotNext.Net.Cluster.Consensus.Raft.StateMachine.WriteAheadLog;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
@@ -19,32 +20,31 @@ internal static class LogConversion
 
     private const int EntriesPerRead = 1024;
 
-    /// <summary>Whether the disk has room for a converted copy of the log. If not, the node keeps the old log.</summary>
-    public static bool HasEnoughDiskSpace(DataDirectory directory, ILogger logger)
+    /// <summary>Converts the log of a data directory. The old log is left in place.</summary>
+    /// <exception cref="DataDirectoryException">The old log is damaged, or the disk has no room for a copy.</exception>
+    public static void Run(DataDirectory directory, ReplicatedStateMachine machine, ILogger logger)
+    {
+        ThrowIfDiskIsTooFull(directory);
+        Task.Run(() => RunAsync(directory, machine, logger)).GetAwaiter().GetResult();
+    }
+
+    private static void ThrowIfDiskIsTooFull(DataDirectory directory)
     {
         var logFiles = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories);
         var requiredBytes = logFiles.Sum(file => file.Length);
-        if (new FreeSpaceGuard(directory.Path).HasRoomFor(requiredBytes))
+        if (!new FreeSpaceGuard(directory.Path).HasRoomFor(requiredBytes))
         {
-            return true;
+            throw new DataDirectoryException(
+                $"the log in {directory.LegacyLogPath} must be converted, which needs up to {requiredBytes} free bytes "
+                + "plus the log's reserve of 16 MiB. Its data is intact: free that space, and start again");
         }
-
-        StorageLog.LogNotConverted(logger, directory.LegacyLogPath, requiredBytes);
-        return false;
     }
 
-    /// <summary>Converts the log of a data directory. The old log is left in place.</summary>
-    /// <exception cref="DataDirectoryException">The old log is damaged.</exception>
-    public static void Run(DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger) =>
-        Task.Run(() => RunAsync(directory, machine, disk, pageSize, logger)).GetAwaiter().GetResult();
-
-    private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, DiskMonitor disk, int pageSize, ILogger logger)
+    private static async Task RunAsync(DataDirectory directory, ReplicatedStateMachine machine, ILogger logger)
     {
         var tempFolder = Directory.CreateDirectory(directory.UnfinishedLogPath).FullName;
-        var legacyLog = DurableLog.Open(directory, machine, disk, pageSize, logger, beforeFlush: null, isReadOnly: true);
-        await using (legacyLog)
+        await using (var legacyLog = await LegacyLogReader.OpenAsync(directory, machine.Snapshot, logger))
         {
-            await legacyLog.InitializeAsync(CancellationToken.None);
             var content = CreateInitialContent(directory, machine);
             using var segments = LogSegments.Open(tempFolder, knownEndPosition: 0, content, logger);
             await CopyEntriesAsync(legacyLog, segments, content);
@@ -70,7 +70,7 @@ internal static class LogConversion
         return content;
     }
 
-    private static async Task CopyEntriesAsync(DurableLog legacyLog, LogSegments segments, LogContent content)
+    private static async Task CopyEntriesAsync(WriteAheadLog legacyLog, LogSegments segments, LogContent content)
     {
         var copier = new Copier(segments, content);
         for (var first = content.BaseIndex + 1; first <= legacyLog.LastEntryIndex; first += EntriesPerRead)

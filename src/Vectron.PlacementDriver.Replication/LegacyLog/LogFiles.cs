@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>Checks and creates the files that DotNext's log would silently recreate if they were missing.</summary>
+/// <summary>Reads and checks the files that DotNext's log would silently recreate if they were missing.</summary>
 internal static class LogFiles
 {
     /// <summary>The file that holds a format version, the commit index and the last index.</summary>
@@ -45,39 +45,10 @@ internal static class LogFiles
         return Directory.Exists(metadata) && Directory.EnumerateFiles(metadata).Any();
     }
 
-    /// <summary>Deletes the truncated files of an interrupted first start, and creates a missing checkpoint.</summary>
-    /// <param name="logPath">The log's folder.</param>
-    /// <param name="wasSetUp">
-    /// Whether the data directory has its marker file, which is written once the log's files are complete.
-    /// </param>
-    public static void Prepare(string logPath, bool wasSetUp)
-    {
-        _ = Directory.CreateDirectory(logPath);
-        var checkpointPath = Path.Combine(logPath, CheckpointFileName);
-        if (!wasSetUp)
-        {
-            // A crash may have left these files truncated. They hold no data yet, not even a vote.
-            DeleteIfTruncated(checkpointPath, CheckpointSize);
-            DeleteIfTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
-        }
-
-        if (!File.Exists(checkpointPath))
-        {
-            // DotNext would leave this file empty until the first flush, and an empty file looks truncated.
-            WriteCheckpoint(checkpointPath, commitIndex: 0, lastIndex: 0);
-        }
-    }
-
     /// <summary>Reads the newest term and this node's vote in it.</summary>
     public static LogVote ReadVote(string logPath)
     {
-        var path = Path.Combine(logPath, NodeStateFileName);
-        if (!File.Exists(path))
-        {
-            return default;
-        }
-
-        var bytes = File.ReadAllBytes(path);
+        var bytes = File.ReadAllBytes(Path.Combine(logPath, NodeStateFileName));
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(TermOffset));
         var hasVoted = bytes[VoteFlagOffset] != 0;
         if (!hasVoted)
@@ -105,15 +76,6 @@ internal static class LogFiles
     {
         ThrowIfMissingOrTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
         ThrowIfMissingOrTruncated(Path.Combine(logPath, CheckpointFileName), CheckpointSize);
-    }
-
-    private static void DeleteIfTruncated(string path, int size)
-    {
-        var file = new FileInfo(path);
-        if (file.Exists && file.Length < size)
-        {
-            file.Delete();
-        }
     }
 
     private static void ThrowIfMissingOrTruncated(string path, int size)

@@ -4,7 +4,10 @@ using DotNext.Net.Cluster;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>A record in the seal file. It stores the log's indexes and term, and this node's vote.</summary>
+/// <summary>
+/// A record in the seal file: a checksummed copy of the log's indexes and term, and of this node's vote. The seal may
+/// be behind the log after a power failure. But if the log's files are behind the seal, they are damaged.
+/// </summary>
 /// <param name="Sequence">Grows with each record.</param>
 /// <param name="LastIndex">Entries up to this index are on disk.</param>
 /// <param name="CommitIndex">Entries up to this index are committed.</param>
@@ -37,9 +40,17 @@ internal sealed record LogSealRecord(
     private const int ReplacingFlagOffset = VoteOffset + MemberIdSize;
     private const int ChecksumOffset = ReplacingFlagOffset + SpareByteCount;
 
-    /// <summary>The record of an empty log.</summary>
-    public static LogSealRecord Empty { get; } =
-        new(Sequence: 0, LastIndex: 0, CommitIndex: 0, Term: 0, Vote: ReadOnlyMemory<byte>.Empty);
+    // The file has two records in different sectors, so that no torn write can damage both.
+    private const int SlotSize = 4096;
+
+    /// <summary>Reads the newest intact record of a seal file.</summary>
+    /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
+    public static LogSealRecord ReadNewest(string path)
+    {
+        var slots = File.ReadAllBytes(path).Chunk(SlotSize).Where(slot => slot.Length >= Size);
+        return slots.Select(slot => Decode(slot)).OfType<LogSealRecord>().MaxBy(record => record.Sequence)
+            ?? throw DataDirectoryException.CreateForDamage($"{path} is damaged: neither of its records is intact");
+    }
 
     /// <summary>Reads a record; null when it is damaged.</summary>
     public static LogSealRecord? Decode(ReadOnlySpan<byte> bytes)
@@ -65,20 +76,5 @@ internal sealed record LogSealRecord(
             Term: BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]),
             Vote: vote,
             IsReplacing: bytes[ReplacingFlagOffset] != 0);
-    }
-
-    /// <summary>Writes the record.</summary>
-    public void Encode(Span<byte> bytes)
-    {
-        bytes[..Size].Clear();
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, Magic);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[SequenceOffset..], Sequence);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[LastIndexOffset..], LastIndex);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[CommitIndexOffset..], CommitIndex);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[TermOffset..], Term);
-        bytes[VoteFlagOffset] = Vote.IsEmpty ? (byte)0 : (byte)1;
-        Vote.Span.CopyTo(bytes[VoteOffset..]);
-        bytes[ReplacingFlagOffset] = IsReplacing ? (byte)1 : (byte)0;
-        _ = SHA256.HashData(bytes[..ChecksumOffset], bytes[ChecksumOffset..]);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -26,6 +27,9 @@ internal sealed class FirstStart(
     /// <summary>The <see cref="Problem"/>, or a general message while none is known.</summary>
     public string WaitReason =>
         Problem is { Length: > 0 } problem ? problem : "waiting for the other initial members to answer";
+
+    /// <summary>The highest level of each initial member. Empty unless this run has heard from all of them.</summary>
+    public ImmutableArray<int> ReportedLevels { get; private set; } = [];
 
     private bool HasMemberList => members.Current.Version != MemberListStore.NoVersion;
 
@@ -57,6 +61,7 @@ internal sealed class FirstStart(
             var problems = results.Select(result => result.Problem).Where(problem => problem is not null).ToList();
             if (problems.Count == 0)
             {
+                ReportedLevels = [.. results.Select(result => result.MaxFeatureLevel)];
                 await SaveMemberListAsync(results, cancellationToken);
                 return;
             }
@@ -161,7 +166,7 @@ internal sealed class FirstStart(
     {
         if (member.NodeId == local.Identity.NodeId)
         {
-            return new InitialMemberResult(local.Identity, Problem: null);
+            return new InitialMemberResult(local.Identity, Problem: null, options.MaxFeatureLevel);
         }
 
         try
@@ -174,7 +179,7 @@ internal sealed class FirstStart(
 
             var incarnation = Guid.Parse(response.Receiver.Incarnation);
             var identity = new PeerIdentity(member.NodeId, incarnation, member.Address);
-            return new InitialMemberResult(identity, Problem: null);
+            return new InitialMemberResult(identity, Problem: null, (int)response.Receiver.MaxFeatureLevel);
         }
         catch (RpcException e)
         {

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -15,9 +14,6 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 public sealed class MemberAdministration
 {
-    // The limit below FeatureLevels.FiveNodes: three members, plus one while a node is being replaced.
-    private const int MaxMembersAtFirstLevel = 4;
-
     // As the target of a leadership transfer, this id lets the leader choose its successor.
     private const ulong AnyNodeId = 0;
 
@@ -267,13 +263,6 @@ public sealed class MemberAdministration
         {
             return $"there are {memberCount} members: "
                 + "a cluster may have at most five, plus one while a node is being replaced";
-        }
-
-        // Level-1 nodes refuse to start with five initial members.
-        if (memberCount >= MaxMembersAtFirstLevel && getFeatureLevel() < FeatureLevels.FiveNodes)
-        {
-            return $"there are {memberCount} members, and feature level {getFeatureLevel()} does not allow more: "
-                + "upgrade every node first";
         }
 
         return null;

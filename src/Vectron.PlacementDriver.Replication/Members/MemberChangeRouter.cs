@@ -62,9 +62,8 @@ internal sealed class MemberChangeRouter(
 
     private static MemberChangeResult ToFailedForwardResult(RpcException failure, ulong leaderId)
     {
-        // A leader of an earlier release answers Unimplemented. Any leader answers FailedPrecondition if this node is
-        // no longer a member, or if the request was damaged.
-        var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
+        // The leader answers FailedPrecondition if this node is no longer a member, or if the request was damaged.
+        var wasRefused = failure.StatusCode is StatusCode.FailedPrecondition;
         var isNothingChanged = wasRefused || PeerCallFailure.IsUnsent(failure);
         return isNothingChanged ? RedirectToLeader(leaderId) : OutcomeUnknown(leaderId);
     }

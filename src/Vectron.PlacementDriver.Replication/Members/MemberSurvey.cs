@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
@@ -160,8 +159,7 @@ internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeP
             HeapLimitBytes = response.HeapLimitBytes,
             CertificateExpiryUnixMs = response.CertificateEndUnixMs,
             ExpiringAuthority = response.ExpiringAuthority,
-            // A node that reports no level (0) supports only the first level.
-            MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)response.MaxFeatureLevel),
+            MaxFeatureLevel = (int)response.MaxFeatureLevel,
             SlowDiskWarning = response.SlowDisk,
             HostMissingFromCertificate = response.HostMissingFromCertificate,
             ClientCertificates = [.. response.ClientCertificates],

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Transport;
 using Vectron.PlacementDriver.Shared;
@@ -16,14 +15,12 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
     public static string? FindFeatureLevelProblem(NodeIdentity node, int featureLevel)
     {
-        // A node that reports no level (0) supports only the first level.
-        var maxSupportedLevel = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
-        if (maxSupportedLevel >= featureLevel)
+        if (node.MaxFeatureLevel >= featureLevel)
         {
             return null;
         }
 
-        return $"node {node.NodeId} (version {node.Version}) supports feature levels up to {maxSupportedLevel}, "
+        return $"node {node.NodeId} (version {node.Version}) supports feature levels up to {node.MaxFeatureLevel}, "
             + $"but the cluster is at level {featureLevel}: "
             + "run the same version as the other nodes, without -max-feature-level";
     }

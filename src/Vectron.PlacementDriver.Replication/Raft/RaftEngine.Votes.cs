@@ -55,12 +55,6 @@ internal sealed partial class RaftEngine
         return requestTerm == leaderTerm || requestTerm == leaderTerm + 1;
     }
 
-    /// <summary>Called after this node has voted for itself and stored that vote.</summary>
-    public void CopyOwnVoteToLegacyLog(long term) => CopyVoteToLegacyLog(term, local.Identity.MemberId);
-
-    // The legacy log keeps a second copy of each stored vote. The segment log needs none.
-    private void CopyVoteToLegacyLog(long term, ClusterMemberId candidate) => log.OnVoted(term, candidate);
-
     /// <summary>
     /// Adopts a member's newer term without voting, unless this node has recently heard from a leader.
     /// </summary>
@@ -103,14 +97,8 @@ internal sealed partial class RaftEngine
         log.BeginVoteRequest(candidate);
         try
         {
-            var vote = await VoteAsync(candidate.Id, request.Term, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
-            var isGranted = vote.Value;
-            if (isGranted)
-            {
-                CopyVoteToLegacyLog(request.Term, candidate.Id);
-            }
-
-            return vote;
+            return await VoteAsync(
+                candidate.Id, request.Term, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
         }
         finally
         {

@@ -107,11 +107,6 @@ internal static class DataDirectoryBackups
             }
         }
 
-        foreach (var file in NodeFiles.GetLegacyLogFiles(directory.Path))
-        {
-            Copy(file, PrepareDestination(file), space);
-        }
-
         if (snapshots.Current is { } snapshot)
         {
             var isBackedUp = TryLinkOrCopy(snapshot.Path, PrepareDestination(snapshot.Path), space);

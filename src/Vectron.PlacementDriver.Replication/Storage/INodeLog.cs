@@ -1,4 +1,3 @@
-using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
@@ -6,10 +5,10 @@ using Vectron.PlacementDriver.Replication.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
-/// A node's Raft log, which DotNext uses as <see cref="IPersistentState"/>. Every implementation guarantees that a
-/// follower's acknowledged entries are on disk, that the whole log is verified before any entry is applied, and that
-/// terms never decrease within the log.
+/// A node's Raft log, which DotNext uses as <see cref="IPersistentState"/>. A follower's acknowledged entries are on
+/// disk, the whole log is verified before any entry is applied, and terms never decrease within the log.
 /// </summary>
+/// <remarks>Use the log only through this interface. Its class also inherits the members of DotNext's own log.</remarks>
 internal interface INodeLog : IPersistentState, IAsyncDisposable
 {
     /// <summary>
@@ -48,27 +47,15 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <exception cref="IOException">The files cannot be written. The log still works as before.</exception>
     Task RestoreLostFilesAsync();
 
-    /// <summary>Whether a term or a vote is being written. The legacy log does not track this.</summary>
-    bool IsWritingVote => false;
+    /// <summary>Whether a term or a vote is being written.</summary>
+    bool IsWritingVote { get; }
 
     /// <summary>
     /// Called before a vote request is handled, so that the log can store the candidate's term and the vote in a single
-    /// write. The legacy log ignores the call.
+    /// write.
     /// </summary>
-    void BeginVoteRequest(VoteCandidate candidate)
-    {
-    }
+    void BeginVoteRequest(VoteCandidate candidate);
 
     /// <summary>Called after a vote request has been answered. Pairs with <see cref="BeginVoteRequest"/>.</summary>
-    void EndVoteRequest(VoteCandidate candidate)
-    {
-    }
-
-    /// <summary>
-    /// Called after this node has voted and the vote is in the log. Only the legacy log uses the call, to store a
-    /// second copy of the vote.
-    /// </summary>
-    void OnVoted(long term, ClusterMemberId candidate)
-    {
-    }
+    void EndVoteRequest(VoteCandidate candidate);
 }

@@ -19,7 +19,7 @@ internal static class NodeFiles
     public static IEnumerable<string> GetMetadataFiles(string directory) => MetadataNames.Select(name => Path.Combine(directory, name)).Where(File.Exists);
 
     /// <summary>The files of a log in the format of the first release, with its checkpoint first.</summary>
-    public static IEnumerable<string> GetLegacyLogFiles(string directory)
+    private static IEnumerable<string> GetLegacyLogFiles(string directory)
     {
         var folder = Path.Combine(directory, "wal");
         string[] stateFileNames = [LogFiles.CheckpointFileName, LogFiles.NodeStateFileName];

@@ -1,15 +1,11 @@
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Wal;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>
-/// Opens a data directory's log, in the current or the legacy format. A legacy log is converted as soon as the
-/// cluster's feature level allows the current format.
-/// </summary>
+/// <summary>Opens a data directory's log. The first release's log is converted first.</summary>
 internal static class NodeLogFactory
 {
     /// <summary>Opens the log, or creates it. No entries are applied yet.</summary>
@@ -19,47 +15,22 @@ internal static class NodeLogFactory
     /// <param name="logger">Where to log.</param>
     /// <param name="beforeFlush">Awaited before a follower's entries are written; may be null.</param>
     /// <param name="time">The clock for timing disk writes; null for the system clock.</param>
-    /// <exception cref="DataDirectoryException">The log is damaged.</exception>
+    /// <exception cref="DataDirectoryException">The log is damaged, or cannot be converted.</exception>
     public static INodeLog Open(
         DataDirectory directory, ReplicatedStateMachine stateMachine, ReplicationOptions options, ILogger logger,
         Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
     {
+        // Without a marker, the node has neither voted nor stored an entry, so there is nothing to convert.
+        if (directory.HasMarker && !LogSegments.HasSegments(directory.LogPath))
+        {
+            LogConversion.Run(directory, stateMachine, logger);
+        }
+
         var disk = new DiskMonitor(options, time ?? TimeProvider.System, logger);
-        var hasCurrentLog = LogSegments.HasSegments(directory.LogPath);
-        if (hasCurrentLog)
-        {
-            return OpenCurrentAndDeleteLegacy();
-        }
-
-        var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
-        if (!hasLegacyLog)
-        {
-            // A new log gets the newest format that this node supports, whatever the cluster's feature level.
-            var supportsCurrentFormat = options.MaxFeatureLevel >= FeatureLevels.SegmentLog;
-            return supportsCurrentFormat ? OpenCurrentAndDeleteLegacy() : OpenLegacy();
-        }
-
-        if (!CanConvert(directory, stateMachine, logger))
-        {
-            return OpenLegacy();
-        }
-
-        LogConversion.Run(directory, stateMachine, disk, options.LogPageSize, logger);
-        return OpenCurrentAndDeleteLegacy();
-
-        DurableLog OpenLegacy() =>
-            DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
-
-        SegmentLog OpenCurrentAndDeleteLegacy()
-        {
-            var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
-            DeleteLegacyLog(directory);
-            return log;
-        }
+        var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
+        DeleteLegacyLog(directory);
+        return log;
     }
-
-    private static bool CanConvert(DataDirectory directory, ReplicatedStateMachine stateMachine, ILogger logger) =>
-        stateMachine.FeatureLevel >= FeatureLevels.SegmentLog && LogConversion.HasEnoughDiskSpace(directory, logger);
 
     // Deletes the legacy log and its seal (the file that records where that log ends), or what a crash left of them.
     // The data directory is flushed first, so that the new log is certain to exist on disk before anything is deleted.

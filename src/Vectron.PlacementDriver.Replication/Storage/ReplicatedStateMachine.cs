@@ -23,6 +23,9 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private readonly ILogger logger;
     private long appliedIndex;
 
+    // Null until a command or a snapshot has been applied. A new cluster's first entry is no raise.
+    private int? featureLevel;
+
     // The background task that writes the captured state. At most one such task runs at a time.
     private Task pendingSnapshot = Task.CompletedTask;
 
@@ -47,6 +50,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             SnapshotFile.RestoreTo(state, snapshot.Path);
             StorageLog.SnapshotRestored(logger, snapshot.Path, snapshot.Index, snapshot.Term);
             appliedIndex = snapshot.Index;
+            featureLevel = state.FeatureLevel;
             schedule.RestartCountingAt(snapshot.Index);
         }
     }
@@ -59,9 +63,6 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     /// <summary>The index of the last entry that was applied to the state.</summary>
     public long AppliedIndex => appliedIndex;
-
-    /// <summary>The feature level of the state.</summary>
-    public int FeatureLevel => state.FeatureLevel;
 
     /// <summary>
     /// Why the last snapshot could not be written; empty if it succeeded. A later entry triggers a retry.
@@ -84,7 +85,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Deletes the snapshots below the given index. The log no longer needs them.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
 
-    /// <summary>Requests a snapshot after the next entry, regardless of the snapshot interval.</summary>
+    /// <summary>Requests a snapshot, regardless of the snapshot interval.</summary>
     public void RequestSnapshot() => schedule.Request();
 
     /// <inheritdoc cref="SnapshotStore.FindLostFile"/>
@@ -136,6 +137,12 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             var startTimestamp = time.GetTimestamp();
             state.Apply(new AppliedEntry(index, entry.Term, payload, context));
             schedule.AddApplyTime(time.GetElapsedTime(startTimestamp));
+            if (RecordFeatureLevel())
+            {
+                // A snapshot replaces the entries of earlier levels. No further entry may follow, so it cannot wait.
+                await pendingSnapshot;
+                RequestSnapshot();
+            }
         }
 
         appliedIndex = index;
@@ -145,6 +152,14 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     /// <inheritdoc />
     public async ValueTask DisposeAsync() => await PendingSnapshot;
+
+    // Returns whether the level was raised.
+    private bool RecordFeatureLevel()
+    {
+        var wasRaised = state.FeatureLevel > featureLevel;
+        featureLevel = state.FeatureLevel;
+        return wasRaised;
+    }
 
     private void StartSnapshotIfDue(long index, long term)
     {
@@ -217,6 +232,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             throw;
         }
 
+        featureLevel = state.FeatureLevel;
         schedule.RestartCountingAt(index);
         StorageLog.SnapshotInstalled(logger, index, term);
     }

@@ -39,10 +39,6 @@ internal static partial class StorageLog
     [LoggerMessage(2108, LogLevel.Warning, "{Path}: the last write was incomplete, and {Bytes} bytes of it were removed. None of that write had been acknowledged")]
     public static partial void IncompleteWriteRemoved(ILogger logger, string path, int bytes);
 
-    [LoggerMessage(2110, LogLevel.Warning,
-        "{Path} was not converted to the new format: that needs up to {Bytes} free bytes plus the log's reserve of 16 MiB. The next start will try again")]
-    public static partial void LogNotConverted(ILogger logger, string path, long bytes);
-
     [LoggerMessage(2109, LogLevel.Information, "The log was converted to the new format (entries: {Count}, starting after index {Index})")]
     public static partial void LogConverted(ILogger logger, long count, long index);
 

@@ -18,7 +18,6 @@ internal sealed class CallGuard(LocalPeer local, SecondClusterDetector secondClu
     private const string SecondClusterKey = "vectron-second-cluster";
 
     // Part of every refusal that concerns a data directory, whether it is this node's or the caller's.
-    private const string DirectoryMismatchText = "its data directory is not the one that was admitted";
 
     private string lastRefusal = string.Empty;
 
@@ -74,13 +73,8 @@ internal sealed class CallGuard(LocalPeer local, SecondClusterDetector secondClu
     /// <summary>
     /// Tells a caller whether its call was refused because the recipient has another data directory than expected.
     /// </summary>
-    /// <remarks>
-    /// Nodes of the first release send no trailer, so the text counts too. A refusal of the caller's own directory has
-    /// the same text. So use this only for calls that just <see cref="RequireExpectedRecipient"/> checks.
-    /// </remarks>
     public static bool IsDirectoryMismatch(RpcException refusal) =>
-        refusal.Trailers.Get(WrongRecipientDirectoryKey) is not null
-        || refusal.Status.Detail.Contains(DirectoryMismatchText, StringComparison.Ordinal);
+        refusal.Trailers.Get(WrongRecipientDirectoryKey) is not null;
 
     /// <summary>Tells a caller whether the recipient refused because it has founded a second cluster.</summary>
     public static bool IsSecondCluster(RpcException refusal) => refusal.Trailers.Get(SecondClusterKey) is not null;
@@ -159,7 +153,8 @@ internal sealed class CallGuard(LocalPeer local, SecondClusterDetector secondClu
     }
 
     private static string DescribeDirectoryMismatch(ulong nodeId, Guid incarnation) =>
-        $"{DirectoryMismatchText}. Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}"
+        "its data directory is not the one that was admitted. "
+        + $"Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}"
         + ", which needs a leader";
 
     // A refused peer retries many times a second, so log a reason only if it differs from the previous one.

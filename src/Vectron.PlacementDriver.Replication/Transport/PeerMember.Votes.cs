@@ -45,11 +45,6 @@ internal sealed partial class PeerMember
     /// <inheritdoc />
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
     {
-        if (IsCandidateItself)
-        {
-            engine.CopyOwnVoteToLegacyLog(term);
-        }
-
         var request = engine.CreateVoteRequest(term, lastLogIndex, lastLogTerm);
         var response = await engine.VoteRounds.RequestVoteAsync(
             Id, term, isPreVote: false,

@@ -17,7 +17,13 @@ internal sealed partial class BackupService
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new BeginRestore(request.Reason));
-        var snapshot = await levelRaiser.RaiseForRestoreAsync(request.Version, request.DryRun, context);
+        var snapshot = await reader.ReadAsync(context);
+        if (request.Version > snapshot.FeatureLevel)
+        {
+            var members = await replication.DescribeMembersAsync(context.CancellationToken);
+            throw BackupFormat.RefuseNewer(request.Version, snapshot, members);
+        }
+
         if (request.DryRun)
         {
             if (RestoreRule.FindObstacle(snapshot) is { } obstacle)

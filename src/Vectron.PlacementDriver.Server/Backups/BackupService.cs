@@ -4,9 +4,9 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    StateReader reader, CommandProposer proposer, FeatureLevelRaiser levelRaiser, LargeReadMiddleware largeReads,
+    StateReader reader, CommandProposer proposer, IReplicationHost replication, LargeReadMiddleware largeReads,
     ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
@@ -31,16 +31,12 @@ internal sealed partial class BackupService(
     {
         // The state is immutable: even a slow reader gets a consistent state, as of one log index.
         var snapshot = await reader.ReadInTurnAsync(context);
+        var formatLevel = BackupFormat.Choose(snapshot, request.MaxVersion);
         var read = largeReads.Begin(context.GetHttpContext())!;
         var cancellationToken = context.CancellationToken;
-
-        // MaxVersion is the newest format (a feature level) that the caller can read. If it is unset, level 1 is used.
-        var formatLevel = (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue);
         var description = CreateDescription(snapshot, formatLevel);
         if (description.Omissions.Count > 0)
         {
-            // An omission is data that the requested format cannot hold. The node logs the omissions, because an older
-            // command line does not show them.
             LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
         }
 

@@ -64,8 +64,8 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
         try
         {
             var deadline = time.GetUtcNow().UtcDateTime + ReadTimeout;
-            var snapshot = await replication.ReadAsync(deadline, linkedSource.Token);
-            return snapshot.Identity is null ? new ReadinessFailure("the cluster is not initialized yet") : null;
+            _ = await replication.ReadAsync(deadline, linkedSource.Token);
+            return null;
         }
         catch (ReplicationException exception)
         {

@@ -43,6 +43,7 @@ internal static class ReplicationWiring
         AllowsUnlockedDirectory = options.AllowsUnlockedDirectory,
         Version = ProgramVersion.Text,
         MaxFeatureLevel = options.MaxFeatureLevel,
+        FirstSettings = options.Seed,
         Timings = new RaftTimings
         {
             ElectionTimeoutMin = options.ElectionTimeoutMin,

@@ -6,7 +6,6 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
@@ -16,16 +15,14 @@ namespace Vectron.PlacementDriver.Server.LostStates;
 
 /// <summary>Runs before a worker's call, and gives the state machine what it needs to recognize a lost state.</summary>
 internal sealed partial class LostStateGuard(
-    IReplicationHost replication, FeatureLevelRaiser levelRaiser, OldBackupFinder backups, DeadlineTokens deadlines,
+    IReplicationHost replication, OldBackupFinder backups, DeadlineTokens deadlines,
     PlacementDriverOptions options, ClientRefusalTracker refusals, ILogger<LostStateGuard> logger)
 {
     private static readonly TimeSpan MaxScanAge = TimeSpan.FromSeconds(1);
 
     /// <summary>Records an earlier cluster's backup of the worker, and reports the refusal of a used disk.</summary>
-    /// <exception cref="RpcException">The worker's disk has held shards, and it would need a new id.</exception>
     public async Task CheckAsync(RegisterWorker registration, ServerCallContext call)
     {
-        await levelRaiser.LeaveFirstLevelAsync(call);
         if (options.BackupDirectory is not null && LostState.IsPossible(replication.Current))
         {
             await RecordOldBackupAsync(registration.RaftAddress, call);
@@ -42,13 +39,9 @@ internal sealed partial class LostStateGuard(
             return;
         }
 
+        // The state machine refuses the worker itself, and records that.
         Log.Refused(logger, rejection.Message);
         refusals.RecordUnknownDisk(registration.RaftAddress);
-        if (!LostState.IsGuarded(state))
-        {
-            // At later levels, the state machine refuses the worker itself, and records that.
-            throw RpcStatus.Rejected(rejection);
-        }
     }
 
     /// <summary>
@@ -57,8 +50,7 @@ internal sealed partial class LostStateGuard(
     /// </summary>
     public async Task RecordDeniedAsync(HeartbeatRequest heartbeat, ServerCallContext call)
     {
-        var state = replication.Current;
-        if (LostState.IsPossible(state) && LostState.IsGuarded(state))
+        if (LostState.IsPossible(replication.Current))
         {
             // No worker has the id 0, so the heartbeat can only count as a sign.
             await ProposeAsync(WorkerRequests.ToCommand(heartbeat) with { WorkerId = 0 }, call);

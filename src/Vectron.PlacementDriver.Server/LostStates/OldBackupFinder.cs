@@ -50,20 +50,10 @@ internal sealed partial class OldBackupFinder(
     {
         foreach (var backup in backupsByPath.Values.OrderByDescending(backup => backup.NextShardId))
         {
-            if (raftAddresses.FirstOrDefault(backup.MayHaveVectorsAt) is not { } raftAddress)
-            {
-                continue;
-            }
-
-            if (LostState.IsGuarded(state))
+            if (raftAddresses.FirstOrDefault(backup.MayHaveVectorsAt) is { } raftAddress)
             {
                 return LostState.PlanBackupRecord(
                     state, options.NodeId, raftAddress, backup.NextWorkerId - 1, backup.NextShardId - 1);
-            }
-
-            if (IsNewProblem(nameof(Log.LevelTooLow)))
-            {
-                Log.LevelTooLow(logger, raftAddress, backup.Path, state.FeatureLevel);
             }
         }
 
@@ -151,12 +141,5 @@ internal sealed partial class OldBackupFinder(
             "This new cluster cannot check whether {Path} has an earlier cluster's backup of its workers: {Problem}. "
             + "If the workers' disks have been used before, find the old state before you create a collection")]
         public static partial void Unreadable(ILogger logger, string path, string problem);
-
-        [LoggerMessage(
-            3263, LogLevel.Warning,
-            "These nodes seem to have lost their state: the worker at {RaftAddress} is listed in {Path}. "
-            + "Feature level {Level} does not skip the old ids, so new collections may get old vectors. "
-            + "Find the old state, or skip the ids with 'vectron-pd freeze declare' and 'vectron-pd freeze leave'")]
-        public static partial void LevelTooLow(ILogger logger, string raftAddress, string path, int level);
     }
 }

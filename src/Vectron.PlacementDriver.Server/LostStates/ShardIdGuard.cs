@@ -21,8 +21,6 @@ internal sealed class ShardIdGuard(
     // A backup volume that hangs must not stop creations for good.
     private static readonly TimeSpan MaxReviewTime = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-
     private readonly Lazy<Task> reviewTimeout = new(() => Task.Delay(MaxReviewTime, time));
 
     /// <summary>Returns the command to propose.</summary>
@@ -34,14 +32,7 @@ internal sealed class ShardIdGuard(
             return creation;
         }
 
-        // The first shard id follows from the cluster's random id, which a new leader is about to choose.
         var state = await ReadAsync(call);
-        while (options.FirstShardId is null && state.Identity is null)
-        {
-            await Task.Delay(PollInterval, time, deadlines.GetToken(call));
-            state = await ReadAsync(call);
-        }
-
         return LostState.KeepsIdsDistinct(state) ? creation with { FirstShardId = options.FirstShardId } : creation;
     }
 
@@ -51,8 +42,9 @@ internal sealed class ShardIdGuard(
     {
         while (backups is { IsReviewPending: true })
         {
-            var hasEarlierState = (await ReadAsync(call)).Identity is not null;
-            if (!hasEarlierState || reviewTimeout.Value.IsCompleted)
+            // The read fails the call if there is no leader.
+            _ = await ReadAsync(call);
+            if (reviewTimeout.Value.IsCompleted)
             {
                 return;
             }

@@ -35,7 +35,6 @@ internal sealed partial class PlacementService
     {
         var command = WorkerRequests.ToCommand(request)
             .WithTimestamp(request.Timestamp, replication.Current.FeatureLevel);
-        await levelRaiser.LeaveFirstLevelAsync(context);
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
         var lostShardRefusal = RefuseLostShard(command, snapshot);
         if (outcome.Reason == RejectionReason.NotFound)

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -17,5 +16,5 @@ internal sealed partial class PlacementService(
     StateReader reader, RouteReader routes, ListResponder lists, CommandProposer proposer, ForecastRunner forecasts,
     IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
     CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker,
-    LostStateGuard lostStateGuard, FeatureLevelRaiser levelRaiser, TimeProvider time, ILogger<PlacementService> logger)
+    LostStateGuard lostStateGuard, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

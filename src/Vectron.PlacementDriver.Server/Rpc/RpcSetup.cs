@@ -66,7 +66,6 @@ internal static class RpcSetup
             .AddSingleton<WatchService>()
             .AddSingleton<BackupService>()
             .AddSingleton<ImportService>()
-            .AddSingleton<FeatureLevelRaiser>()
             .AddSingleton<DryRunService>()
             .AddSingleton<AccessService>()
             .AddSingleton<InterceptingBinder>()

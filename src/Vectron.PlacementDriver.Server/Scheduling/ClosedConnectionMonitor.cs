@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -87,8 +86,7 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     }
 
     private static bool WouldBecomeSuspect(PlacementSnapshot state, SilentWorker worker) =>
-        state.FeatureLevel >= FeatureLevels.SuspectWorkers
-        && MarkWorkersSuspect.WouldMark(state.FindWorker(worker.WorkerId), worker.LastHeartbeatUnixMs);
+        MarkWorkersSuspect.WouldMark(state.FindWorker(worker.WorkerId), worker.LastHeartbeatUnixMs);
 
     private readonly record struct ClosedConnection(SilentWorker Worker, long ClosedTimestamp);
 }

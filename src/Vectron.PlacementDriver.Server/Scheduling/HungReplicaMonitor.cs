@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Replication;
@@ -50,7 +49,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
 
         ForgetObservationsOfEarlierPeriod();
         var state = replication.Current;
-        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null)
+        if (state.Freeze is not null)
         {
             return null;
         }

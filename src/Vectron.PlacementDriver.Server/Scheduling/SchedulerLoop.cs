@@ -15,7 +15,7 @@ internal sealed partial class SchedulerLoop(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    // A new cluster serves nobody until these tasks have initialized it.
+    // A new cluster's nodes announce their addresses as soon as it is founded.
     private static readonly TimeSpan NewClusterPollInterval = TimeSpan.FromMilliseconds(20);
 
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
@@ -46,8 +46,6 @@ internal sealed partial class SchedulerLoop(
         {
             while (true)
             {
-                // Choose the interval before running the tasks. The round that initializes the cluster is then followed
-                // by the short interval, so that the next round raises the feature level soon.
                 var isNewCluster = replication.Current.Identity is null;
                 var interval = isNewCluster ? NewClusterPollInterval : PollInterval;
                 await RunTasksAsync(stoppingToken);

@@ -8,8 +8,6 @@ internal static class SchedulingSetup
 {
     /// <summary>Registers the tasks in the order in which they run, and the loop that runs them.</summary>
     public static IServiceCollection AddScheduling(this IServiceCollection services) => services
-        .AddSingleton<IScheduledTask, ClusterInitialization>()
-        .AddSingleton<IScheduledTask, FeatureLevelTask>()
         .AddSingleton<IScheduledTask, PeerAnnouncement>()
         .AddSingleton<IScheduledTask, HeartbeatWriter>()
         .AddSingleton<ClosedConnectionMonitor>()

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
 
@@ -21,7 +20,7 @@ internal sealed class SuspectMonitor(IReplicationHost replication, TimeProvider 
     {
         var state = replication.Current;
         var isCheckDue = observationPeriod.TryBeginCheck(CheckInterval);
-        if (!isCheckDue || state.FeatureLevel < FeatureLevels.SuspectWorkers)
+        if (!isCheckDue)
         {
             return null;
         }

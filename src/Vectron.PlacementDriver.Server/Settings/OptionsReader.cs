@@ -39,7 +39,8 @@ internal static class OptionsReader
             AllowsUnlockedDirectory = reader.ReadBool(NodeSettings.AllowUnlockedDataDir),
             Tls = reader.ReadTlsFiles(NodeSettings.TlsCert, NodeSettings.TlsKey, NodeSettings.TlsCa),
             AuthTokensFile = reader.ReadOptionalPath(NodeSettings.AuthTokens),
-            MaxFeatureLevel = reader.ReadInt(NodeSettings.MaxFeatureLevel, FeatureLevels.First, FeatureLevels.Newest),
+            MaxFeatureLevel = reader.ReadInt(
+                NodeSettings.MaxFeatureLevel, FeatureLevels.OldestServed, FeatureLevels.Newest),
             LogThreshold = reader.ReadEnum<LogThreshold>(NodeSettings.LogLevel),
             LogFormat = reader.ReadEnum<LogFormat>(NodeSettings.LogFormat),
             OtlpEndpoint = reader.ReadOptionalUrl(NodeSettings.OtlpEndpoint),

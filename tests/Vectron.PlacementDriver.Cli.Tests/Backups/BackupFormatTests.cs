@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -54,8 +53,6 @@ public sealed class BackupFormatTests : IDisposable
 
         check.ExitCode.Should().Be(0);
         check.Errors.Should().ContainAll("older format 4", "scrub records", "kinds of marks", "route_grace_ms");
-        BackupOmissions.Describe(fixture.Replication.Current, formatLevel: 4).Should().Equal(
-            "the scrub records of 2 shards", "the kinds of marks and doubts in 2 shards", "the setting route_grace_ms");
     }
 
     private static async Task<LiveWorkersFixture> StartScrubbedClusterAsync()

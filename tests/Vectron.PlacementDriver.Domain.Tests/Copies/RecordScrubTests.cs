@@ -80,37 +80,6 @@ public sealed class RecordScrubTests
     public void RecordScrub_WithAPoorIndexThatWasNotChecked_IsInvalid() =>
         fixture.Cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1], [2])])).Reason.Should().Be(RejectionReason.InvalidArgument);
 
-    [Fact]
-    public void BackupOmissions_NameOnlyWhatTheStateHasAndTheFormatLacks()
-    {
-        BackupOmissions.Describe(fixture.State, formatLevel: 1).Should().BeEmpty();
-        fixture.MarkIncomplete(3);
-        fixture.Cluster.Apply(new SetDeleteProtection("docs", IsProtected: true));
-        Record(fixture.Cluster, checkedIds: [2], poorIds: [2]);
-
-        const string Indexes = "the record of poor indexes in 1 shard";
-        const string Kinds = "the kinds of marks and doubts in 1 shard";
-        BackupOmissions.Describe(fixture.State, formatLevel: 2).Should().Equal(
-            "the marks on incomplete copies in 1 shard", "the delete protection of 1 collection", Indexes, Kinds);
-        BackupOmissions.Describe(fixture.State, formatLevel: 3).Should().Equal(Indexes, Kinds);
-        BackupOmissions.Describe(fixture.State, formatLevel: 4).Should().Equal(Kinds);
-        BackupOmissions.Describe(fixture.State, formatLevel: 5).Should().BeEmpty();
-    }
-
-    [Fact]
-    public void BackupOmissions_NameEveryChangedSettingOfALaterLevel()
-    {
-        foreach (var setting in SettingCatalog.All.Where(setting => setting.SinceFeatureLevel > FeatureLevels.First))
-        {
-            var settings = setting.WithValue(ClusterSettings.Default, setting.Highest);
-            var state = PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest, Settings = settings };
-            var level = setting.SinceFeatureLevel;
-
-            BackupOmissions.Describe(state, level - 1).Should().Equal($"the setting {setting.Name}");
-            BackupOmissions.Describe(state, level).Should().BeEmpty();
-        }
-    }
-
     private static void Record(TestCluster cluster, ImmutableArray<ulong> checkedIds, ImmutableArray<ulong> poorIds) =>
         cluster.Apply(new RecordScrub([new ScrubbedShard(1, cluster.Shard(1).Epoch, checkedIds, poorIds)])).IsAccepted.Should().BeTrue();
 

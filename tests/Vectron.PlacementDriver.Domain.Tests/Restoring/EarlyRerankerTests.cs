@@ -20,7 +20,6 @@ public sealed class EarlyRerankerTests
         {
             var cluster = CreateCluster(level, "b:1");
 
-            RestoreRule.IsBlockedByRerankers(cluster.Current).Should().Be(!isAccepted);
             (RestoreRule.FindObstacle(cluster.Current) is null).Should().Be(isAccepted);
             cluster.Apply(command).IsAccepted.Should().Be(isAccepted);
         }
@@ -65,7 +64,6 @@ public sealed class EarlyRerankerTests
         var cluster = CreateCluster(Level - 1);
         cluster.Apply(ValidImport with { Parts = 2 });
         Register(cluster, "b:1").Id.Should().Be(1);
-        RestoreRule.IsBlockedByRerankers(cluster.Current).Should().BeFalse();
 
         cluster.Apply(ValidImport with { Rerankers = [new(1, "a:1")] });
 

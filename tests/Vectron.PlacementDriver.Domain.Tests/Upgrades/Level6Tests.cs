@@ -41,18 +41,6 @@ public sealed class Level6Tests
     public void EmptyResult_RequiresLevel6() =>
         CreateEmptyResult(new SingleShardFixture()).GetRequiredFeatureLevel().Should().Be(6);
 
-    [Fact]
-    public void EmptyResult_IsNamedAsAnOmissionOfBackupsBelowLevel6()
-    {
-        var fixture = new SingleShardFixture();
-
-        fixture.Cluster.Apply(CreateEmptyResult(fixture));
-
-        BackupOmissions.Describe(fixture.State, formatLevel: 6).Should().BeEmpty();
-        BackupOmissions.Describe(fixture.State, formatLevel: 5).Should()
-            .Equal("the record that a scrub found nothing in 1 shard");
-    }
-
     [Theory]
     [InlineData(5, false)]
     [InlineData(6, true)]

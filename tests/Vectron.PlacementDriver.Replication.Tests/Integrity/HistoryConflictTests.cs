@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
@@ -55,12 +54,10 @@ public sealed class HistoryConflictTests
         follower.Node.State.Values.Keys.Should().Equal("a", "b", "c");
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Snapshot_FromAPossiblyDifferentHistory_IsInstalledAfterABackup(int featureLevel)
+    [Fact]
+    public async Task Snapshot_FromAPossiblyDifferentHistory_IsInstalledAfterABackup()
     {
-        await using var follower = await StartWithCommittedEntriesAsync(featureLevel);
+        await using var follower = await StartWithCommittedEntriesAsync();
 
         _ = await InstallSnapshotAsync(follower, 9, 3);
 
@@ -70,7 +67,7 @@ public sealed class HistoryConflictTests
         await follower.Node.StopAsync();
         using var root = new TestFolder();
         Directory.Move(backupFolder, Path.Combine(root.Path, "node-2"));
-        await using var backupLog = await LogFixture.OpenAsync(root.Path, featureLevel, nodeId: 2);
+        await using var backupLog = await LogFixture.OpenAsync(root.Path, nodeId: 2);
         _ = await backupLog.Log.CommitAsync(backupLog.Log.LastEntryIndex, CancellationToken.None);
         await backupLog.Log.WaitForApplyAsync(3, CancellationToken.None);
         backupLog.State.Values.Keys.Should().Equal("a", "b", "c");
@@ -119,9 +116,9 @@ public sealed class HistoryConflictTests
         string.Join(' ', found.Select(Path.GetFileName)).Should().Be(surplus);
     }
 
-    private static async Task<StandaloneFollower> StartWithCommittedEntriesAsync(int featureLevel = FeatureLevels.Newest)
+    private static async Task<StandaloneFollower> StartWithCommittedEntriesAsync()
     {
-        var follower = await StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });
+        var follower = await StartAsync();
         _ = await follower.AppendAsync(2, 0, 0, 3, CreateEntry(2, "a=1"), CreateEntry(2, "b=1"), CreateEntry(2, "c=1"));
         await TestWait.UntilAsync(() => follower.Node.Raft.AppliedIndex == 3);
         return follower;

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Offline;
@@ -77,10 +75,9 @@ public sealed class StateComparisonTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task DifferentEventHistory_AtFeatureLevel2_IsNotAMismatch()
+    public async Task DifferentEventHistory_IsNotAMismatch()
     {
         await StartAsync();
-        await RaiseToFeatureLevel2Async();
         ChangeState(nodes.First(node => node != Leader), state => state with { History = HistoryLedger.Empty });
 
         var index = (await ProposeAsync(CreateRegistration(1))).Snapshot.AppliedIndex;
@@ -89,17 +86,10 @@ public sealed class StateComparisonTests : IAsyncLifetime
         nodes.Should().OnlyContain(node => node.Host.Status.WaitingFor.Length == 0);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task Follower_WithADivergedState_IsReportedAndStoppedAndCannotRestart(int featureLevel)
+    [Fact]
+    public async Task Follower_WithADivergedState_IsReportedAndStoppedAndCannotRestart()
     {
         await StartAsync();
-        if (featureLevel > 1)
-        {
-            await RaiseToFeatureLevel2Async();
-        }
-
         var divergedNode = nodes.First(node => node != Leader);
         CorruptState(divergedNode);
         _ = await ProposeAsync(CreateRegistration(1));
@@ -177,20 +167,12 @@ public sealed class StateComparisonTests : IAsyncLifetime
     {
         nodes = await HostNode.StartThreeAsync(folder, timings);
         await TestWait.UntilAsync(() => nodes.Count(node => node.Host.Status.Role == RaftRole.Leader) == 1);
-        var identity = new ClusterIdentity(7, new string('a', 32));
-        _ = await ProposeAsync(new InitializeCluster(identity, ClusterSettings.Default));
+        await TestWait.UntilAsync(() => nodes.All(node => node.Host.Current.Identity is not null));
         await WaitUntilInSyncAsync();
 
         // Writing cluster.json is the last step of applying the first command. After that, the states no longer change.
         await TestWait.UntilAsync(() =>
             nodes.All(node => File.Exists(Path.Combine(folder, $"node-{node.NodeId}", "cluster.json"))));
-        await WaitUntilHashedAsync();
-    }
-
-    private async Task RaiseToFeatureLevel2Async()
-    {
-        _ = await ProposeAsync(new RaiseFeatureLevel(2));
-        await WaitUntilInSyncAsync();
         await WaitUntilHashedAsync();
     }
 

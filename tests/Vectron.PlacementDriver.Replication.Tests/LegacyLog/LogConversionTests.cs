@@ -1,7 +1,7 @@
 using System.Text;
-using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Replication.LegacyLog;
+using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Tests.Storage;
@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 
 /// <summary>
 /// A node converts its legacy log to the segment format, even if earlier starts left files behind. If the disk is too
-/// full, the node keeps using the legacy log.
+/// full, the node refuses to start.
 /// </summary>
 public sealed class LogConversionTests : IDisposable
 {
@@ -27,7 +27,7 @@ public sealed class LogConversionTests : IDisposable
 
     // A sparse file simulates a log that is larger than the free space.
     [Fact]
-    public async Task Open_WithoutDiskSpaceForBothLogs_PostponesTheConversion()
+    public async Task Open_WithoutDiskSpaceForBothLogs_IsRefusedAndChangesNothing()
     {
         await CreateLegacyLogAsync();
         var largeFilePath = Path.Combine(LegacyLogPath, "large");
@@ -36,14 +36,42 @@ public sealed class LogConversionTests : IDisposable
             file.SetLength(1L << 43);
         }
 
-        await using (var unconverted = await LogFixture.OpenAsync(folder.Path))
+        var open = () => LogFixture.OpenAsync(folder.Path);
+
+        await open.Should().ThrowAsync<DataDirectoryException>().WithMessage("*must be converted*free that space*");
+        Directory.Exists(LogPath).Should().BeFalse();
+        File.Delete(largeFilePath);
+        await AssertConvertsAsync(expectedEntryCount: 1);
+    }
+
+    [Fact]
+    public async Task Open_KeepsTheEntriesTheCommitIndexAndTheVote()
+    {
+        var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
+        await LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1, 1, 2), commitIndex: 2, vote: candidate);
+
+        await using (var converted = await LogFixture.OpenAsync(folder.Path))
         {
-            await AppendAsync(unconverted, 2);
-            Directory.Exists(LogPath).Should().BeFalse();
+            (await converted.ReadTermsAsync()).Should().Equal(1, 1, 2);
+            converted.Log.LastAppliedIndex.Should().Be(2);
+            converted.Log.Term.Should().Be(2);
+            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse();
+            _ = await converted.Log.AppendAsync(CreateEntries(3)[0]);
         }
 
-        File.Delete(largeFilePath);
-        await AssertConvertsAsync(expectedEntryCount: 2);
+        await using var reopened = await LogFixture.OpenAsync(folder.Path);
+        (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 2, 3);
+    }
+
+    // The new leader's entries 2 and 3 were written, but the log's new end was not.
+    [Fact]
+    public async Task Open_AfterAPowerFailureDuringAReplacement_DoesNotRestoreReplacedEntries()
+    {
+        await LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1, 2, 2, 1, 1), commitIndex: 1);
+        var seal = new LogSealRecord(3, LastIndex: 1, CommitIndex: 1, Term: 1, Vote: default, IsReplacing: true);
+        LegacyDirectory.WriteSeal(Path.Combine(NodePath, "log.seal"), seal, seal);
+
+        await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
     // An unused segment folder is left behind if the process is killed during its first start and is then restarted
@@ -114,19 +142,12 @@ public sealed class LogConversionTests : IDisposable
     public async Task Open_WithManySmallAndSomeLargeEntries_WritesFewFrames()
     {
         const int EntryCount = 3000;
-        await CreateLegacyLogAsync();
-        await using (var legacyLog = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
+        var entries = Enumerable.Range(1, EntryCount).Select(index => new BinaryLogEntry
         {
-            var entries = Enumerable.Range(2, EntryCount - 1).Select(index => new BinaryLogEntry
-            {
-                Term = 1 + (index / 1000),
-                Content = Encoding.UTF8.GetBytes($"{index}=1".PadRight(index % 100 == 0 ? 1 << 20 : 1)),
-            });
-            foreach (var chunk in entries.Chunk(500))
-            {
-                await legacyLog.Log.AppendAsync(new LogEntryProducer<BinaryLogEntry>(chunk), legacyLog.Log.LastEntryIndex + 1, skipCommitted: false);
-            }
-        }
+            Term = 1 + (index / 1000),
+            Content = Encoding.UTF8.GetBytes($"{index}=1".PadRight(index % 100 == 0 ? 1 << 20 : 1)),
+        });
+        await LegacyDirectory.WriteAsync(folder.Path, [.. entries], commitIndex: 1);
 
         await AssertConvertsAsync(EntryCount);
 
@@ -151,23 +172,11 @@ public sealed class LogConversionTests : IDisposable
         return count;
     }
 
-    private static async Task AppendAsync(LogFixture opened, long expectedIndex) =>
-        (await opened.Log.AppendAsync(new BinaryLogEntry { Term = 1, Content = "a=1"u8.ToArray() })).Should().Be(expectedIndex);
+    private static BinaryLogEntry[] CreateEntries(params long[] terms) =>
+        [.. terms.Select(term => new BinaryLogEntry { Term = term, Content = "a=1"u8.ToArray() })];
 
-    private async Task CreateLegacyLogAsync(bool hasSnapshot = false)
-    {
-        await using var legacyLog = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First);
-        await legacyLog.Log.UpdateTermAsync(1, resetLastVote: true);
-        await AppendAsync(legacyLog, 1);
-        if (hasSnapshot)
-        {
-            legacyLog.StateMachine.RequestSnapshot();
-        }
-
-        _ = await legacyLog.Log.CommitAsync(1);
-        await legacyLog.Log.WaitForApplyAsync(1);
-        await legacyLog.StateMachine.PendingSnapshot;
-    }
+    private Task CreateLegacyLogAsync(bool hasSnapshot = false) =>
+        LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1), snapshotIndex: hasSnapshot ? 1 : 0);
 
     private async Task AssertConvertsAsync(int expectedEntryCount)
     {

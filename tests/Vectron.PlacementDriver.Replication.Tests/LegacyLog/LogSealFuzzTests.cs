@@ -13,9 +13,8 @@ public sealed class LogSealFuzzTests(ITestOutputHelper output)
     [Fact]
     public void Decode_MutatedInput_AcceptsOnlyIntactRecords()
     {
-        var bytes = new byte[LogSealRecord.Size];
-        var record = LogSealRecord.Empty with { Sequence = 3, LastIndex = 9, CommitIndex = 8, Term = 2 };
-        record.Encode(bytes);
+        var record = new LogSealRecord(Sequence: 3, LastIndex: 9, CommitIndex: 8, Term: 2, Vote: default);
+        var bytes = LegacyDirectory.Encode(record);
 
         var (inputCount, acceptedCount) = new Mutator([bytes], Seeds.First).Run<ArgumentException>(input =>
         {

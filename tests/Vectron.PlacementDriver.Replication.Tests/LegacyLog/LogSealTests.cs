@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vectron.PlacementDriver.Replication.LegacyLog;
-using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
@@ -13,7 +12,11 @@ namespace Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 /// </summary>
 public sealed class LogSealTests : IDisposable
 {
+    private static readonly LogSealRecord Empty = new(0, LastIndex: 0, CommitIndex: 0, Term: 0, Vote: default);
+
     private readonly TestFolder folder = new();
+
+    public LogSealTests() => WriteStateFile(term: 0, hasVoted: false, candidate: 0);
 
     private string SealPath => Path.Combine(folder.Path, "log.seal");
 
@@ -23,110 +26,36 @@ public sealed class LogSealTests : IDisposable
 
     public void Dispose() => folder.Dispose();
 
-    [Fact]
-    public void Open_ExistingSeal_ReturnsTheNewestRecord()
+    [Theory]
+    [InlineData(4, 3, 10)]
+    [InlineData(4, 5, 11)]
+    public void ReadNewest_ReturnsTheRecordWithTheHigherSequence(long first, long second, long lastIndex)
     {
-        var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
-        using (var seal = LogSeal.Open(SealPath))
-        {
-            seal.Advance(10, 8, 2, expectedReplacementCount: 0);
-            seal.RecordVote(3, candidate);
-            seal.BeginReplacement(9);
-        }
+        LegacyDirectory.WriteSeal(
+            SealPath, Empty with { Sequence = first, LastIndex = 10 }, Empty with { Sequence = second, LastIndex = 11 });
 
-        using var reopened = LogSeal.Open(SealPath);
-
-        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 9, CommitIndex = 8, Term = 3, IsReplacing = true });
-        reopened.Current.Vote.Length.Should().Be(28);
+        LogSealRecord.ReadNewest(SealPath).LastIndex.Should().Be(lastIndex);
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(4096)]
-    public void Open_WithOneRecordTorn_ReturnsTheOtherRecord(int recordOffset)
+    [InlineData(0, 11)]
+    [InlineData(4096, 10)]
+    public void ReadNewest_WithOneRecordTorn_ReturnsTheOtherRecord(int recordOffset, long lastIndex)
     {
-        using (var seal = LogSeal.Open(SealPath))
-        {
-            seal.Advance(10, 8, 2, expectedReplacementCount: 0);
-            seal.Advance(11, 8, 2, expectedReplacementCount: 0);
-        }
-
+        LegacyDirectory.WriteSeal(SealPath, Empty with { LastIndex = 10 }, Empty with { Sequence = 1, LastIndex = 11 });
         FlipBit(SealPath, recordOffset + 20);
 
-        using var reopened = LogSeal.Open(SealPath);
-        reopened.Current.LastIndex.Should().BeInRange(10, 11);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(4096)]
-    public void Open_WithOneRecordLostDuringAReplacement_ExcludesTheReplacedEntries(int recordOffset)
-    {
-        using (var seal = LogSeal.Open(SealPath))
-        {
-            seal.Advance(5, 1, 1, expectedReplacementCount: 0);
-            seal.BeginReplacement(1);
-        }
-
-        FlipBit(SealPath, recordOffset + 20);
-
-        using var reopened = LogSeal.Open(SealPath);
-        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 1, IsReplacing = true });
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(4096)]
-    public void Open_WithOneRecordLostAfterAReplacement_TruncatesNothing(int recordOffset)
-    {
-        using (var seal = LogSeal.Open(SealPath))
-        {
-            seal.BeginReplacement(1);
-            seal.EndReplacement(3);
-        }
-
-        FlipBit(SealPath, recordOffset + 20);
-
-        using var reopened = LogSeal.Open(SealPath);
-        reopened.Current.Should().BeEquivalentTo(new { LastIndex = 3, IsReplacing = false });
+        LogSealRecord.ReadNewest(SealPath).LastIndex.Should().Be(lastIndex);
     }
 
     [Fact]
-    public void Advance_WithAnIndexFromBeforeAReplacement_IgnoresThatIndex()
+    public void ReadNewest_WithBothRecordsTorn_ThrowsWithTheFileName()
     {
-        using var seal = LogSeal.Open(SealPath);
-        var earlierReplacementCount = seal.ReplacementCount;
-        seal.BeginReplacement(1);
-        seal.EndReplacement(3);
-
-        seal.Advance(5, 1, 2, earlierReplacementCount);
-
-        seal.Current.Should().BeEquivalentTo(new { LastIndex = 3, CommitIndex = 1, Term = 2 });
-    }
-
-    // A test cannot cut the power, so check that the file is opened for write-through; see proc_pid_fdinfo(5).
-    [SkippableFact]
-    public void Open_OnLinux_OpensTheFileForWriteThrough()
-    {
-        Skip.IfNot(OperatingSystem.IsLinux(), "only Linux shows the flags of an open file");
-        using var seal = LogSeal.Open(SealPath);
-
-        var flags = Directory.EnumerateFileSystemEntries("/proc/self/fd")
-            .Where(link => new FileInfo(link).LinkTarget == SealPath)
-            .Select(link => File.ReadLines($"/proc/self/fdinfo/{Path.GetFileName(link)}").Single(line => line.StartsWith("flags:", StringComparison.Ordinal)))
-            .Select(line => Convert.ToInt32(line["flags:".Length..].Trim(), 8));
-
-        const int syncFlag = 0x101000; // O_SYNC
-        flags.Should().Contain(value => (value & syncFlag) == syncFlag);
-    }
-
-    [Fact]
-    public void Open_WithBothRecordsTorn_ThrowsWithTheFileName()
-    {
-        LogSeal.Open(SealPath).Dispose();
+        LegacyDirectory.WriteSeal(SealPath, Empty, Empty);
         FlipBit(SealPath, 20);
+        FlipBit(SealPath, 4096 + 20);
 
-        var act = () => LogSeal.Open(SealPath);
+        var act = () => LogSealRecord.ReadNewest(SealPath);
 
         act.Should().Throw<DataDirectoryException>().WithMessage($"{SealPath} is damaged*");
     }
@@ -137,7 +66,7 @@ public sealed class LogSealTests : IDisposable
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 5);
 
         LogCheck.CheckAndRepair(
-            folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
+            folder.Path, Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 9));
     }
@@ -149,7 +78,7 @@ public sealed class LogSealTests : IDisposable
 
         LogCheck.CheckAndRepair(
             folder.Path,
-            LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
+            Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
             NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 5));
@@ -164,7 +93,7 @@ public sealed class LogSealTests : IDisposable
 
         LogCheck.CheckAndRepair(
             folder.Path,
-            LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
+            Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
             NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 9));
@@ -176,7 +105,7 @@ public sealed class LogSealTests : IDisposable
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 9, lastIndex: 9);
 
         LogCheck.CheckAndRepair(
-            folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
+            folder.Path, Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((7, 9));
     }
@@ -187,7 +116,7 @@ public sealed class LogSealTests : IDisposable
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         FlipBit(CheckpointPath, 0);
 
-        var act = () => LogCheck.CheckAndRepair(folder.Path, LogSealRecord.Empty, NullLogger.Instance);
+        var act = () => LogCheck.CheckAndRepair(folder.Path, Empty, NullLogger.Instance);
 
         act.Should().Throw<DataDirectoryException>().WithMessage($"{CheckpointPath} is damaged*");
     }
@@ -200,7 +129,7 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         WriteStateFile(term, hasVoted, candidate);
-        var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
+        var seal = Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
         var act = () => LogCheck.CheckAndRepair(folder.Path, seal, NullLogger.Instance);
 
@@ -214,7 +143,7 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         WriteStateFile(term, hasVoted: true, candidate);
-        var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
+        var seal = Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
         var act = () => LogCheck.CheckAndRepair(folder.Path, seal, NullLogger.Instance);
 

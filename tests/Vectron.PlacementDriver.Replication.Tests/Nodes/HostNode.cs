@@ -20,6 +20,8 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
 
     public FaultInterceptor Faults { get; } = new();
 
+    public ReplicationOptions Options => options;
+
     public ulong NodeId => options.NodeId;
 
     public ReplicationHost Host { get; private set; } = null!;
@@ -27,19 +29,26 @@ internal sealed class HostNode(ReplicationOptions options) : IAsyncDisposable
     public async Task StartAsync()
     {
         Host = ReplicationHost.Open(options, Log, TimeProvider.System);
+        listener = await ListenAsync(options, Host.PeerServer, Faults);
+        await Host.StartAsync(CancellationToken.None);
+    }
+
+    public static async Task<WebApplication> ListenAsync(
+        ReplicationOptions options, PeerServer server, FaultInterceptor faults)
+    {
         var builder = WebApplication.CreateSlimBuilder();
         _ = builder.Logging.ClearProviders();
         _ = builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(options.Address.Port, endpoint => endpoint.Protocols = HttpProtocols.Http2));
-        _ = builder.Services.AddSingleton(Host.PeerServer).AddSingleton(Faults);
+        _ = builder.Services.AddSingleton(server).AddSingleton(faults);
         _ = builder.Services.AddGrpc(grpc =>
         {
             grpc.MaxReceiveMessageSize = null;
             grpc.Interceptors.Add<FaultInterceptor>();
         });
-        listener = builder.Build();
-        _ = listener.MapGrpcService<PeerServer>();
-        await listener.StartAsync();
-        await Host.StartAsync(CancellationToken.None);
+        var app = builder.Build();
+        _ = app.MapGrpcService<PeerServer>();
+        await app.StartAsync();
+        return app;
     }
 
     public async ValueTask DisposeAsync()

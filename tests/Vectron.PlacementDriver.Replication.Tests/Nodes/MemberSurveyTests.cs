@@ -120,14 +120,5 @@ public sealed class MemberSurveyTests
     public void Refusal_ShowsWhetherThePeerRuns(StatusCode code, NodeCallFailure kind) =>
         PeerCallFailure.Classify(CreateRpcException(code, cause: null)).Should().Be(kind);
 
-    // Both texts are errors from the first release, in which node 1 refuses a call from node 2.
-    // The first means: node 1's data directory has incarnation a1, but node 2 expected a2.
-    // The second means: node 2 wanted to call node 3, but reached node 1.
-    [Theory]
-    [InlineData("this is node 1 (a1), the caller, node 2, knows it as a2: its data directory is not the one that was admitted. Restore that directory, or readmit node 1 with incarnation a1", true)]
-    [InlineData("this is node 1 (a1), the caller, node 2, means node 3: correct the addresses", false)]
-    public void IsDirectoryMismatch_ErrorFromTheFirstRelease_IsDetectedByItsText(string detail, bool expected) =>
-        CallGuard.IsDirectoryMismatch(new RpcException(new Status(StatusCode.FailedPrecondition, detail))).Should().Be(expected);
-
     private static RpcException CreateRpcException(StatusCode code, Exception? cause) => new(new Status(code, "detail", cause!));
 }

@@ -49,7 +49,6 @@ internal sealed class TestNode : IAsyncDisposable
     {
         State = new KeyValueState
         {
-            FeatureLevel = Options.MaxFeatureLevel,
             BeforeSnapshotWrite = State.BeforeSnapshotWrite,
             BeforeSnapshotRestore = State.BeforeSnapshotRestore,
             OnApplied = State.OnApplied,

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -27,9 +26,7 @@ public sealed class DamagedForwardTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         nodes = await HostNode.StartThreeAsync(folder);
-        await TestWait.UntilAsync(() => nodes.Any(node => node.Host.Role == RaftRole.Leader));
-        var identity = new ClusterIdentity(7, new string('a', 32));
-        _ = await ForwardAsync(new InitializeCluster(identity, ClusterSettings.Default));
+        await TestWait.UntilAsync(() => nodes.All(node => node.Host.Current.Identity is not null));
         Leader.Faults.BeforeCall = method =>
         {
             _ = Interlocked.Add(ref forwardCount, method == "Propose" ? 1 : 0);

@@ -37,11 +37,10 @@ public sealed class ReplicatedPlacementTests
         restore.Should().Throw<InvalidDataException>().WithMessage("*at feature level 2*");
     }
 
-    // A node that reports 0 as its highest supported level is treated as supporting only level 1.
     [Theory]
-    [InlineData(0, 1, null)]
-    [InlineData(2, 2, null)]
-    [InlineData(0, 2, "node 4 (version 0.1.0) supports feature levels up to 1, but the cluster is at level 2: *")]
+    [InlineData(12, 11, null)]
+    [InlineData(12, 12, null)]
+    [InlineData(11, 12, "node 4 (version 0.1.0) supports feature levels up to 11, but the cluster is at level 12: *")]
     public void FindFeatureLevelProblem_ForAJoiningNode_ReportsAProblemOnlyIfTheClusterLevelIsTooHigh(uint maxSupportedLevel, int clusterLevel, string? expectedPattern)
     {
         var node = new NodeIdentity { NodeId = 4, Version = "0.1.0", MaxFeatureLevel = maxSupportedLevel };

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
@@ -12,14 +11,13 @@ namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 public sealed class UnappliedMemberListTests
 {
     [Theory]
-    [InlineData(1, 3, FeatureLevels.Newest)]
-    [InlineData(2, 4, FeatureLevels.Newest)]
-    [InlineData(3, 5, FeatureLevels.Newest)]
-    [InlineData(2, 4, FeatureLevels.First)]
+    [InlineData(1, 3)]
+    [InlineData(2, 4)]
+    [InlineData(3, 5)]
     [Trait("Category", "Long")]
-    public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewestList(int unappliedListCount, int expectedMemberCount, int featureLevel)
+    public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewestList(int unappliedListCount, int expectedMemberCount)
     {
-        await using var follower = await StandaloneFollower.StartAsync(node => node.Options = node.Options with { MaxFeatureLevel = featureLevel });
+        await using var follower = await StandaloneFollower.StartAsync();
         var initialMembers = MemberConfiguration.Decode(follower.EncodeMemberList(), "the list").SortedMembers.ToImmutableArray();
         _ = await follower.AppendAsync(1, 0, 0, 1, MemberListEntry(initialMembers));
         await TestWait.UntilAsync(() => follower.Node.Raft.Local.Members.Count == 3);

@@ -12,7 +12,7 @@ public sealed class SingleNodeReadTests
         using var folder = new TestFolder();
         await using var node = HostNode.CreateThree(folder.Path, options => options with { InitialMembers = [options.InitialMembers[0]] })[0];
         await node.StartAsync();
-        await TestWait.UntilAsync(() => node.Host.Role == RaftRole.Leader);
+        await TestWait.UntilAsync(() => node.Host.Current.Identity is not null);
         var written = (await node.Host.ProposeAsync(new RemoveWorker(1), null, DateTime.MaxValue, CancellationToken.None)).Snapshot.AppliedIndex;
 
         // A new leader also writes entries in the background, such as the member list. A read rightly waits for those,

@@ -85,6 +85,8 @@ public sealed class NodeStopTests : IDisposable
     {
         var clock = new FailingLoopClock(nameof(ProposalBatcher)) { FailsAtOnce = true };
         var host = ReplicationHost.Open(Options, log, clock);
+        await host.StartAsync(CancellationToken.None);
+        await TestWait.UntilAsync(() => host.Current.Identity is not null);
 
         // The loop needs a timer only when more batches are waiting than may be in flight.
         for (var i = 0; i < 400; i++)
@@ -92,8 +94,6 @@ public sealed class NodeStopTests : IDisposable
             var creation = new CreateCollection($"docs-{i}", 4, Distance.Cosine);
             _ = host.ProposeAsync(creation, key: null, DateTime.MaxValue, CancellationToken.None);
         }
-
-        await host.StartAsync(CancellationToken.None);
 
         var failure = await host.Failure.WaitAsync(TestWait.Timeout);
         failure.Message.Should().Contain(nameof(ProposalBatcher)).And.Contain(FailingLoopClock.Reason);

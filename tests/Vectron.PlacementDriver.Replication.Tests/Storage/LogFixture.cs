@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
@@ -12,12 +11,12 @@ internal sealed class LogFixture : IAsyncDisposable
     private readonly DataDirectory directory;
     private readonly MemberListStore members;
 
-    private LogFixture(string? path, int featureLevel, Func<CancellationToken, Task>? beforeFlush, ulong nodeId)
+    private LogFixture(string? path, Func<CancellationToken, Task>? beforeFlush, ulong nodeId)
     {
         ownedFolder = path is null ? new TestFolder() : null;
         directory = DataDirectory.Open(path ?? ownedFolder!.Path, 7, nodeId);
         members = new MemberListStore(directory, NullLogger.Instance);
-        State = new KeyValueState { FeatureLevel = featureLevel };
+        State = new KeyValueState();
         StateMachine = new ReplicatedStateMachine(
             State, new SnapshotStore(directory.SnapshotPath, NullLogger.Instance), members, 100, TimeProvider.System, NullLogger.Instance);
         var options = new ReplicationOptions
@@ -26,7 +25,6 @@ internal sealed class LogFixture : IAsyncDisposable
             ClusterNumber = 7,
             InitialMembers = [],
             DataDirectory = directory.Path,
-            MaxFeatureLevel = featureLevel,
         };
         try
         {
@@ -48,13 +46,12 @@ internal sealed class LogFixture : IAsyncDisposable
 
     /// <summary>Opens the log.</summary>
     /// <param name="path">The folder to use; null for a temporary one that is deleted on disposal.</param>
-    /// <param name="featureLevel">The cluster's feature level, which selects the log format.</param>
     /// <param name="beforeFlush">Awaited before each flush.</param>
     /// <param name="nodeId">The node whose log it is.</param>
     public static async Task<LogFixture> OpenAsync(
-        string? path = null, int featureLevel = FeatureLevels.Newest, Func<CancellationToken, Task>? beforeFlush = null, ulong nodeId = 1)
+        string? path = null, Func<CancellationToken, Task>? beforeFlush = null, ulong nodeId = 1)
     {
-        var opened = new LogFixture(path, featureLevel, beforeFlush, nodeId);
+        var opened = new LogFixture(path, beforeFlush, nodeId);
         await opened.Log.InitializeAsync(CancellationToken.None);
         return opened;
     }

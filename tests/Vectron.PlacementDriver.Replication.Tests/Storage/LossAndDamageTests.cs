@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
@@ -11,15 +11,25 @@ public sealed class LossAndDamageTests
     [InlineData("identity.json")]
     [InlineData("marker.json")]
     [InlineData("members.json")]
+    public async Task Start_WithAMissingFile_ThrowsNamingTheFile(string file)
+    {
+        await using var cluster = await TestCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        await node.StopAsync();
+        File.Delete(Path.Combine(node.Folder, file));
+
+        (await GetStartErrorAsync(node)).Should().ContainAll(Path.Combine(node.Folder, file), "empty");
+    }
+
+    [Theory]
+    [InlineData("marker.json")]
     [InlineData("wal/checkpoint")]
     [InlineData("wal/state")]
     [InlineData("log.seal")]
-    public async Task Start_WithAMissingFile_ThrowsNamingTheFile(string file)
+    public async Task Start_WithAMissingFileOfTheLegacyLog_ThrowsNamingTheFile(string file)
     {
-        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutKeysAsync(3);
+        await using var cluster = await CreateWithLegacyLogAsync();
         var node = cluster.Nodes[0];
-        await node.StopAsync();
         File.Delete(Path.Combine(node.Folder, file));
 
         // The error either advises the operator to empty the directory, or warns that the log would start empty.
@@ -52,10 +62,8 @@ public sealed class LossAndDamageTests
     [InlineData("wal/state")]
     public async Task Start_WithATruncatedLogFile_ThrowsNamingTheFile(string file)
     {
-        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutKeysAsync(3);
+        await using var cluster = await CreateWithLegacyLogAsync();
         var node = cluster.Nodes[0];
-        await node.StopAsync();
         var path = Path.Combine(node.Folder, file);
         File.WriteAllBytes(path, File.ReadAllBytes(path)[..^1]);
 
@@ -67,7 +75,7 @@ public sealed class LossAndDamageTests
     [InlineData("wal/state")]
     public async Task Start_AfterACrashWhileCreatingTheLog_RecreatesTheLog(string file)
     {
-        await using var cluster = new TestCluster(1, WithLegacyLog);
+        await using var cluster = new TestCluster(1);
         var node = cluster.Nodes[0];
         _ = Directory.CreateDirectory(Path.Combine(node.Folder, "wal"));
         File.WriteAllBytes(Path.Combine(node.Folder, file), []);
@@ -82,14 +90,14 @@ public sealed class LossAndDamageTests
     [Fact]
     public async Task Start_WithAFileInPlaceOfTheLogFolder_ThrowsNamingTheFile()
     {
-        await using var cluster = new TestCluster(1, WithLegacyLog);
+        await using var cluster = new TestCluster(1);
         var node = cluster.Nodes[0];
         _ = Directory.CreateDirectory(node.Folder);
-        File.WriteAllText(Path.Combine(node.Folder, "wal"), "not a folder");
+        File.WriteAllText(Path.Combine(node.Folder, "log"), "not a folder");
 
         var act = () => RaftNode.Open(node.Options, node.State, node.Log, node.Time);
 
-        act.Should().Throw<DataDirectoryException>().Which.Message.Should().Contain(Path.Combine(node.Folder, "wal"));
+        act.Should().Throw<DataDirectoryException>().Which.Message.Should().Contain(Path.Combine(node.Folder, "log"));
     }
 
     [Theory]
@@ -114,10 +122,8 @@ public sealed class LossAndDamageTests
     [Fact]
     public async Task Start_WithADamagedLogEntry_ThrowsAndAppliesNothing()
     {
-        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutKeysAsync(3);
+        await using var cluster = await CreateWithLegacyLogAsync();
         var node = cluster.Nodes[0];
-        await node.StopAsync();
         var pagePath = Directory.EnumerateFiles(Path.Combine(node.Folder, "wal", "data")).Single();
         var text = "key1=1"u8;
         FlipBit(pagePath, File.ReadAllBytes(pagePath).AsSpan().IndexOf(text));
@@ -146,10 +152,8 @@ public sealed class LossAndDamageTests
     [Fact]
     public async Task Start_AfterAMissingFileIsRestored_Succeeds()
     {
-        await using var cluster = await TestCluster.StartAsync(1, WithLegacyLog);
-        await cluster.PutKeysAsync(3);
+        await using var cluster = await CreateWithLegacyLogAsync();
         var node = cluster.Nodes[0];
-        await node.StopAsync();
         var path = Path.Combine(node.Folder, "wal", "state");
         var content = File.ReadAllBytes(path);
         File.Delete(path);
@@ -162,8 +166,13 @@ public sealed class LossAndDamageTests
         node.State.Values.Should().HaveCount(3);
     }
 
-    // Selects the first release's log format. It has more files than the current format, so more files can go missing.
-    private static ReplicationOptions WithLegacyLog(ReplicationOptions options) => options with { MaxFeatureLevel = FeatureLevels.First };
+    // The first release's log has more files than the current format, so more files can go missing.
+    private static async Task<TestCluster> CreateWithLegacyLogAsync()
+    {
+        var cluster = new TestCluster(1);
+        await LegacyDirectory.WriteAsync(cluster.Nodes[0].Options.DataDirectory, LegacyDirectory.CreateEntries(3));
+        return cluster;
+    }
 
     private static async Task<string> GetStartErrorAsync(TestNode node)
     {

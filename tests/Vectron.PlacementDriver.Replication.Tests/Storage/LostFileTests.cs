@@ -1,5 +1,4 @@
 using DotNext.Net.Cluster.Consensus.Raft;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
@@ -90,20 +89,18 @@ public sealed class LostFileTests
         await TestWait.UntilAsync(() => node.State.Values.Count == 60);
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.First, true, "checkpoint", "format of feature level 1")]
-    [InlineData(FeatureLevels.Newest, false, "*.log", "no longer takes part")]
-    public async Task Check_WhenFilesCannotBeWrittenAgain_AsksForABackup(int featureLevel, bool isTrusted, string pattern, string reason)
+    [Fact]
+    public async Task Check_WhenFilesCannotBeWrittenAgain_AsksForABackup()
     {
-        await using var cluster = await TestCluster.StartAsync(1, options => options with { MaxFeatureLevel = featureLevel });
+        await using var cluster = await TestCluster.StartAsync(1);
         var (node, notices) = (cluster.Nodes[0], new List<string>());
-        (await node.Raft.Files.RestoreIfLostAsync(isTrusted, notices.Add)).Should().BeTrue();
-        Lose(node.Folder, pattern, "delete");
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted: false, notices.Add)).Should().BeTrue();
+        Lose(node.Folder, "*.log", "delete");
 
-        (await node.Raft.Files.RestoreIfLostAsync(isTrusted, notices.Add)).Should().BeFalse();
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted: false, notices.Add)).Should().BeFalse();
 
         notices.Should().ContainSingle().Which.Should().Contain("'vectron-pd backup FILE'");
-        node.Log.HasLineContaining("cannot be written again", reason).Should().BeTrue();
+        node.Log.HasLineContaining("cannot be written again", "no longer takes part").Should().BeTrue();
     }
 
     private static void Lose(string folder, string pattern, string how)

@@ -1,21 +1,18 @@
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
-/// <summary>Tests the guarantees that both log formats give.</summary>
+/// <summary>Tests the guarantees that the log gives.</summary>
 public sealed class NodeLogTests
 {
-    [Theory]
-    [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.SegmentLog)]
-    public async Task Append_WithAnOlderTermThanTheLastEntry_IsRefused(int featureLevel)
+    [Fact]
+    public async Task Append_WithAnOlderTermThanTheLastEntry_IsRefused()
     {
-        await using var opened = await LogFixture.OpenAsync(featureLevel: featureLevel);
+        await using var opened = await LogFixture.OpenAsync();
         var log = opened.Log;
         _ = await log.AppendAsync(new BinaryLogEntry { Term = 5, Content = "a=1"u8.ToArray() }, CancellationToken.None);
 
@@ -25,13 +22,11 @@ public sealed class NodeLogTests
         opened.Log.LastEntryIndex.Should().Be(1);
     }
 
-    [Theory]
-    [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.SegmentLog)]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task Commit_ByConcurrentCallers_CompletesForEveryCaller(int featureLevel)
+    public async Task Commit_ByConcurrentCallers_CompletesForEveryCaller()
     {
-        await using var opened = await LogFixture.OpenAsync(featureLevel: featureLevel);
+        await using var opened = await LogFixture.OpenAsync();
         var log = opened.Log;
         for (var i = 1; i <= 200; i++)
         {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Replication.Tests.LegacyLog;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
@@ -23,19 +23,16 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
     };
 
     [Theory]
-    [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.SegmentLog)]
+    [InlineData(true)]
+    [InlineData(false)]
     [Trait("Category", "Long")]
-    public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(int featureLevel)
+    public async Task Start_AfterRandomDamage_RestoresTheStateOrNamesTheDamagedFile(bool hasLegacyLog)
     {
         var (runCount, seed) = (ReadIntVariable("VECTRON_DAMAGES", DefaultRunCount), Seeds.First);
-        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 40, Timings = FastTimings, MaxFeatureLevel = featureLevel });
+        await using var cluster = new TestCluster(
+            1, options => options with { SnapshotInterval = 40, Timings = FastTimings });
         var node = cluster.Nodes[0];
-        await cluster.PutKeysAsync(100);
-        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
-        await cluster.PutKeysAsync(20, "tail");
-        var acknowledgedStateHash = node.State.Hash;
-        await node.StopAsync();
+        var acknowledgedStateHash = hasLegacyLog ? await WriteLegacyLogAsync(node) : await WriteLogAsync(cluster);
         using var intactCopy = new TestFolder();
         CopyDirectory(node.Folder, intactCopy.Path);
 
@@ -66,6 +63,32 @@ public sealed class RandomDamageTests(ITestOutputHelper output)
 
         output.WriteLine($"{runCount} runs from seed {seed}: {refused} refused to start, {started} started with the acknowledged state");
         (refused > 0 && started > 0).Should().BeTrue("the test is meaningful only if the node starts in some runs and refuses to start in others");
+    }
+
+    // Returns the hash of the acknowledged state.
+    private static async Task<string> WriteLogAsync(TestCluster cluster)
+    {
+        var node = cluster.Nodes[0];
+        await node.StartAsync();
+        await cluster.WaitForLeaderAsync();
+        await cluster.PutKeysAsync(100);
+        await TestWait.UntilAsync(() => node.Raft.SnapshotIndex > 0);
+        await cluster.PutKeysAsync(20, "tail");
+        await node.StopAsync();
+        return node.State.Hash;
+    }
+
+    private static async Task<string> WriteLegacyLogAsync(TestNode node)
+    {
+        var entries = LegacyDirectory.CreateEntries(120);
+        await LegacyDirectory.WriteAsync(node.Options.DataDirectory, entries, snapshotIndex: 80);
+        var state = new KeyValueState();
+        foreach (var entry in entries)
+        {
+            state.Apply(new(0, entry.Term, new(entry.Content), null));
+        }
+
+        return state.Hash;
     }
 
     // The legacy log stores its entries in page files, in the folders "metadata" and "data". A wrong hash reveals that

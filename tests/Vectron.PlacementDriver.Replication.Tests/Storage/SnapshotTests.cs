@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Shared;
 
@@ -9,19 +8,14 @@ public sealed class SnapshotTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Restart_AfterSnapshotAndCompaction_GivesTheSameState()
+    public async Task Restart_AfterASnapshot_GivesTheSameState()
     {
-        // Feature level 1 uses DotNext's log, which deletes its page files when it is compacted.
-        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 200, MaxFeatureLevel = FeatureLevels.First });
-        var firstPagePath = Path.Combine(cluster.Nodes[0].Folder, "wal", "metadata", "0");
-        await cluster.PutKeysAsync(1);
-        File.Exists(firstPagePath).Should().BeTrue();
+        await using var cluster = await TestCluster.StartAsync(1, options => options with { SnapshotInterval = 200 });
         await cluster.PutKeysAsync(1000);
         var node = cluster.Nodes[0];
         await cluster.PutUntilAsync(() => node.Raft.SnapshotIndex >= 800);
         await cluster.PutKeysAsync(10, "tail");
         var hash = node.State.Hash;
-        await TestWait.UntilAsync(() => !File.Exists(firstPagePath));
 
         await node.RestartAsync();
         await cluster.WaitForLeaderAsync();

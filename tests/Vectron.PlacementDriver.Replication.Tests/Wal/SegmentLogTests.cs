@@ -1,6 +1,5 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
@@ -175,40 +174,6 @@ public sealed partial class SegmentLogTests : IDisposable
         await using var reopened = await LogFixture.OpenAsync(folder.Path);
         reopened.Log.LastEntryIndex.Should().Be(9);
         reopened.State.Values.Should().ContainKey("a");
-    }
-
-    [Fact]
-    public async Task Open_WithALegacyLog_ConvertsItOnceTheFeatureLevelAllows()
-    {
-        var candidate = PeerIdentity.ToMemberId(3, Guid.NewGuid());
-        await using (var legacy = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
-        {
-            await legacy.Log.UpdateTermAsync(2, resetLastVote: true);
-            await legacy.Log.UpdateVotedForAsync(candidate);
-            legacy.Log.OnVoted(2, candidate);
-            await AppendAsync(legacy.Log, 1, [1, 1, 2]);
-            _ = await legacy.Log.CommitAsync(2);
-            await legacy.Log.WaitForApplyAsync(2);
-        }
-
-        await using (var unconverted = await LogFixture.OpenAsync(folder.Path, FeatureLevels.First))
-        {
-            (await unconverted.ReadTermsAsync()).Should().Equal(1, 1, 2);
-            Directory.Exists(LogPath).Should().BeFalse("the node may still be downgraded to the first release");
-        }
-
-        await using (var converted = await LogFixture.OpenAsync(folder.Path))
-        {
-            (await converted.ReadTermsAsync()).Should().Equal(1, 1, 2);
-            converted.Log.LastAppliedIndex.Should().Be(2);
-            converted.Log.Term.Should().Be(2);
-            converted.Log.IsVotedFor(PeerIdentity.ToMemberId(2, Guid.NewGuid())).Should().BeFalse("the node has already voted for another candidate");
-            await AppendAsync(converted.Log, 4, [3]);
-        }
-
-        Directory.Exists(Path.Combine(folder.Path, "node-1", "wal")).Should().BeFalse();
-        await using var reopened = await LogFixture.OpenAsync(folder.Path);
-        (await reopened.ReadTermsAsync()).Should().Equal(1, 1, 2, 3);
     }
 
     private static async Task AppendAsync(INodeLog log, long index, long[] terms, byte[]? payload = null) =>

@@ -185,7 +185,7 @@ public sealed partial class BackupScheduleTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.OldestServed)]
     [InlineData(FeatureLevels.Newest)]
     public async Task Run_OnAClusterWithOnlyAReranker_SavesNothing(int featureLevel)
     {

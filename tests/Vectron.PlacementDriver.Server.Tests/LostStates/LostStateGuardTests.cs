@@ -22,18 +22,17 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.LostStates;
 
-/// <summary>Workers call an empty node before its own tasks have initialized the cluster or raised the level.</summary>
+/// <summary>Workers call an empty node before its own tasks have run.</summary>
 public sealed class LostStateGuardTests : IDisposable
 {
     private const ulong SkippedIds = 1 << 20;
-    private const int FirstGuardedLevel = 9;
 
     private readonly string directory = Directory.CreateTempSubdirectory().FullName;
     private readonly FakeTimeProvider time = new(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
     private readonly RecordingLogger<OldBackupFinder> scanLog = new();
     private readonly InMemoryReplicationHost cluster;
 
-    public LostStateGuardTests() => cluster = new(time, featureLevel: FeatureLevels.First);
+    public LostStateGuardTests() => cluster = new(time);
 
     private IEnumerable<string> Warnings => scanLog.Lines.Select(line => line.Message);
 
@@ -64,13 +63,13 @@ public sealed class LostStateGuardTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FirstGuardedLevel, "write")]
-    [InlineData(FirstGuardedLevel, "search_only")]
+    [InlineData(FeatureLevels.OldestServed, "write")]
+    [InlineData(FeatureLevels.OldestServed, "search_only")]
     [InlineData(FeatureLevels.Newest, "write")]
     [InlineData(FeatureLevels.Newest, "search_only")]
     public async Task OldWorker_WhoseIdWasGivenToAnother_GetsNoListAndNoEpoch(int featureLevel, string capability)
     {
-        cluster.MaxFeatureLevel = featureLevel;
+        cluster.Restore(cluster.Current with { FeatureLevel = featureLevel });
         await using var server = await StartAsync();
         (await RegisterAsync(server, "w1", capability)).Should().Be(1);
         (await RegisterAsync(server, "w2")).Should().Be(2);
@@ -165,7 +164,7 @@ public sealed class LostStateGuardTests : IDisposable
         var registration = RegisterAsync(server, "w1");
         await Eventually.TrueAsync(() =>
         {
-            if (LostState.IsGuarded(cluster.Current) && scanLog.Lines.Count == 0)
+            if (scanLog.Lines.Count == 0)
             {
                 time.Advance(TimeSpan.FromMilliseconds(250));
             }
@@ -194,12 +193,11 @@ public sealed class LostStateGuardTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.RemovedReplicas)]
+    [InlineData(FeatureLevels.OldestServed)]
     [InlineData(FeatureLevels.Newest)]
     public async Task UsedDisk_AtEveryLevel_GetsOnlyItsKnownId(int featureLevel)
     {
-        cluster.MaxFeatureLevel = featureLevel;
+        cluster.Restore(cluster.Current with { FeatureLevel = featureLevel });
         await using var server = await StartAsync();
         var register = () => RegisterAsync(server, "w1", "has_data");
 
@@ -211,17 +209,6 @@ public sealed class LostStateGuardTests : IDisposable
             .Should().ContainSingle(each => each.HasUnknownDisk && each.WorkerRaftAddress == "w1:9191");
         var id = await RegisterAsync(server, "w1");
         (await register()).Should().Be(id);
-    }
-
-    [Fact]
-    public async Task Backup_AtALevelThatCannotSkipIds_IsLogged()
-    {
-        cluster.MaxFeatureLevel = FeatureLevels.RemovedReplicas;
-        Save("intact", CreateBackup('a', "w1"));
-        await using var server = await StartAsync();
-
-        (await RegisterAsync(server, "w1")).Should().Be(1);
-        Warnings.Should().ContainMatch("*lost their state*freeze declare*");
     }
 
     private static RegisterWorkerRequest CreateRegistration(string host, string capability = "write") =>

@@ -21,7 +21,7 @@ public sealed class ShardIdGuardTests : IDisposable
 
     public ShardIdGuardTests()
     {
-        // Only a leader initializes the cluster by itself.
+        // A follower runs none of the leader's tasks.
         cluster = new(time);
         cluster.UpdateStatus(status => status with { Role = RaftRole.Follower });
         var registration = new RegisterWorkerRequest { GrpcAddress = "w1:9090", RaftAddress = "w1:9191" };
@@ -48,25 +48,6 @@ public sealed class ShardIdGuardTests : IDisposable
         await server.Placement.CreateCollectionAsync(Request);
 
         NewShardId.Should().BeGreaterThan(lostId + 1_000_000);
-    }
-
-    [Fact]
-    public async Task Creation_BeforeTheClusterHasItsRandomId_WaitsForIt()
-    {
-        await using var server = await StartAsync(firstShardId: null);
-        var readsBefore = cluster.CompletedReads;
-        var creation = server.Placement.CreateCollectionAsync(Request).ResponseAsync;
-        await Eventually.TrueAsync(() => cluster.CompletedReads >= readsBefore + 2);
-
-        Initialize();
-        await Eventually.TrueAsync(() =>
-        {
-            time.Advance(TimeSpan.FromMilliseconds(5));
-            return creation.IsCompleted;
-        });
-
-        await creation;
-        NewShardId.Should().BeGreaterThan(100_000_000);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class NewCollectionsTests : IDisposable
     public void Dispose() => driver.Dispose();
 
     [Theory]
-    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.OldestServed)]
     [InlineData(FeatureLevels.Newest)]
     public void Routes_WaitForASecondAfterTheLastMemberWasAnswered(int featureLevel)
     {

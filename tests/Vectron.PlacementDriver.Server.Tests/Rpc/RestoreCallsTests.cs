@@ -41,22 +41,6 @@ public sealed class RestoreCallsTests : ServiceFixture
         (await GetFailureStatusAsync(CreateBackupClient().BeginRestoreAsync(new BeginRestoreRequest { DryRun = true }))).Detail.Should().Contain("is not new");
     }
 
-    [Theory]
-    [InlineData(2, "the delete protection of 1 collection")]
-    [InlineData(3, "")]
-    public async Task TakeBackup_InAnOlderFormat_SaysWhatItDrops(uint version, string omissions)
-    {
-        await Client.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "w:1", RaftAddress = "w:2" });
-        await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
-        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
-        Replication.Apply(new Domain.Collections.SetDeleteProtection("docs", IsProtected: true));
-
-        using var call = CreateBackupClient().TakeBackup(new TakeBackupRequest { MaxVersion = version });
-
-        (await call.ResponseStream.MoveNext()).Should().BeTrue();
-        string.Join(", ", call.ResponseStream.Current.Description.Omissions).Should().Be(omissions);
-    }
-
     [Fact]
     public async Task RestoreBackup_OfADamagedFile_IsRefusedAndDiscarded()
     {
@@ -88,7 +72,10 @@ public sealed class RestoreCallsTests : ServiceFixture
     public async Task RestoreBackup_OfAnUnsupportedFeatureLevel_IsRefusedBeforeAnythingIsWritten()
     {
         var backupBytes = await TakeBackupOfAnotherClusterAsync();
-        var olderCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First) { MaxFeatureLevel = FeatureLevels.First };
+        var olderCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.OldestServed)
+        {
+            MaxFeatureLevel = FeatureLevels.OldestServed,
+        };
         await using var server = await RunningServer.StartAsync(olderCluster, Time);
         await Eventually.TrueAsync(() => olderCluster.Current.Peers.Count == 1);
         var before = olderCluster.Current;
@@ -98,17 +85,18 @@ public sealed class RestoreCallsTests : ServiceFixture
         var restoreFailure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes))).Should().ThrowAsync<PlacementDriverException>();
 
         checkFailure.Which.Detail.Should().Be(restoreFailure.Which.Detail).And.StartWith(
-            $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 1. These nodes do not support level {FeatureLevels.Newest} or do not answer: node 1. ");
+            $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 11. These nodes do not support level {FeatureLevels.Newest} or do not answer: node 1. ");
         olderCluster.Current.Should().BeSameAs(before);
     }
 
     [Theory]
-    [InlineData(FeatureLevels.Newest)]
+    [InlineData(FeatureLevels.First)]
     [InlineData(FeatureLevels.RestoredRoutes - 1)]
-    public async Task RestoreBackup_OfAHigherFeatureLevelThatEveryNodeSupports_RaisesTheClusterLevelFirst(int version)
+    [InlineData(FeatureLevels.OldestServed)]
+    public async Task RestoreBackup_OfAnEarlierLevel_KeepsTheClustersLevel(int version)
     {
         var backupBytes = await TakeBackupOfAnotherClusterAsync(version);
-        var newCluster = new InMemoryReplicationHost(Time, featureLevel: FeatureLevels.First);
+        var newCluster = new InMemoryReplicationHost(Time);
         await using var server = await RunningServer.StartAsync(newCluster, Time);
         await Eventually.TrueAsync(() => newCluster.Current.Peers.Count == 1);
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [server.Channel.Target] });
@@ -180,12 +168,7 @@ public sealed class RestoreCallsTests : ServiceFixture
 
         await server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         using var backup = new MemoryStream();
-        var call = new BackupService.BackupServiceClient(server.Channel).TakeBackup(new TakeBackupRequest { MaxVersion = (uint)version });
-        await foreach (var part in call.ResponseStream.ReadAllAsync())
-        {
-            part.Data.WriteTo(backup);
-        }
-
+        SnapshotCodec.Write(otherCluster.Current, backup, version);
         SnapshotCodec.Read(new MemoryStream(backup.ToArray())).Shards.Should().HaveCount(16);
         return backup.ToArray();
     }

@@ -38,17 +38,14 @@ public sealed class ScrubCallsTests : ServiceFixture
         failure.Status.Should().BeEquivalentTo(new { StatusCode = StatusCode.InvalidArgument, Detail = message });
     }
 
-    [Theory]
-    [InlineData(5, null)]
-    [InlineData(6, true)]
-    public void EmptyResult_EntersTheCommandFromLevel6On(int level, bool? isEmpty)
+    [Fact]
+    public void EmptyResult_EntersTheCommand()
     {
         var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Empty = true } };
 
-        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, level);
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 11);
 
-        command.Shards[0].Result!.IsEmpty.Should().Be(isEmpty);
-        command.GetRequiredFeatureLevel().Should().Be(level);
+        command.Shards[0].Result!.IsEmpty.Should().BeTrue();
     }
 
     [Theory]

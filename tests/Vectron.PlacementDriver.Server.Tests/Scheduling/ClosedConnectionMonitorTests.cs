@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -20,7 +19,7 @@ public sealed class ClosedConnectionMonitorTests
     private InMemoryReplicationHost replication = null!;
     private ClosedConnectionMonitor monitor = null!;
 
-    public ClosedConnectionMonitorTests() => Start(FeatureLevels.Newest, workerCount: 2);
+    public ClosedConnectionMonitorTests() => Start(workerCount: 2);
 
     [Fact]
     public async Task Close_AfterTwoHeartbeats_MakesTheWorkerSuspectAfterHalfASecond()
@@ -96,21 +95,10 @@ public sealed class ClosedConnectionMonitorTests
     }
 
     [Fact]
-    public async Task Close_BelowTheFeatureLevel_ProposesNothing()
-    {
-        Start(FeatureLevels.SuspectWorkers - 1, workerCount: 1);
-        await ServeAsync(connection => SendHeartbeatsAsync(connection, 1, 1));
-        time.Advance(GracePeriod);
-
-        monitor.GetNextCommand().Should().BeNull();
-        monitor.PendingCount.Should().Be(0);
-    }
-
-    [Fact]
     public async Task Close_OfThousandsOfConnections_TakesFewCommandsAndNoHistory()
     {
         const int WorkerCount = MarkWorkersSuspect.MaxWorkers + 1;
-        Start(FeatureLevels.Newest, WorkerCount);
+        Start(WorkerCount);
         foreach (var worker in replication.Current.Workers.Values)
         {
             await ServeAsync(connection =>
@@ -138,9 +126,9 @@ public sealed class ClosedConnectionMonitorTests
         return HeartbeatConnection.NoteHeartbeatAsync(call, _ => Task.CompletedTask);
     }
 
-    private void Start(int featureLevel, int workerCount)
+    private void Start(int workerCount)
     {
-        replication = new InMemoryReplicationHost(time, featureLevel: featureLevel);
+        replication = new InMemoryReplicationHost(time);
         monitor = new ClosedConnectionMonitor(replication, time);
         replication.Apply(new RegisterWorker("w:1", "w:2", [], new(0, 0, 0), new("", "", ""), ""));
         replication.Apply(CreateHeartbeat(1));

@@ -24,35 +24,12 @@ public sealed class ScheduledTaskTests
     public ScheduledTaskTests() => replication = new InMemoryReplicationHost(time);
 
     [Fact]
-    public void ClusterInitialization_OnTheLeaderOfANewCluster_InitializesTheCluster()
-    {
-        var initialization = new ClusterInitialization(replication, TestSettingsReader.Read("-cluster-id 7 -max-workers 5").Options);
-
-        var command = initialization.GetNextCommand().Should().BeOfType<InitializeCluster>().Which;
-        replication.Apply(command);
-
-        command.Identity.Number.Should().Be(7);
-        command.Identity.Uid.Should().MatchRegex("^[0-9a-f]{32}$");
-        command.Settings.MaxWorkers.Should().Be(5);
-        replication.Current.Identity.Should().Be(command.Identity);
-        initialization.GetNextCommand().Should().BeNull("a cluster is initialized only once");
-    }
-
-    [Fact]
-    public void ClusterInitialization_OnAFollower_DoesNothing()
-    {
-        replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
-
-        new ClusterInitialization(replication, TestSettingsReader.Read().Options).GetNextCommand().Should().BeNull();
-    }
-
-    [Fact]
     public void PeerAnnouncement_PeerRecordMissingOrOutdated_RegistersTheNode()
     {
         var options = TestSettingsReader.Read().Options;
         var announcement = new PeerAnnouncement(replication, options, new NodeIncarnation(Incarnation));
         announcement.GetNextCommand().Should().BeNull("the cluster is not initialized yet");
-        replication.Apply(new ClusterInitialization(replication, options).GetNextCommand()!);
+        replication.Apply(new InitializeCluster(new ClusterIdentity(7, new string('a', 32)), options.Seed));
 
         var command = announcement.GetNextCommand().Should().BeOfType<RegisterPeer>().Which;
         replication.Apply(command).IsAccepted.Should().BeTrue();

@@ -82,8 +82,10 @@ public sealed class SchedulerLoopTests
         var clock = new FakeTimeProvider();
         var replication = new InMemoryReplicationHost(clock);
         var logger = new RecordingLogger<SchedulerLoop>();
-        var initialization = new ClusterInitialization(replication, TestSettingsReader.Read().Options);
-        using var loop = new SchedulerLoop([initialization], replication, clock, logger);
+        replication.Apply(new InitializeCluster(new ClusterIdentity(7, new string('a', 32)), ClusterSettings.Default));
+        var announcement = new PeerAnnouncement(
+            replication, TestSettingsReader.Read().Options, new NodeIncarnation(new string('a', 32)));
+        using var loop = new SchedulerLoop([announcement], replication, clock, logger);
         replication.Pause();
 
         var slowRun = loop.RunTasksAsync(CancellationToken.None);
@@ -94,8 +96,8 @@ public sealed class SchedulerLoopTests
         await loop.RunTasksAsync(CancellationToken.None);
 
         logger.LastException.Should().BeOfType<TimeoutException>()
-            .Which.Message.Should().StartWith("InitializeCluster was not applied within 5 s");
-        replication.Current.Identity.Should().NotBeNull();
+            .Which.Message.Should().StartWith("RegisterPeer was not applied within 5 s");
+        replication.Current.Peers.Should().ContainSingle();
     }
 
     [Fact]

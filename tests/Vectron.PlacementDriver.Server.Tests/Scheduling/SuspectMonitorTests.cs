@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -17,7 +16,7 @@ public sealed class SuspectMonitorTests
     private InMemoryReplicationHost replication = null!;
     private SuspectMonitor monitor = null!;
 
-    public SuspectMonitorTests() => Start(FeatureLevels.Newest);
+    public SuspectMonitorTests() => Start();
 
     [Theory]
     [InlineData("unhealthy_after_ms", 30_000, 11)]
@@ -49,17 +48,9 @@ public sealed class SuspectMonitorTests
         CountSecondsUntilProposal(limit: 60).Should().Be(11);
     }
 
-    [Fact]
-    public void Silence_BelowTheFeatureLevel_ProposesNothing()
+    private void Start()
     {
-        Start(FeatureLevels.SuspectWorkers - 1);
-
-        CountSecondsUntilProposal(limit: 60).Should().BeNull();
-    }
-
-    private void Start(int featureLevel)
-    {
-        replication = new InMemoryReplicationHost(time, featureLevel: featureLevel);
+        replication = new InMemoryReplicationHost(time);
         monitor = new SuspectMonitor(replication, time);
         replication.Apply(new RegisterWorker("w:1", "w:2", [], new(0, 0, 0), new("", "", ""), ""));
         replication.Apply(Heartbeat);

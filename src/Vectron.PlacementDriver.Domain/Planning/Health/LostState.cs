@@ -49,9 +49,6 @@ public static class LostState
     public static bool KeepsIdsDistinct(PlacementSnapshot state) =>
         state.FeatureLevel >= FeatureLevels.DistinctShardIds;
 
-    /// <summary>Whether the cluster's feature level lets the state machine act on the signs of a loss.</summary>
-    public static bool IsGuarded(PlacementSnapshot state) => state.FeatureLevel >= Upgrades.FeatureLevels.LostStates;
-
     /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
     public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>
         LostStateChecker.FindViolation(state) is { } loss ? (loss.Severity, loss.Problem, loss.Advice.Text) : null;

@@ -57,14 +57,6 @@ public static class RestoreRule
     /// <summary>Whether a cluster has never had a worker or shard.</summary>
     public static bool IsUnused(PlacementSnapshot state) => NextIds.Of(state).IsUnused;
 
-    /// <summary>Whether a cluster's rerankers are the only thing that prevents a restore or an import.</summary>
-    public static bool IsBlockedByRerankers(PlacementSnapshot state)
-    {
-        var nextIds = NextIds.Of(state);
-        var isImporting = state.Freeze?.Import is not null;
-        return nextIds.IsUnused && !isImporting && nextIds.HasBlockingRerankers(state.FeatureLevel);
-    }
-
     /// <summary>Whether a cluster is unused, and no reranker blocks it.</summary>
     internal static bool IsNewCluster(PlacementDraft draft) => NextIds.Of(draft).IsNew(draft.FeatureLevel);
 

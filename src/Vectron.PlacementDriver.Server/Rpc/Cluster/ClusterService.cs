@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
@@ -14,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// <summary>Handles operator calls for the cluster's status and settings.</summary>
 internal sealed class ClusterService(
     IReplicationHost replication, StateReader reader, CommandProposer proposer, DeadlineTokens deadlines,
-    HealthReportCache health, MemberMonitor monitor, FeatureLevelRaiser levelRaiser)
+    HealthReportCache health, MemberMonitor monitor)
     : Protocol.Admin.V1.ClusterService.ClusterServiceBase
 {
     /// <inheritdoc/>
@@ -41,7 +40,6 @@ internal sealed class ClusterService(
     public override async Task<GetSettingsResponse> GetSettings(GetSettingsRequest request, ServerCallContext context)
     {
         var snapshot = await reader.ReadAsync(context);
-        snapshot = await levelRaiser.PredictLevelAsync(snapshot, FeatureLevels.Newest, context);
         var response = new GetSettingsResponse { Revision = snapshot.Revision };
         response.Settings.AddRange(SettingCatalog.AtLevel(snapshot.FeatureLevel)
             .Where(setting => setting.SinceFeatureLevel <= snapshot.FeatureLevel)
@@ -61,7 +59,6 @@ internal sealed class ClusterService(
         ValidateTimeoutOrder(snapshot.Settings, command.GetChanges(snapshot.Settings));
         if (request.DryRun)
         {
-            snapshot = await levelRaiser.PredictLevelAsync(snapshot, command.GetRequiredFeatureLevel(), context);
             if (command.CheckFeatureLevel(snapshot) is { } refusal)
             {
                 throw RpcStatus.Rejected(refusal);

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Takeover;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -11,29 +10,13 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(StateReader reader, CommandProposer proposer, FeatureLevelRaiser levelRaiser)
+internal sealed class ImportService(StateReader reader, CommandProposer proposer)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
-    // Unlike the restore of a backup, an import demands no minimum feature level.
-    private const uint NoMinimumLevel = 0;
-
     /// <inheritdoc/>
     public override async Task<ImportClusterResponse> ImportCluster(ImportClusterRequest request, ServerCallContext context)
     {
         var command = ToCommand(request);
-
-        // An import arrives in parts. Before the first part, the new cluster's feature level is raised. A dry
-        // run raises the level only in the returned snapshot.
-        var isFirstPart = request.Part == 0;
-        var snapshot = isFirstPart
-            ? await levelRaiser.RaiseForRestoreAsync(NoMinimumLevel, request.DryRun, context)
-            : await reader.ReadAsync(context);
-        if (snapshot.FeatureLevel < FeatureLevels.ImportedExtras)
-        {
-            // At these levels, an extra replica makes the request invalid.
-            command = new RequestValidator().EnsureValid(command with { AllowsExtraReplicas = null });
-        }
-
         if (!request.DryRun)
         {
             var committed = await proposer.ProposeOrThrowAsync(command, request, context);
@@ -41,6 +24,7 @@ internal sealed class ImportService(StateReader reader, CommandProposer proposer
         }
 
         // A dry run only checks the command against the snapshot.
+        var snapshot = await reader.ReadAsync(context);
         if (command.FindObstacle(snapshot) is { } obstacle)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));

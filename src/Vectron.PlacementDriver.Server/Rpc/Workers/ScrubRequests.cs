@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -26,8 +25,7 @@ internal static class ScrubRequests
             start.AppliedIndex,
             [.. message.Findings.Select(ToFinding)],
             [.. message.Differences.Select(difference => ToDifference(difference, featureLevel))]);
-        var isRecordedAsEmpty = message.Empty && featureLevel >= FeatureLevels.EmptiedShards;
-        return isRecordedAsEmpty ? result with { IsEmpty = true } : result;
+        return message.Empty ? result with { IsEmpty = true } : result;
     }
 
     private static CopyFinding ToFinding(Wire.CopyFinding finding) =>

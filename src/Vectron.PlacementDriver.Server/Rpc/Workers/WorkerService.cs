@@ -4,13 +4,11 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
 /// <summary>Handles operator calls for individual workers.</summary>
-internal sealed class WorkerService(
-    StateReader reader, CommandProposer proposer, IReplicationHost replication, FeatureLevelRaiser levelRaiser)
+internal sealed class WorkerService(StateReader reader, CommandProposer proposer, IReplicationHost replication)
     : Protocol.Admin.V1.WorkerService.WorkerServiceBase
 {
     /// <inheritdoc/>
@@ -79,12 +77,6 @@ internal sealed class WorkerService(
     public override async Task<DescribeCopiesResponse> DescribeCopies(
         DescribeCopiesRequest request, ServerCallContext context)
     {
-        // A scrub that starts together with its cluster needs the schedule, which the first level lacks.
-        if (request.Due != 0)
-        {
-            await levelRaiser.LeaveFirstLevelAsync(context);
-        }
-
         var snapshot = await reader.ReadInTurnAsync(context);
         return CopyDescriptions.BuildResponse(snapshot, request, replication.NowUnixMs);
     }
@@ -109,7 +101,7 @@ internal sealed class WorkerService(
         var reported = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
         // If an operator confirmed a worker's copies after the scrub began, the scrub's readings of that worker are
-        // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
+        // outdated. The state machine would drop them too, but the caller must learn whose they were.
         var current = reported.WithoutOutdatedReadings(snapshot.History);
         await proposer.ProposeOrThrowAsync(current, request, context);
         return new RecordScrubResponse { ConfirmedWorkerIds = { FindDroppedWorkerIds(reported, current) } };

@@ -1,7 +1,7 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 
-namespace Vectron.PlacementDriver.Replication.Storage;
+namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
 /// <summary>Reads the term of the last entry of a range; 0 if the range is empty.</summary>
 internal sealed class LastTermReader : ILogEntryConsumer<IRaftLogEntry, long>
