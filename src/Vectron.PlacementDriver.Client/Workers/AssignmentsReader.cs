@@ -12,12 +12,12 @@ namespace Vectron.PlacementDriver.Client.Workers;
 internal static class AssignmentsReader
 {
     /// <exception cref="InvalidDataException">The text is not an assignment list.</exception>
-    public static ImmutableArray<ShardAssignment> Read(string json)
+    public static ImmutableArray<ShardAssignment> Read(string json, ulong workerId)
     {
         try
         {
             using var document = JsonDocument.Parse(json);
-            return [.. document.RootElement.EnumerateArray().Select(ReadAssignment)];
+            return [.. document.RootElement.EnumerateArray().Select(element => ReadAssignment(element, workerId))];
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException or KeyNotFoundException)
         {
@@ -25,7 +25,7 @@ internal static class AssignmentsReader
         }
     }
 
-    private static ShardAssignment ReadAssignment(JsonElement element)
+    private static ShardAssignment ReadAssignment(JsonElement element, ulong workerId)
     {
         var info = element.GetProperty("shard_info");
         return new ShardAssignment(
@@ -35,10 +35,13 @@ internal static class AssignmentsReader
             Epoch: ReadNumber(info, "epoch"),
             Dimension: (int)ReadNumber(info, "dimension"),
             Distance: ReadString(info, "distance"),
-            Replicas: ReadWorkerIds(info, "replicas"),
+            Replicas: ReadNodeIds(info, "replicas"),
             LeaderId: ReadNumber(info, "leader_id"),
-            InitialMembers: ReadAddressesByWorkerId(element, "initial_members"),
-            Bootstrap: ReadBoolean(element, "bootstrap"));
+            InitialMembers: ReadAddressesByNodeId(element, "initial_members"),
+            Bootstrap: ReadBoolean(element, "bootstrap"))
+        {
+            NodeId = FindProperty(element, "node_id")?.GetUInt64() ?? workerId,
+        };
     }
 
     private static ulong ReadNumber(JsonElement element, string name) => FindProperty(element, name)?.GetUInt64() ?? 0;
@@ -46,7 +49,7 @@ internal static class AssignmentsReader
     private static string ReadString(JsonElement element, string name) =>
         FindProperty(element, name)?.GetString() ?? "";
 
-    private static ImmutableArray<ulong> ReadWorkerIds(JsonElement element, string name)
+    private static ImmutableArray<ulong> ReadNodeIds(JsonElement element, string name)
     {
         if (FindProperty(element, name) is not { } ids)
         {
@@ -56,7 +59,7 @@ internal static class AssignmentsReader
         return [.. ids.EnumerateArray().Select(id => id.GetUInt64())];
     }
 
-    private static ImmutableSortedDictionary<ulong, string> ReadAddressesByWorkerId(JsonElement element, string name)
+    private static ImmutableSortedDictionary<ulong, string> ReadAddressesByNodeId(JsonElement element, string name)
     {
         if (FindProperty(element, name) is not { } members)
         {

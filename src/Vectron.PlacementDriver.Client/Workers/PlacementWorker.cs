@@ -24,6 +24,9 @@ public sealed class PlacementWorker
     // The last assignment list that the Apply callback took without an error.
     private string appliedAssignmentsJson = "";
 
+    // The node id of each shard in that list.
+    private Dictionary<ulong, ulong> nodeIdsByShardId = [];
+
     /// <summary>Prepares a worker; nothing is sent before <see cref="RunAsync"/>.</summary>
     /// <param name="client">The client to call the driver with; must outlive this worker.</param>
     /// <param name="callbacks">What this worker reports, and how it applies assignments.</param>
@@ -97,9 +100,10 @@ public sealed class PlacementWorker
 
     private async Task SendHeartbeatAndApplyAnswerAsync(CancellationToken cancellationToken)
     {
-        var heartbeat = callbacks.Report();
+        var heartbeat = callbacks.Report().Clone();
         heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
         heartbeat.Timestamp = client.Time.GetUtcNow().ToUnixTimeSeconds();
+        AddNodeIds(heartbeat);
         HeartbeatResponse response;
         try
         {
@@ -140,11 +144,24 @@ public sealed class PlacementWorker
         }
     }
 
+    // Until Apply has succeeded, the old copy may still run. Its reports must not pass for those of the new replica.
+    private void AddNodeIds(HeartbeatRequest heartbeat)
+    {
+        ulong[] reportedShardIds = [.. heartbeat.ShardNodes.Select(node => node.ShardId)];
+        foreach (var shardId in heartbeat.RunningShards.Except(reportedShardIds))
+        {
+            if (nodeIdsByShardId.TryGetValue(shardId, out var nodeId) && nodeId != WorkerId)
+            {
+                heartbeat.ShardNodes.Add(new ShardNodeInfo { ShardId = shardId, NodeId = nodeId });
+            }
+        }
+    }
+
     private async Task ApplyAsync(string json, CancellationToken cancellationToken)
     {
         try
         {
-            var assignments = AssignmentsReader.Read(json);
+            var assignments = AssignmentsReader.Read(json, WorkerId);
             if (assignments.IsEmpty)
             {
                 // Workers must ignore an empty list. Applying it would stop every replica.
@@ -153,6 +170,11 @@ public sealed class PlacementWorker
 
             await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);
             appliedAssignmentsJson = json;
+
+            // A replica never goes back to a lower id.
+            nodeIdsByShardId = assignments.ToDictionary(
+                shard => shard.ShardId,
+                shard => Math.Max(shard.NodeId, nodeIdsByShardId.GetValueOrDefault(shard.ShardId)));
         }
 #pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The callback is retried later.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

@@ -10,9 +10,9 @@ namespace Vectron.PlacementDriver.Client.Workers;
 /// <param name="Epoch">The epoch that reads and writes of vectors must carry.</param>
 /// <param name="Dimension">The number of components in each vector.</param>
 /// <param name="Distance">The distance metric: cosine, euclidean or dot.</param>
-/// <param name="Replicas">The ids of the workers that should form the shard's Raft group.</param>
+/// <param name="Replicas">The node ids of the replicas that should form the shard's Raft group.</param>
 /// <param name="LeaderId">The id of the worker that leads the shard, as far as the driver knows; 0 for none.</param>
-/// <param name="InitialMembers">The Raft addresses of the group's members, by worker id.</param>
+/// <param name="InitialMembers">The Raft addresses of the group's members, by node id.</param>
 /// <param name="Bootstrap">
 /// If true, a replica without data bootstraps the group from <paramref name="InitialMembers"/>; otherwise it waits to be added.
 /// </param>
@@ -26,4 +26,11 @@ public sealed record ShardAssignment(
     ImmutableArray<ulong> Replicas,
     ulong LeaderId,
     ImmutableSortedDictionary<ulong, string> InitialMembers,
-    bool Bootstrap);
+    bool Bootstrap)
+{
+    /// <summary>
+    /// The id under which this worker must run the replica in the shard's Raft group. It is the worker's id, unless the
+    /// worker announces <c>rejoin</c>. Such a worker must stop and erase a copy with a lower id before it joins.
+    /// </summary>
+    public ulong NodeId { get; init; }
+}

@@ -10,15 +10,16 @@ public sealed record WorkerCallbacks
     public required Func<RegisterWorkerRequest> Describe { get; init; }
 
     /// <summary>
-    /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id and
-    /// the timestamp.
+    /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id, the
+    /// timestamp, and the node id of each running shard for which <c>ShardNodes</c> has none.
     /// </summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 
     /// <summary>
     /// Applies an assignment list. It should start the new replicas and stop the replicas that are no longer listed.
     /// Calls never overlap. Each list is complete, non-empty and at least as new as the previous list. If the callback
-    /// throws, the list is delivered again with the next heartbeat.
+    /// throws, the list is delivered again with the next heartbeat. With <c>rejoin</c>, it must return only once no
+    /// copy runs under a lower id than its <see cref="ShardAssignment.NodeId"/>.
     /// </summary>
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 

@@ -66,7 +66,10 @@ public sealed class PlacementWorkerTests
             [2, 3],
             3,
             ImmutableSortedDictionary<ulong, string>.Empty.Add(2, "a:1").Add(3, "b:1"),
-            Bootstrap: true));
+            Bootstrap: true)
+        {
+            NodeId = 7,
+        });
         refusals.Should().SatisfyRespectively(
             first => first.Should().Be("worker '7' is unknown"),
             second => second.Should().Contain("the list of assignments cannot be read"));
