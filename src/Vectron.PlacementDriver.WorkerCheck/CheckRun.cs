@@ -15,7 +15,9 @@ internal sealed class CheckRun(string program, IReadOnlySet<int> asked, KeptLogs
     public async Task<CheckSummary> RunAsync(Action<ChangeResult> report, CancellationToken stop)
     {
         var capabilities = await TrialStart.RunAsync(program, logs, stop);
-        var remaining = new Queue<Recipe>(Recipe.CreateAll().Where(recipe => asked.Overlaps(recipe.Changes)));
+        var applicable = GetApplicableChanges(capabilities);
+        var due = asked.Intersect(applicable).ToHashSet();
+        var remaining = new Queue<Recipe>(Recipe.CreateAll().Where(recipe => due.Overlaps(recipe.Changes)));
         while (remaining.TryDequeue(out var recipe))
         {
             foreach (var result in await RunRecipeAsync(recipe, stop))
@@ -33,9 +35,23 @@ internal sealed class CheckRun(string program, IReadOnlySet<int> asked, KeptLogs
         return new CheckSummary([.. results.Values.Where(IsListed)])
         {
             AnnouncesFullSnapshots = capabilities.Contains(CapabilitiesRecipe.FullSnapshots),
-            IsPartial = asked.Count < RecommendedChange.All.Count,
+            IsPartial = due.Count < applicable.Length,
             LogFolder = logs.Folder,
         };
+    }
+
+    // A full run skips a change that the build does not announce. A choice of changes must not pass without it.
+    private int[] GetApplicableChanges(IReadOnlyList<string> capabilities)
+    {
+        var changes = RecommendedChange.All.ToLookup(change => change.AppliesTo(capabilities));
+        var isChoice = asked.Count < RecommendedChange.All.Count;
+        if (isChoice && changes[false].FirstOrDefault(change => asked.Contains(change.Number)) is { } missing)
+        {
+            throw new UnusableProgramException(
+                $"{program} does not announce {missing.Capability}, so change {missing.Number} cannot be checked");
+        }
+
+        return [.. changes[true].Select(change => change.Number)];
     }
 
     // Each recipe gets a lab of its own, because a worker replays a write that crashed it at every start.

@@ -10,4 +10,11 @@ public enum Defect
     PanicsAtNegativeK,
     ExitsAtNegativeK,
     HangsAtNegativeK,
+    LacksRejoin,
+    ReportsNoNodeId,
+    KeepsOldIndex,
+    KeepsOldVectors,
+    ErasesLaterShards,
+    LeadsUnderWorkerId,
+    ErasesAtEveryStart,
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Runtime.InteropServices;
 using Grpc.Core;
@@ -12,22 +13,25 @@ using Vectron.PlacementDriver.WorkerCheck.Lab;
 namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>
-/// Just enough of a worker for the recipes of changes 5, 10, 12 and 14. Its flags, status codes, exit codes and log
-/// lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
+/// Just enough of a worker for the recipes of changes 5, 10, 12, 14 and 16. Its flags, status codes, exit codes and
+/// log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
 /// </summary>
-internal sealed class StandInWorker(Defect defect, string store) : WorkerService.WorkerServiceBase
+internal sealed class StandInWorker(Defect defect, string store, StandInShards shards)
+    : WorkerService.WorkerServiceBase
 {
     /// <summary>The file that a hanging stand-in creates in its working folder.</summary>
     public const string HangMarker = "hanging";
 
-    private readonly List<string> ids = [];
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(200);
 
     // The first argument is the defect, and the others are the worker's flags.
     public static async Task Main(string[] args)
     {
         string Flag(string name) => args[Array.IndexOf(args, name) + 1];
         var defect = Enum.Parse<Defect>(args[0]);
-        var worker = new StandInWorker(defect, Path.Combine(Flag("-data-dir"), "shared-pebble"));
+        var store = Path.Combine(Flag("-data-dir"), "shared-pebble");
+        var shards = new StandInShards(defect, ulong.Parse(Flag("-node-id"), CultureInfo.InvariantCulture), store);
+        var worker = new StandInWorker(defect, store, shards);
 
         using var channel = GrpcChannel.ForAddress($"http://{Flag("-pd-addrs")}");
         var driver = new PlacementService.PlacementServiceClient(channel);
@@ -46,20 +50,30 @@ internal sealed class StandInWorker(Defect defect, string store) : WorkerService
         app.MapGrpcService<StandInWorker>();
         using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, _ => worker.DumpGoroutines());
         await app.StartAsync();
-        await new TaskCompletionSource().Task;
+        using var ticker = new PeriodicTimer(HeartbeatInterval);
+        do
+        {
+            shards.Apply((await driver.HeartbeatAsync(shards.CreateHeartbeat())).Message);
+        }
+        while (await ticker.WaitForNextTickAsync());
     }
 
     public override Task<EmptyResponse> BatchStoreVector(BatchStoreRequest request, ServerCallContext context)
     {
-        ids.AddRange(request.Vectors.Select(point => point.Id));
+        shards.Write(request.ShardId, request.Vectors.Select(point => point.Id));
         return Task.FromResult(new EmptyResponse());
     }
 
-    // Every recipe that lists a shard begins with a get, so the stand-in opens its store here.
     public override Task<GetResponse> GetVector(IdRequest request, ServerCallContext context)
     {
-        Directory.CreateDirectory(store);
-        throw new RpcException(new Status(StatusCode.NotFound, $"vector with id {request.Id} not found"));
+        if (!shards.IsMember(request.ShardId))
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "the shard has no leader"));
+        }
+
+        return shards.Read(request.ShardId).Contains(request.Id)
+            ? Task.FromResult(new GetResponse { Vector = new Point { Id = request.Id } })
+            : throw new RpcException(new Status(StatusCode.NotFound, $"vector with id {request.Id} not found"));
     }
 
     public override async Task<SearchResponse> Search(SearchRequest request, ServerCallContext context)
@@ -74,7 +88,7 @@ internal sealed class StandInWorker(Defect defect, string store) : WorkerService
             throw new RpcException(new Status(StatusCode.Unknown, "invalid query"));
         }
 
-        return new SearchResponse { Ids = { defect == Defect.FindsNothing ? [] : ids } };
+        return new SearchResponse { Ids = { defect == Defect.FindsNothing ? [] : shards.Read(request.ShardId) } };
     }
 
     private static void Exit(int code, string log)
@@ -83,7 +97,7 @@ internal sealed class StandInWorker(Defect defect, string store) : WorkerService
         Environment.Exit(code);
     }
 
-    private string[] GetCapabilities()
+    private List<string> GetCapabilities()
     {
         if (Environment.GetEnvironmentVariable("VECTRON_SEARCH_ONLY") == "1")
         {
@@ -91,7 +105,18 @@ internal sealed class StandInWorker(Defect defect, string store) : WorkerService
         }
 
         var hasData = Directory.Exists(store) && defect != Defect.NeverAnnouncesData;
-        return hasData ? ["write", "full_snapshots", "has_data"] : ["write", "full_snapshots"];
+        List<string> capabilities = ["write", "full_snapshots"];
+        if (hasData)
+        {
+            capabilities.Add("has_data");
+        }
+
+        if (defect != Defect.LacksRejoin)
+        {
+            capabilities.Add("rejoin");
+        }
+
+        return capabilities;
     }
 
     private async Task MishandleNegativeKAsync()

@@ -35,7 +35,8 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
 
     public void ClearList() => shards = shards.Clear();
 
-    public string FormatList() => new JsonArray([.. shards.Values.Select(shard => shard.ToJson())]).ToJsonString();
+    public string FormatList() =>
+        new JsonArray([.. shards.Values.Select(shard => shard.ToJson(this))]).ToJsonString();
 
     public void Register(IEnumerable<string> announced) => capabilities = [.. announced];
 
@@ -48,6 +49,9 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
         .Where(heartbeat => Stopwatch.GetElapsedTime(timestamp, heartbeat.ArrivedAt) > delay)
         .Select(heartbeat => heartbeat.Request)
         .FirstOrDefault();
+
+    /// <summary>The heartbeats since the worker's last start, oldest first.</summary>
+    public IEnumerable<HeartbeatRequest> Heartbeats => heartbeats.Select(heartbeat => heartbeat.Request);
 
     public void ForgetReports()
     {

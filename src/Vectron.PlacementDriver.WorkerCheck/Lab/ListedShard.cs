@@ -14,20 +14,36 @@ internal sealed record ListedShard(ulong Id, string Distance, IReadOnlyList<Driv
     public const int Dimension = 8;
     public const ulong Epoch = 1;
 
+    /// <summary>The worker that has returned to the shard under a new node id, if any.</summary>
+    public DriverRecord? ReturnedWorker { get; init; }
+
+    /// <summary>Returns a worker's id in the shard's group.</summary>
+    public ulong GetNodeId(DriverRecord worker) =>
+        worker == ReturnedWorker ? (Epoch << 32) | (uint)worker.Id : (ulong)worker.Id;
+
     /// <summary>Returns the entry as a worker expects it in the answer to a heartbeat.</summary>
-    public JsonNode ToJson() => new JsonObject
+    public JsonNode ToJson(DriverRecord reader)
     {
-        ["shard_info"] = new JsonObject
+        var entry = new JsonObject
         {
-            ["shard_id"] = Id,
-            ["collection"] = $"c{Id}",
-            ["replicas"] = new JsonArray([.. Members.Select(member => JsonValue.Create(member.Id))]),
-            ["epoch"] = Epoch,
-            ["dimension"] = Dimension,
-            ["distance"] = Distance,
-        },
-        ["initial_members"] = new JsonObject(
-            Members.Select(member => KeyValuePair.Create($"{member.Id}", (JsonNode?)member.RaftAddress))),
-        ["bootstrap"] = Bootstrap,
-    };
+            ["shard_info"] = new JsonObject
+            {
+                ["shard_id"] = Id,
+                ["collection"] = $"c{Id}",
+                ["replicas"] = new JsonArray([.. Members.Select(member => JsonValue.Create(GetNodeId(member)))]),
+                ["epoch"] = Epoch,
+                ["dimension"] = Dimension,
+                ["distance"] = Distance,
+            },
+            ["initial_members"] = new JsonObject(
+                Members.Select(member => KeyValuePair.Create($"{GetNodeId(member)}", (JsonNode?)member.RaftAddress))),
+            ["bootstrap"] = Bootstrap,
+        };
+        if (reader == ReturnedWorker)
+        {
+            entry["node_id"] = GetNodeId(reader);
+        }
+
+        return entry;
+    }
 }

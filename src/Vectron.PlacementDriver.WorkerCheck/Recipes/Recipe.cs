@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.WorkerCheck.Recipes;
 
 /// <summary>The steps that provoke the symptoms of some changes.</summary>
 /// <remarks>
-/// The calls, numbers, order and variables of each recipe were chosen from the worker's source, and tried on real
-/// builds. Change none of them without such a trial: see DESIGN.md.
+/// The calls, numbers, order and variables of each recipe were chosen from the worker's source. Change none of them
+/// without a trial on real builds: see DESIGN.md.
 /// </remarks>
 /// <param name="Changes">The numbers of the changes that it judges.</param>
 /// <param name="RunAsync">Runs the steps in a new lab.</param>
@@ -32,6 +32,7 @@ internal sealed record Recipe(IReadOnlyList<int> Changes, Func<WorkerLab, Judge,
             new([8, 7], (lab, judge) => SealedSegmentRecipe.RunAsync(lab, judge, random)),
             new([10], CleanupRecipe.RunAsync),
             new([11], ThresholdsRecipe.RunAsync),
+            new([16], RejoinRecipe.RunAsync),
         ];
     }
 }

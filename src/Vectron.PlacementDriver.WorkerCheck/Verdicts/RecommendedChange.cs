@@ -14,6 +14,7 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
     private const string Crashes = "prevent-crashes";
     private const string MissedResults = "prevent-missed-search-results";
     private const string Stalls = "prevent-stalls";
+    private const string Returns = "let-workers-return";
 
     /// <summary>All changes, in the order of their numbers.</summary>
     public static IReadOnlyList<RecommendedChange> All { get; } =
@@ -33,7 +34,15 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
         new(13, LostVectors, "an idle shard reports its index after a restart"),
         new(14, Crashes, "bad queries do no harm"),
         new(15, MissedResults, "searches find what is left after many deletes"),
+        new(16, Returns, "a worker returns to a shard without its old copy") { Capability = "rejoin" },
     ];
 
+    /// <summary>The capability without which a build is not checked for this change; null if every build is.</summary>
+    public string? Capability { get; private init; }
+
     public static RecommendedChange Get(int number) => All[number - 1];
+
+    /// <summary>Whether a build with these capabilities is checked for this change.</summary>
+    public bool AppliesTo(IReadOnlyList<string> capabilities) =>
+        Capability is null || capabilities.Contains(Capability);
 }
