@@ -53,6 +53,7 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
     private async Task StartWorkersAsync()
     {
         BeginStep("Start the simulated workers");
+        cluster.Workers.SupportRejoin = true;
         await cluster.Workers.AddAsync(WorkerCount, WorkerKind.FullSnapshots, cancellationToken);
         var status = await observer.WaitForStatusAsync(
             "the heartbeats of all workers", status => status.Counts.HealthyWorkers >= WorkerCount);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
@@ -89,7 +90,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         }
 
         var memberIds = cluster.Groups.GetView(shard.ShardId)?.Members.Keys ?? [];
-        var members = string.Join(", ", memberIds);
+        var members = string.Join(", ", memberIds.Select(NodeIds.GetWorkerId).Order());
         if (members != listedReplicas)
         {
             return $"has replicas [{listedReplicas}], but its group has members [{members}]";

@@ -48,6 +48,11 @@ internal sealed class ServeCommand
         DefaultValueFactory = _ => "today",
     };
 
+    private readonly Option<bool> rejoin = new("--rejoin")
+    {
+        Description = "Let the workers return to shards that they have left; needs a kind with full snapshots",
+    };
+
     private readonly Option<bool> outage = new("--outage")
     {
         Description = "Stop the last worker while the second half of the vectors is written",
@@ -59,7 +64,7 @@ internal sealed class ServeCommand
         kind.AcceptOnlyFromAmong([.. WorkerKindsByName.Keys]);
         var command = new Command("serve", "Run simulated workers that hold vectors and answer Search and GetVector on loopback")
         {
-            address, workers, searchOnly, kind, collection, vectors, dimension, outage, duration,
+            address, workers, searchOnly, kind, rejoin, collection, vectors, dimension, outage, duration,
         };
         command.SetAction(RunAsync);
         return command;
@@ -76,6 +81,12 @@ internal sealed class ServeCommand
         if (parsed.GetValue(outage) && parsed.GetValue(workers) < 3)
         {
             return ReportUsageError($"--workers is {parsed.GetValue(workers)}, must be at least 3 with --outage");
+        }
+
+        var kindName = parsed.GetValue(kind)!;
+        if (parsed.GetValue(rejoin) && WorkerKindsByName[kindName] is WorkerKind.Today or WorkerKind.Specification)
+        {
+            return ReportUsageError($"--kind is {kindName}, must be full_snapshots or forgets_index with --rejoin");
         }
 
         try
@@ -119,6 +130,7 @@ internal sealed class ServeCommand
         LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
     {
         var workerKind = WorkerKindsByName[parsed.GetValue(kind)!];
+        liveWorkers.SupportRejoin = parsed.GetValue(rejoin);
         var addedWorkers = await liveWorkers.AddAsync(parsed.GetValue(workers), workerKind, cancellationToken);
         var lastWorker = addedWorkers[^1];
 

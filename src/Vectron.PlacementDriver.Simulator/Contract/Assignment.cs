@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
@@ -15,8 +16,14 @@ internal sealed record Assignment
     /// <summary>The vector hashes that belong to the shard.</summary>
     public KeyRange Range { get; init; }
 
-    /// <summary>The ids of the workers that must form the shard's Raft group.</summary>
+    /// <summary>The node ids of the replicas that must form the shard's Raft group.</summary>
     public ImmutableArray<ulong> Replicas { get; init; } = [];
+
+    /// <summary>The workers of <see cref="Replicas"/>.</summary>
+    public IEnumerable<ulong> WorkerIds => Replicas.Select(NodeIds.GetWorkerId);
+
+    /// <summary>The node id under which the worker must run the replica; null for the worker's own id.</summary>
+    public ulong? NodeId { get; init; }
 
     /// <summary>The leader's worker id as known to the driver, or 0 if there is no leader.</summary>
     public ulong LeaderId { get; init; }
@@ -38,7 +45,7 @@ internal sealed record Assignment
     /// <summary>The collection's distance metric.</summary>
     public string Distance { get; init; } = "";
 
-    /// <summary>The Raft addresses of the group's initial members, by worker id.</summary>
+    /// <summary>The Raft addresses of the group's initial members, by node id.</summary>
     public ImmutableSortedDictionary<ulong, string> InitialMembers { get; init; } =
         ImmutableSortedDictionary<ulong, string>.Empty;
 

@@ -21,6 +21,7 @@ internal static class ContractChecks
         new AssignmentFormatCheck(),
         new AssignmentOrderCheck(),
         new AssignmentReplicasCheck(),
+        new NodeIdCheck(),
         new InitialMembersCheck(),
         new StableInitialMembershipCheck(),
         new ShardDefinitionCheck(),

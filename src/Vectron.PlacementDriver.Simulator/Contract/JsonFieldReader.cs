@@ -57,6 +57,8 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
         return numbers.ToImmutable();
     }
 
+    public ulong? ReadOptionalNumber(string name) => HasField(name) ? ReadNumber(name) : null;
+
     public bool ReadOptionalBoolean(string name) => HasField(name) && ReadBoolean(name);
 
     public ImmutableArray<ulong> ReadOptionalNumbers(string name) => HasField(name) ? ReadNumbers(name) : [];

@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Contract;
 
@@ -122,14 +123,15 @@ internal sealed partial class ObservedCluster
             return;
         }
 
-        if (Workers.TryGetValue(id, out var knownWorker))
+        if (!Workers.TryGetValue(id, out var worker))
         {
-            knownWorker.GrpcAddress = request.GrpcAddress;
-            return;
+            var isSearchOnly = request.Capabilities.Contains("search_only");
+            worker = new ObservedWorker(id, request.GrpcAddress, request.RaftAddress, isSearchOnly);
+            Workers[id] = worker;
         }
 
-        var isSearchOnly = request.Capabilities.Contains("search_only");
-        Workers[id] = new ObservedWorker(id, request.GrpcAddress, request.RaftAddress, isSearchOnly);
+        worker.GrpcAddress = request.GrpcAddress;
+        worker.Rejoins = request.Capabilities.Contains("rejoin") && request.Capabilities.Contains("full_snapshots");
     }
 
     private void RecordCreation(CreateCollectionRequest request, Exchange exchange)
@@ -227,7 +229,7 @@ internal sealed partial class ObservedCluster
             }
 
             var isFromReplica = shard.Replicas.Contains(worker.Id);
-            if (isFromReplica && shard.Replicas.Contains(report.LeaderId))
+            if (isFromReplica && shard.Replicas.Contains(NodeIds.GetWorkerId(report.LeaderId)))
             {
                 shard.WasLeaderReported = true;
             }
@@ -247,7 +249,7 @@ internal sealed partial class ObservedCluster
                 ReshapedShardIds.UnionWith(item.Origins);
             }
 
-            RecordShard(item.ShardId, item.Collection, item.Range, item.Epoch, item.Replicas);
+            RecordShard(item.ShardId, item.Collection, item.Range, item.Epoch, item.WorkerIds);
             if (!DeletedShards.ContainsKey(item.ShardId))
             {
                 FindCertainCollection(item.Collection)?.ShardIds.Add(item.ShardId);

@@ -26,6 +26,9 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     /// <summary>Whether the worker registered with the capability <c>search_only</c>.</summary>
     public bool IsSearchOnly { get; } = isSearchOnly;
 
+    /// <summary>Whether the latest registration announced both <c>rejoin</c> and <c>full_snapshots</c>.</summary>
+    public bool Rejoins { get; set; }
+
     /// <summary>When the worker's last heartbeat was acknowledged; null before the first heartbeat.</summary>
     public TimeSpan? LastHeartbeatAt { get; set; }
 

@@ -63,6 +63,7 @@ internal static class ReceivedAssignmentsReader
             Epoch = shardInfo.ReadNumber("epoch"),
             Dimension = int.CreateSaturating(shardInfo.ReadNumber("dimension")),
             Distance = shardInfo.ReadString("distance"),
+            NodeId = element.ReadOptionalNumber("node_id"),
             InitialMembers = element.ReadAddressesById("initial_members"),
             ShouldBootstrap = element.ReadBoolean("bootstrap"),
         };

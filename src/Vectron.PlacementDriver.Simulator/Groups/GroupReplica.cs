@@ -62,6 +62,9 @@ internal sealed class GroupReplica
     /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>
     public ulong? HungAtIndex { get; set; }
 
+    /// <summary>The applied index that the replica had when its group removed it; null until then.</summary>
+    public ulong? IndexAtRemoval { get; set; }
+
     /// <summary>Gives the replica a new store, which has these gaps.</summary>
     public void ReplaceStore(ImmutableArray<WriteRange> gaps)
     {

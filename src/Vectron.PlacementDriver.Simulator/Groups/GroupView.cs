@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>A shard group at one moment.</summary>
-/// <param name="Leader">The leader's worker id, or 0 if there is none.</param>
-/// <param name="Members">The members' Raft addresses, by worker id.</param>
+/// <param name="Leader">The leader's node id, or 0 if there is none.</param>
+/// <param name="Members">The members' Raft addresses, by node id.</param>
 /// <param name="ConfigChangeId">Grows with each membership change.</param>
 /// <param name="LastWriteIndex">The Raft index of the last write; 0 before the first.</param>
 internal sealed record GroupView(

@@ -38,26 +38,26 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>The number of vectors that a replica holds.</summary>
-    public int CountVectors(ulong workerId)
+    public int CountVectors(ulong nodeId)
     {
         var wasEachKeyWrittenOnce = latestPositionByKey.Count == writes.Count;
         if (wasEachKeyWrittenOnce && !HasDeletion)
         {
             // A shortcut: no write replaces another, so each missing write is one missing vector.
-            var missingCount = GetGapsAndUnappliedWrites(workerId).Sum(range => range.Length);
+            var missingCount = GetGapsAndUnappliedWrites(nodeId).Sum(range => range.Length);
             return Math.Max(0, writes.Count - missingCount);
         }
 
-        return GetEffectiveWrites(GetGapsAndUnappliedWrites(workerId)).Count();
+        return GetEffectiveWrites(GetGapsAndUnappliedWrites(nodeId)).Count();
     }
 
     /// <summary>Whether a replica lacks writes for good, or has no copy at all.</summary>
-    public bool HasMissedWrites(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is not { HasFirstCopy: true, Gaps.IsEmpty: true };
+    public bool HasMissedWrites(ulong nodeId) =>
+        replicas.GetValueOrDefault(nodeId) is not { HasFirstCopy: true, Gaps.IsEmpty: true };
 
     /// <summary>Whether a key was written to this group, and a replica has its latest value or deletion.</summary>
-    public bool HasLatestWrite(ulong workerId, ulong key) =>
-        latestPositionByKey.ContainsKey(key) && HasLatestValue(key, GetGapsAndUnappliedWrites(workerId));
+    public bool HasLatestWrite(ulong nodeId, ulong key) =>
+        latestPositionByKey.ContainsKey(key) && HasLatestValue(key, GetGapsAndUnappliedWrites(nodeId));
 
     /// <summary>
     /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
@@ -79,26 +79,26 @@ internal sealed partial class ShardGroup
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
     /// locally.
     /// </summary>
-    public bool TryWriteThrough(ulong workerId, VectorWrite write, int batchSize) =>
-        CanServe(workerId) && TryWrite(write, batchSize);
+    public bool TryWriteThrough(ulong nodeId, VectorWrite write, int batchSize) =>
+        CanServe(nodeId) && TryWrite(write, batchSize);
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
-    public void SetSendsVectors(ulong workerId, bool sendsVectors) =>
-        GetOrAddReplica(workerId).SendsVectors = sendsVectors;
+    public void SetSendsVectors(ulong nodeId, bool sendsVectors) =>
+        GetOrAddReplica(nodeId).SendsVectors = sendsVectors;
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
-    public bool CanServe(ulong workerId) => CanCommit && IsLiveMember(workerId) && !IsHanging(workerId);
+    public bool CanServe(ulong nodeId) => CanCommit && IsLiveMember(nodeId) && !IsHanging(nodeId);
 
-    private bool HasEveryWrite(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true, FollowsLog: true, Gaps.IsEmpty: true };
+    private bool HasEveryWrite(ulong nodeId) =>
+        replicas.GetValueOrDefault(nodeId) is { HasFirstCopy: true, FollowsLog: true, Gaps.IsEmpty: true };
 
     private bool IsAnyKeyWrongOnAllMembers()
     {
         // Start with all writes, and keep only the parts that each member in turn is missing.
         List<WriteRange> missingEverywhere = [new WriteRange(From: 0, To: writes.Count)];
-        foreach (var workerId in memberIds)
+        foreach (var nodeId in memberIds)
         {
-            missingEverywhere = FindOverlaps(missingEverywhere, GetGapsAndUnappliedWrites(workerId));
+            missingEverywhere = FindOverlaps(missingEverywhere, GetGapsAndUnappliedWrites(nodeId));
             if (missingEverywhere.Count == 0)
             {
                 return false;
@@ -106,7 +106,7 @@ internal sealed partial class ShardGroup
         }
 
         // A later write may have replaced the missing ones.
-        return GetKeysIn(missingEverywhere).Any(key => !memberIds.Any(workerId => HasLatestWrite(workerId, key)));
+        return GetKeysIn(missingEverywhere).Any(key => !memberIds.Any(nodeId => HasLatestWrite(nodeId, key)));
     }
 
     private static List<WriteRange> FindOverlaps(List<WriteRange> ranges, WriteRange[] otherRanges)
@@ -145,9 +145,9 @@ internal sealed partial class ShardGroup
     }
 
     // A gap is permanent. The newest writes, which the replica has not applied yet, may still arrive.
-    private WriteRange[] GetGapsAndUnappliedWrites(ulong workerId)
+    private WriteRange[] GetGapsAndUnappliedWrites(ulong nodeId)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
+        if (!replicas.TryGetValue(nodeId, out var replica))
         {
             return [new WriteRange(From: 0, To: writes.Count)];
         }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     /// <summary>Whether a replica is installing a snapshot. It has no search index meanwhile.</summary>
-    public bool IsInstalling(ulong workerId) => replicas.GetValueOrDefault(workerId) is { Install: not null };
+    public bool IsInstalling(ulong nodeId) => replicas.GetValueOrDefault(nodeId) is { Install: not null };
 
     private bool NeedsSlowInstall(GroupReplica replica)
     {
@@ -57,9 +57,9 @@ internal sealed partial class ShardGroup
         replica.Install = null;
     }
 
-    private bool CanConfirmEntry(ulong workerId) => replicas.GetValueOrDefault(workerId)?.Install is { } install
+    private bool CanConfirmEntry(ulong nodeId) => replicas.GetValueOrDefault(nodeId)?.Install is { } install
         ? lastRaftIndex < install.LastAcceptedIndex
-        : IsLive(workerId);
+        : IsLive(nodeId);
 
     // Includes the writes that wait for the end of an install.
     private int CountReceivedWrites(GroupReplica replica) =>

@@ -28,27 +28,32 @@ internal sealed partial class ShardGroup
 
     /// <summary>
     /// The applied index of a running replica; 0 until it has its first copy. It stands still while the replica hangs,
-    /// installs a snapshot or waits for its first leader.
+    /// installs a snapshot or waits for its first leader, and once it is removed.
     /// </summary>
-    public ulong GetAppliedIndex(ulong workerId)
+    public ulong GetAppliedIndex(ulong nodeId)
     {
-        if (!HasFirstCopy(workerId))
+        if (!HasFirstCopy(nodeId))
         {
             return 0;
         }
 
-        if (!replicas[workerId].FollowsLog)
+        if (replicas[nodeId].IndexAtRemoval is { } oldIndex)
         {
-            return GetIndexOnDisk(workerId);
+            return oldIndex;
         }
 
-        return replicas[workerId].HungAtIndex ?? LastWriteIndex;
+        if (!replicas[nodeId].FollowsLog)
+        {
+            return GetIndexOnDisk(nodeId);
+        }
+
+        return replicas[nodeId].HungAtIndex ?? LastWriteIndex;
     }
 
     /// <summary>The last index on a replica's disk; 0 for a new replica. A hang does not affect it.</summary>
-    public ulong GetIndexOnDisk(ulong workerId)
+    public ulong GetIndexOnDisk(ulong nodeId)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
+        if (!replicas.TryGetValue(nodeId, out var replica))
         {
             return 0;
         }

@@ -151,9 +151,9 @@ internal sealed partial class ShardGroup
     /// Records that a worker deleted its replica as instructed. If the worker was a member of this group, the deletion
     /// decides the outcome of the split or merge.
     /// </summary>
-    public void RecordReplicaDeleted(ulong workerId)
+    public void RecordReplicaDeleted(ulong nodeId)
     {
-        if (!Members.ContainsKey(workerId))
+        if (!Members.ContainsKey(nodeId))
         {
             return;
         }

@@ -33,26 +33,26 @@ internal sealed partial class ShardGroup
     /// <summary>Records when any worker first saw the given epoch in an assignment list.</summary>
     public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
 
-    private bool IsComplete(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
+    private bool IsComplete(ulong nodeId) => IsLive(nodeId) && replicas[nodeId].Gaps.IsEmpty;
 
     // A change counts as requested when a worker first saw its epoch, or now if no worker has.
     private DateTimeOffset GetRequestTime(ulong epoch, DateTimeOffset now) =>
         epochFirstSeenAt.GetValueOrDefault(epoch, now);
 
     // The driver must not add a member while another member is known to be down, or while the leader cannot fill it.
-    private string? FindAdditionProblem(ulong workerId, DateTimeOffset requestedAt)
+    private string? FindAdditionProblem(ulong nodeId, DateTimeOffset requestedAt)
     {
         foreach (var memberId in memberIds)
         {
             if (WasKnownDown(memberId, requestedAt))
             {
-                return $"shard {shardId} added member {workerId} while member {memberId} was down";
+                return $"shard {shardId} added member {nodeId} while member {memberId} was down";
             }
         }
 
         if (WasKnownToFillNobody(requestedAt))
         {
-            return $"shard {shardId} added member {workerId}, which cannot be filled by a leader that reports index 0";
+            return $"shard {shardId} added member {nodeId}, which cannot be filled by a leader that reports index 0";
         }
 
         return null;
@@ -62,9 +62,9 @@ internal sealed partial class ShardGroup
     private bool WasKnownToFillNobody(DateTimeOffset requestedAt) =>
         GetStaleIndex(Leader) == 0 && WriteCount > 0 && requestedAt - electedAt > FailureDetectionTime;
 
-    private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt)
+    private bool WasKnownDown(ulong nodeId, DateTimeOffset requestedAt)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
+        if (!replicas.TryGetValue(nodeId, out var replica))
         {
             // The worker has never started its replica.
             return true;
@@ -129,7 +129,7 @@ internal sealed partial class ShardGroup
         if (reliableCount < redundancyFloor.MinCompleteReplicas)
         {
             var remaining = Plural.Of(reliableCount, "complete replica");
-            return $"shard {shardId} lost its replica on worker {removedId} "
+            return $"shard {shardId} lost its replica on worker {NodeIds.GetWorkerId(removedId)} "
                 + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
         }
 
@@ -144,7 +144,8 @@ internal sealed partial class ShardGroup
         var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.OperatorReplicationFactor);
         if (reliableCount < wantedCount && IsIrreplaceableCopy(removedId, requestedAt))
         {
-            return $"shard {shardId} removed worker {removedId}, whose complete copy cannot be sent to a new member";
+            return $"shard {shardId} removed worker {NodeIds.GetWorkerId(removedId)}, "
+                + "whose complete copy cannot be sent to a new member";
         }
 
         return null;

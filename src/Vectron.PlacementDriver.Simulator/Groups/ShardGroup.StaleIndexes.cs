@@ -11,9 +11,9 @@ internal sealed partial class ShardGroup
     /// Opens a replica that does not save its applied index. It replays the log since its last snapshot, so it has an
     /// index only if a write follows that snapshot. It offers other members no earlier entries.
     /// </summary>
-    public void OpenWithoutIndex(ulong workerId)
+    public void OpenWithoutIndex(ulong nodeId)
     {
-        var replica = GetOrAddReplica(workerId);
+        var replica = GetOrAddReplica(nodeId);
         var regularSnapshotIndex = replica.RaftLogEndAtStop / SnapshotInterval * SnapshotInterval;
         replica.ForgetsIndex = true;
         replica.RaftLogStart = Math.Max(replica.RaftLogStart, regularSnapshotIndex);
@@ -23,8 +23,8 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>The index that a replica reports instead of the right one; null if its index is not stale.</summary>
-    public ulong? GetStaleIndex(ulong workerId) =>
-        replicas.TryGetValue(workerId, out var replica) ? GetStaleIndex(replica) : null;
+    public ulong? GetStaleIndex(ulong nodeId) =>
+        replicas.TryGetValue(nodeId, out var replica) ? GetStaleIndex(replica) : null;
 
     private ulong? GetStaleIndex(GroupReplica replica) =>
         replica.StaleIndex is { } stale && CountAppliedWrites(replica) <= stale.WriteCount ? stale.Index : null;

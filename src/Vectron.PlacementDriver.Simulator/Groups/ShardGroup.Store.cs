@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup
 {
     /// <summary>The vectors in a replica's store.</summary>
-    public StoredVector[] GetStoredVectors(ulong workerId) =>
-        GetVectorsExcluding(GetGapsAndUnappliedWrites(workerId));
+    public StoredVector[] GetStoredVectors(ulong nodeId) =>
+        GetVectorsExcluding(GetGapsAndUnappliedWrites(nodeId));
 
     /// <summary>
     /// Returns the vectors that a copy would hold if it had missed all writes before the given position.
@@ -16,21 +16,21 @@ internal sealed partial class ShardGroup
     public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new WriteRange(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
-    public StoredVector? FindVector(ulong workerId, ulong key) =>
-        FindValue(key, GetGapsAndUnappliedWrites(workerId)) is { } position ? writes[position].Vector : null;
+    public StoredVector? FindVector(ulong nodeId, ulong key) =>
+        FindValue(key, GetGapsAndUnappliedWrites(nodeId)) is { } position ? writes[position].Vector : null;
 
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
     /// </summary>
-    public bool HasWorseCopy(ulong workerId)
+    public bool HasWorseCopy(ulong nodeId)
     {
         // A complete replica is live and has no gaps, so no other member has more.
-        if (IsComplete(workerId))
+        if (IsComplete(nodeId))
         {
             return false;
         }
 
-        var lacksWrites = GetGapsAndUnappliedWrites(workerId).Any(gap => !gap.IsEmpty);
+        var lacksWrites = GetGapsAndUnappliedWrites(nodeId).Any(gap => !gap.IsEmpty);
         return lacksWrites && memberIds.Any(IsComplete);
     }
 
@@ -38,16 +38,16 @@ internal sealed partial class ShardGroup
     /// Whether a worker is an initial member that still waits for its first copy. It started after the first write, or
     /// with an empty disk.
     /// </summary>
-    public bool IsInitialMemberWithoutCopy(ulong workerId) =>
-        InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { HasFirstCopy: false };
+    public bool IsInitialMemberWithoutCopy(ulong nodeId) =>
+        InitialMembers.ContainsKey(nodeId) && replicas.GetValueOrDefault(nodeId) is { HasFirstCopy: false };
 
     /// <summary>
     /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
     /// has no replica of this shard.
     /// </summary>
-    public void CopyStoreFromDonor(ulong workerId, ulong donorId)
+    public void CopyStoreFromDonor(ulong nodeId, ulong donorId)
     {
-        var replica = GetOrAddReplica(workerId);
+        var replica = GetOrAddReplica(nodeId);
         var donor = replicas.GetValueOrDefault(donorId) ?? new GroupReplica();
         replica.ReplaceStore(donor.Gaps);
         if (donor.AppliedWritesAtStop < replica.AppliedWritesAtStop)
@@ -67,9 +67,9 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
-    public void LoseVector(ulong workerId, ulong key)
+    public void LoseVector(ulong nodeId, ulong key)
     {
-        var missing = GetGapsAndUnappliedWrites(workerId);
+        var missing = GetGapsAndUnappliedWrites(nodeId);
 
         // Turn every write of the key into a gap, newest first. Otherwise the replica would hold an older value.
         var position = GetLatestPosition(key);
@@ -77,7 +77,7 @@ internal sealed partial class ShardGroup
         {
             if (!IsInAnyRange(missing, position))
             {
-                var replica = replicas[workerId];
+                var replica = replicas[nodeId];
                 replica.Gaps = replica.Gaps.Add(new WriteRange(From: position, To: position + 1));
             }
 

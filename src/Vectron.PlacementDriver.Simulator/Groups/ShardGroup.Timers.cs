@@ -79,8 +79,8 @@ internal sealed partial class ShardGroup
         }
 
         // A member that is installing a snapshot is no candidate, but it refuses to vote for a shorter log.
-        var mostWrites = memberIds.Where(IsRunning).Max(workerId => CountReceivedWrites(replicas[workerId]));
-        return Array.FindAll(liveIds, workerId => CountAppliedWrites(replicas[workerId]) == mostWrites);
+        var mostWrites = memberIds.Where(IsRunning).Max(nodeId => CountReceivedWrites(replicas[nodeId]));
+        return Array.FindAll(liveIds, nodeId => CountAppliedWrites(replicas[nodeId]) == mostWrites);
     }
 
     private void ClearKnownLeader()
@@ -116,17 +116,17 @@ internal sealed partial class ShardGroup
         return SplitMix.Of(seed ^ electionId);
     }
 
-    private void SetLeader(ulong workerId, DateTimeOffset now)
+    private void SetLeader(ulong nodeId, DateTimeOffset now)
     {
         term++;
         AppendControlEntry();
-        Leader = workerId;
+        Leader = nodeId;
         electedAt = now;
-        if (!replicas[workerId].FollowsLog)
+        if (!replicas[nodeId].FollowsLog)
         {
             // The winner has had no leader to follow since it started. No live member has a longer log, so nobody can
             // supply the writes that it missed. They stay missing from its copy.
-            StartFollowingLog(replicas[workerId]);
+            StartFollowingLog(replicas[nodeId]);
         }
 
         // Make the next ApplyDueEvents run, so that the other replicas follow the new leader.
@@ -135,9 +135,9 @@ internal sealed partial class ShardGroup
 
     private void UpdateReplicas(DateTimeOffset now)
     {
-        foreach (var workerId in memberIds)
+        foreach (var nodeId in memberIds)
         {
-            if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
+            if (replicas.GetValueOrDefault(nodeId) is not { IsRunning: true } replica)
             {
                 continue;
             }

@@ -10,11 +10,11 @@ internal sealed partial class ShardGroup
     public Dictionary<ulong, int> GetLatestValues() => GetValuesExcluding(missing: []);
 
     /// <summary>The value of each key that a replica holds.</summary>
-    public Dictionary<ulong, int> GetValues(ulong workerId) => GetValuesExcluding(GetGapsAndUnappliedWrites(workerId));
+    public Dictionary<ulong, int> GetValues(ulong nodeId) => GetValuesExcluding(GetGapsAndUnappliedWrites(nodeId));
 
     /// <summary>Whether a replica got its store from another one that lacked a key's latest write.</summary>
-    public bool HasInheritedLoss(ulong workerId, ulong key) =>
-        replicas.TryGetValue(workerId, out var replica)
+    public bool HasInheritedLoss(ulong nodeId, ulong key) =>
+        replicas.TryGetValue(nodeId, out var replica)
         && IsInAnyRange([.. replica.InheritedGaps], GetLatestPosition(key));
 
     private Dictionary<ulong, int> GetValuesExcluding(WriteRange[] missing)

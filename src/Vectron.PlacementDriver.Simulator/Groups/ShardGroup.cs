@@ -33,7 +33,7 @@ internal sealed partial class ShardGroup(
     /// <summary>The collection that the shard belongs to.</summary>
     public string Collection { get; } = collection;
 
-    /// <summary>The members' Raft addresses, by worker id.</summary>
+    /// <summary>The members' Raft addresses, by node id.</summary>
     public ImmutableSortedDictionary<ulong, string> Members
     {
         get;
@@ -47,7 +47,7 @@ internal sealed partial class ShardGroup(
     /// <summary>The Raft index of the last membership change. Starts at the number of initial members.</summary>
     public ulong ConfigChangeId { get; private set; } = (ulong)initialMembers.Count;
 
-    /// <summary>The leader's worker id, or 0 if there is none.</summary>
+    /// <summary>The leader's node id, or 0 if there is none.</summary>
     public ulong Leader { get; private set; }
 
     /// <summary>Whether a majority of the initial members has started. From then on the group can hold data.</summary>
@@ -85,9 +85,9 @@ internal sealed partial class ShardGroup(
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member copies it from the others.
     /// </summary>
-    public StartOutcome Bootstrap(ulong workerId, DateTimeOffset now)
+    public StartOutcome Bootstrap(ulong nodeId, DateTimeOffset now)
     {
-        var replica = GetOrAddReplica(workerId);
+        var replica = GetOrAddReplica(nodeId);
 
         // A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost
         // disk from a restart.
@@ -104,14 +104,14 @@ internal sealed partial class ShardGroup(
             replica.HasFirstCopy = true;
         }
 
-        Start(workerId, now);
+        Start(nodeId, now);
         return StartOutcome.Running;
     }
 
     /// <summary>Starts a replica. The replica is either a member already or waits to become one.</summary>
-    public void Start(ulong workerId, DateTimeOffset now)
+    public void Start(ulong nodeId, DateTimeOffset now)
     {
-        var replica = GetOrAddReplica(workerId);
+        var replica = GetOrAddReplica(nodeId);
         if (!replica.IsRunning)
         {
             replica.IsRunning = true;
@@ -121,9 +121,9 @@ internal sealed partial class ShardGroup(
     }
 
     /// <summary>Stops a replica, and remembers how far it has followed the log.</summary>
-    public void Stop(ulong workerId, DateTimeOffset now)
+    public void Stop(ulong nodeId, DateTimeOffset now)
     {
-        if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
+        if (replicas.GetValueOrDefault(nodeId) is not { IsRunning: true } replica)
         {
             return;
         }
@@ -153,9 +153,9 @@ internal sealed partial class ShardGroup(
     }
 
     /// <summary>Records that a replica's disk is lost.</summary>
-    public void LoseDisk(ulong workerId, DateTimeOffset now)
+    public void LoseDisk(ulong nodeId, DateTimeOffset now)
     {
-        if (replicas.GetValueOrDefault(workerId) is { } replica)
+        if (replicas.GetValueOrDefault(nodeId) is { } replica)
         {
             replica.HasFirstCopy = false;
             replica.Install = null;
@@ -171,79 +171,80 @@ internal sealed partial class ShardGroup(
     }
 
     /// <summary>The leader as known to a replica, or 0.</summary>
-    public ulong GetLeaderKnownTo(ulong workerId) => replicas.GetValueOrDefault(workerId)?.KnownLeaderId ?? NoLeader;
+    public ulong GetLeaderKnownTo(ulong nodeId) => replicas.GetValueOrDefault(nodeId)?.KnownLeaderId ?? NoLeader;
 
     /// <summary>
     /// Adds a voter. Fails if the group cannot commit, if the id belongs to a former member, or if another member has
     /// the address. Like a real group, this group commits even an unsafe change. The result then names the driver's
     /// mistake as its <see cref="GroupChangeResult.Problem"/>.
     /// </summary>
-    /// <param name="workerId">Worker id.</param>
+    /// <param name="nodeId">The member's node id.</param>
     /// <param name="address">The worker's Raft address.</param>
     /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
-    public GroupChangeResult TryAddMember(ulong workerId, string address, ulong epoch, DateTimeOffset now)
+    public GroupChangeResult TryAddMember(ulong nodeId, string address, ulong epoch, DateTimeOffset now)
     {
-        if (MayDriverForgetFormerMembers && formerMemberIds.Contains(workerId))
+        if (MayDriverForgetFormerMembers && formerMemberIds.Contains(nodeId))
         {
             return new(IsCommitted: false);
         }
 
-        if (FindMemberConflict(workerId, address) is { } conflict)
+        if (FindMemberConflict(nodeId, address) is { } conflict)
         {
             return new(IsCommitted: false, conflict);
         }
 
-        if (!CanCommit || Members.ContainsKey(workerId))
+        if (!CanCommit || Members.ContainsKey(nodeId))
         {
             return new(IsCommitted: false);
         }
 
         var requestedAt = GetRequestTime(epoch, now);
-        var problem = FindAdditionProblem(workerId, requestedAt);
-        Members = Members.Add(workerId, address);
+        var problem = FindAdditionProblem(nodeId, requestedAt);
+        Members = Members.Add(nodeId, address);
         OnMembershipChanged(now);
-        return new(IsCommitted: true, problem);
+        return new(IsCommitted: true, problem, IsReturn: HasWorkerLeftBefore(nodeId));
     }
 
     /// <summary>Removes a voter permanently, even if that is unsafe. Fails if the group cannot commit.</summary>
-    /// <param name="workerId">Worker id.</param>
+    /// <param name="nodeId">The member's node id.</param>
     /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
-    public GroupChangeResult TryRemoveMember(ulong workerId, ulong epoch, DateTimeOffset now)
+    public GroupChangeResult TryRemoveMember(ulong nodeId, ulong epoch, DateTimeOffset now)
     {
-        if (!CanCommit || !Members.ContainsKey(workerId))
+        if (!CanCommit || !Members.ContainsKey(nodeId))
         {
             return new(IsCommitted: false);
         }
 
         var requestedAt = GetRequestTime(epoch, now);
-        formerMemberIds.Add(workerId);
-        Members = Members.Remove(workerId);
+        formerMemberIds.Add(nodeId);
+        replicas.GetValueOrDefault(nodeId)?.IndexAtRemoval = GetAppliedIndex(nodeId);
+        Members = Members.Remove(nodeId);
 
         // Check the removal first, because recording the loss lowers the number of replicas that the driver must keep.
-        var problem = FindRemovalProblem(workerId, requestedAt);
+        var problem = FindRemovalProblem(nodeId, requestedAt);
         redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         OnMembershipChanged(now);
         return new(IsCommitted: true, problem);
     }
 
-    /// <summary>Elects another live member if the given worker leads, as happens when that worker pauses briefly.</summary>
-    public void ElectAnotherLeader(ulong workerId, DateTimeOffset now)
+    /// <summary>Elects another live member if the given one leads, as happens when its worker pauses briefly.</summary>
+    public void ElectAnotherLeader(ulong nodeId, DateTimeOffset now)
     {
-        if (Leader != workerId)
+        if (Leader != nodeId)
         {
             return;
         }
 
-        var candidates = Array.FindAll(memberIds, id => id != workerId && IsLive(id));
+        var candidates = Array.FindAll(memberIds, id => id != nodeId && IsLive(id));
         if (candidates.Length == 0)
         {
             return;
         }
 
         // The next higher id wins. After the highest id, the lowest id follows.
-        var winnerId = candidates.FirstOrDefault(id => id > workerId, defaultValue: candidates[0]);
+        var winnerId = candidates.FirstOrDefault(id => id > nodeId, defaultValue: candidates[0]);
         TryTransferLeadership(winnerId, now);
     }
 
@@ -260,39 +261,39 @@ internal sealed partial class ShardGroup(
         return new(IsCommitted: true);
     }
 
-    private string? FindMemberConflict(ulong workerId, string address)
+    private string? FindMemberConflict(ulong nodeId, string address)
     {
-        if (formerMemberIds.Contains(workerId))
+        if (formerMemberIds.Contains(nodeId))
         {
-            return $"shard {shardId} was asked to re-add its former member {workerId} at {address}";
+            return $"shard {shardId} was asked to re-add its former member {nodeId} at {address}";
         }
 
-        var isAddressTaken = Members.Any(member => member.Key != workerId && member.Value == address);
+        var isAddressTaken = Members.Any(member => member.Key != nodeId && member.Value == address);
         if (isAddressTaken)
         {
-            return $"shard {shardId} was asked to add member {workerId} at {address}, which another member uses";
+            return $"shard {shardId} was asked to add member {nodeId} at {address}, which another member uses";
         }
 
         return null;
     }
 
-    private GroupReplica GetOrAddReplica(ulong workerId)
+    private GroupReplica GetOrAddReplica(ulong nodeId)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
+        if (!replicas.TryGetValue(nodeId, out var replica))
         {
             replica = new GroupReplica();
-            replicas[workerId] = replica;
+            replicas[nodeId] = replica;
         }
 
         return replica;
     }
 
-    private bool IsRunning(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true };
+    private bool IsRunning(ulong nodeId) => replicas.GetValueOrDefault(nodeId) is { IsRunning: true };
 
-    private bool HasFirstCopy(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true };
+    private bool HasFirstCopy(ulong nodeId) => replicas.GetValueOrDefault(nodeId) is { HasFirstCopy: true };
 
-    private bool IsLive(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasFirstCopy: true, Install: null };
+    private bool IsLive(ulong nodeId) =>
+        replicas.GetValueOrDefault(nodeId) is { IsRunning: true, HasFirstCopy: true, Install: null };
 
-    private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
+    private bool IsLiveMember(ulong nodeId) => Members.ContainsKey(nodeId) && IsLive(nodeId);
 }

@@ -20,45 +20,47 @@ internal sealed partial class ShardGroups
     /// <summary>Writes a vector through one of the replicas.</summary>
     /// <returns>False if the write could not be committed, or if the replica did not apply it in time.</returns>
     public bool TryWriteThrough(ulong shardId, ulong workerId, VectorWrite write) =>
-        WithGroup(shardId, (group, _) => group.TryWriteThrough(workerId, write, BatchSize));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.TryWriteThrough(nodeId, write, BatchSize));
 
     /// <summary>Reads a vector from one of the replicas, as a linearizable read does.</summary>
     /// <returns>Whether the replica has the vector; null if it cannot serve the read.</returns>
     public bool? ReadVectorExists(ulong shardId, ulong workerId, ulong key) =>
-        WithGroup<bool?>(shardId, (group, _) => group.CanServe(workerId) ? group.HasLatestWrite(workerId, key) : null);
+        WithReplica<bool?>(
+            shardId, workerId, (group, nodeId, _) => group.CanServe(nodeId) ? group.HasLatestWrite(nodeId, key) : null);
 
     /// <summary>The number of vectors that a replica holds.</summary>
     public int CountVectors(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.CountVectors(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.CountVectors(nodeId));
 
     /// <summary>The number of writes that a group has committed.</summary>
     public int GetWriteCount(ulong shardId) => WithGroup(shardId, (group, _) => group.WriteCount);
 
     /// <inheritdoc cref="ShardGroup.CanServe"/>
-    public bool CanServe(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.CanServe(workerId));
+    public bool CanServe(ulong shardId, ulong workerId) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.CanServe(nodeId));
 
     /// <inheritdoc cref="ShardGroup.IsInstalling"/>
     public bool IsInstalling(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.IsInstalling(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.IsInstalling(nodeId));
 
     /// <inheritdoc cref="ShardGroup.HasWorseCopy"/>
     public bool HasWorseCopy(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.HasWorseCopy(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.HasWorseCopy(nodeId));
 
     /// <inheritdoc cref="ShardGroup.HasMissedWrites"/>
     public bool HasMissedWrites(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.HasMissedWrites(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.HasMissedWrites(nodeId));
 
     /// <inheritdoc cref="ShardGroup.HasInheritedLoss"/>
     public bool HasInheritedLoss(ulong shardId, ulong workerId, ulong key) =>
-        WithGroup(shardId, (group, _) => group.HasInheritedLoss(workerId, key));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.HasInheritedLoss(nodeId, key));
 
     /// <inheritdoc cref="ShardGroup.HasHadVectors"/>
     public bool HasHadVectors(ulong shardId) => WithGroup(shardId, (group, _) => group.HasHadVectors);
 
     /// <inheritdoc cref="ShardGroup.IsInitialMemberWithoutCopy"/>
     public bool IsInitialMemberWithoutCopy(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.IsInitialMemberWithoutCopy(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.IsInitialMemberWithoutCopy(nodeId));
 
     /// <inheritdoc cref="ShardGroup.GetLatestValues"/>
     public Dictionary<ulong, int> GetLatestValues(ulong shardId) =>
@@ -66,11 +68,11 @@ internal sealed partial class ShardGroups
 
     /// <inheritdoc cref="ShardGroup.GetValues"/>
     public Dictionary<ulong, int> GetValues(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetValues(workerId)) ?? [];
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetValues(nodeId)) ?? [];
 
     /// <inheritdoc cref="ShardGroup.GetStoredVectors"/>
     public StoredVector[] GetStoredVectors(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetStoredVectors(workerId)) ?? [];
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetStoredVectors(nodeId)) ?? [];
 
     /// <inheritdoc cref="ShardGroup.GetVectorsWrittenSince"/>
     public StoredVector[] GetVectorsWrittenSince(ulong shardId, int position) =>
@@ -81,13 +83,14 @@ internal sealed partial class ShardGroups
 
     /// <inheritdoc cref="ShardGroup.FindVector"/>
     public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) =>
-        WithGroup(shardId, (group, _) => group.FindVector(workerId, key));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.FindVector(nodeId, key));
 
     /// <inheritdoc cref="ShardGroup.CopyStoreFromDonor"/>
     public void CopyStoreFromDonor(ulong shardId, ulong workerId, ulong donorId) =>
-        WithGroup(shardId, (group, _) => group.CopyStoreFromDonor(workerId, donorId));
+        WithReplica(
+            shardId, workerId, (group, nodeId, _) => group.CopyStoreFromDonor(nodeId, group.GetNodeId(donorId)));
 
     /// <inheritdoc cref="ShardGroup.LoseVector"/>
     public void LoseVector(ulong shardId, ulong workerId, ulong key) =>
-        WithGroup(shardId, (group, _) => group.LoseVector(workerId, key));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.LoseVector(nodeId, key));
 }

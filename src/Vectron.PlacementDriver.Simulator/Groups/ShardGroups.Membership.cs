@@ -36,8 +36,8 @@ internal sealed partial class ShardGroups
     /// the request is judged as of now.
     /// </remarks>
     public GroupChangeResult TryAddMember(
-        ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
-        RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
+        ulong shardId, ulong leader, ulong nodeId, string address, ulong epoch = 0) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(nodeId, address, epoch, now));
 
     /// <summary>Sets <see cref="ShardGroup.WasDriverMisled"/>.</summary>
     public void RecordWrongMark(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDriverMisled = true);
@@ -57,11 +57,11 @@ internal sealed partial class ShardGroups
     /// <summary>
     /// Removes a member through the leader. The epoch has the same meaning as in <see cref="TryAddMember"/>.
     /// </summary>
-    public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
+    public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong nodeId, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) =>
         {
-            var change = group.TryRemoveMember(workerId, epoch, now);
-            if (cutOffWorkers.Contains(workerId))
+            var change = group.TryRemoveMember(nodeId, epoch, now);
+            if (cutOffWorkers.Contains(NodeIds.GetWorkerId(nodeId)))
             {
                 // The removal is no mistake, because the driver cannot know that the worker is alive.
                 return change with { Problem = null };
@@ -76,7 +76,7 @@ internal sealed partial class ShardGroups
 
     /// <inheritdoc cref="ShardGroup.ElectAnotherLeader"/>
     public void ElectAnotherLeader(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, now) => group.ElectAnotherLeader(workerId, now));
+        WithReplica(shardId, workerId, (group, nodeId, now) => group.ElectAnotherLeader(nodeId, now));
 
     /// <summary>Records that an operator has changed a collection's replication factor.</summary>
     public void RecordFactorChange(string collection, int replicationFactor)
@@ -92,9 +92,9 @@ internal sealed partial class ShardGroups
 
     private GroupChangeResult RunOnLeader(
         ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
-        WithGroup(shardId, (group, now) =>
+        WithReplica(shardId, leader, (group, nodeId, now) =>
         {
-            if (group.Leader != leader || group.IsHanging(leader))
+            if (group.Leader != nodeId || group.IsHanging(nodeId))
             {
                 return new GroupChangeResult(IsCommitted: false);
             }

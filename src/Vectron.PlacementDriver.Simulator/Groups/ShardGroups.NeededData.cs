@@ -41,7 +41,7 @@ internal sealed partial class ShardGroups
     /// <summary>Whether a worker's copy of a shard is still needed.</summary>
     public bool IsNeeded(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) =>
     {
-        var isMemberOfFormedGroup = group.HasFormed && group.Members.ContainsKey(workerId);
+        var isMemberOfFormedGroup = group.HasFormed && group.Members.ContainsKey(group.GetNodeId(workerId));
         if (!isMemberOfFormedGroup)
         {
             return false;

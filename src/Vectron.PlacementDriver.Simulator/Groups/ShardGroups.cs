@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>All shard groups of a simulation, in one process. Safe for concurrent callers.</summary>
 /// <remarks>
 /// Most methods use <c>WithGroup</c>, which takes the lock and applies the group's due events. If the shard has no
-/// group yet, they do nothing and return false, 0 or null.
+/// group yet, they do nothing and return false, 0 or null. A worker's id stands for the copy that the worker has now,
+/// while leaders and members in the results are node ids.
 /// </remarks>
 /// <param name="seed">The random seed. With the same seed and the same events, the same leaders are elected.</param>
 /// <param name="time">The simulation's clock; the system clock by default.</param>
@@ -55,27 +56,32 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         return group;
     }
 
+    /// <inheritdoc cref="ShardGroup.UseNodeId"/>
+    public void UseNodeId(ulong shardId, ulong nodeId) => WithGroup(shardId, (group, _) => group.UseNodeId(nodeId));
+
     /// <summary>Starts a replica that has data, or that waits for the leader to add it.</summary>
-    public void Start(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Start(workerId, now));
+    public void Start(ulong shardId, ulong workerId) =>
+        WithReplica(shardId, workerId, (group, nodeId, now) => group.Start(nodeId, now));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors; by default, they do.</summary>
     public void SetSendsVectors(ulong shardId, ulong workerId, bool sendsVectors) =>
-        WithGroup(shardId, (group, _) => group.SetSendsVectors(workerId, sendsVectors));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.SetSendsVectors(nodeId, sendsVectors));
 
     /// <inheritdoc cref="ShardGroup.OpenWithoutIndex"/>
     public void OpenWithoutIndex(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.OpenWithoutIndex(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.OpenWithoutIndex(nodeId));
 
     /// <inheritdoc cref="ShardGroup.GetStaleIndex(ulong)"/>
     public ulong? GetStaleIndex(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetStaleIndex(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetStaleIndex(nodeId));
 
     /// <summary>Stops a replica.</summary>
-    public void Stop(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Stop(workerId, now));
+    public void Stop(ulong shardId, ulong workerId) =>
+        WithReplica(shardId, workerId, (group, nodeId, now) => group.Stop(nodeId, now));
 
     /// <summary>Records that a replica's data is lost from its disk.</summary>
     public void LoseDisk(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, now) => group.LoseDisk(workerId, now));
+        WithReplica(shardId, workerId, (group, nodeId, now) => group.LoseDisk(nodeId, now));
 
     /// <summary>A shard's group; null before its first start.</summary>
     public GroupView? GetView(ulong shardId) => WithGroup<GroupView?>(
@@ -87,7 +93,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong GetLeaderKnownTo(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetLeaderKnownTo(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetLeaderKnownTo(nodeId));
 
     /// <summary>Records that a driver acknowledged a heartbeat that reported the leaders of these shards.</summary>
     public void RecordLeadersReported(IEnumerable<ulong> shardIds)
@@ -100,11 +106,11 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>The last index that a replica has applied; 0 until it has its first copy.</summary>
     public ulong GetAppliedIndex(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetAppliedIndex(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetAppliedIndex(nodeId));
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
     public ulong GetIndexOnDisk(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.GetIndexOnDisk(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetIndexOnDisk(nodeId));
 
     /// <summary>Causes a worker's leader replicas to hang, or resumes all of the worker's replicas.</summary>
     public void SetHanging(ulong workerId, bool isHanging)
@@ -119,17 +125,18 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         {
             if (isHanging)
             {
-                WithGroup(shardId, (group, _) => group.HangIfLeader(workerId));
+                WithReplica(shardId, workerId, (group, nodeId, _) => group.HangIfLeader(nodeId));
             }
             else
             {
-                WithGroup(shardId, (group, _) => group.StopHanging(workerId));
+                WithReplica(shardId, workerId, (group, nodeId, _) => group.StopHanging(nodeId));
             }
         }
     }
 
     /// <summary>Whether a replica hangs.</summary>
-    public bool IsHanging(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.IsHanging(workerId));
+    public bool IsHanging(ulong shardId, ulong workerId) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.IsHanging(nodeId));
 
     /// <summary>Sets a new group's origins: the groups from which it takes over its key range.</summary>
     public void SetOrigins(ulong shardId, ImmutableArray<ulong> origins, KeyRange range)
@@ -154,7 +161,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// </summary>
     public void SetSealed(ulong shardId, ulong leader, ulong epoch, bool isSealed) => WithGroup(shardId, (group, _) =>
     {
-        if (group.Leader != leader || epoch <= group.SealedEpoch)
+        if (group.Leader != group.GetNodeId(leader) || epoch <= group.SealedEpoch)
         {
             return;
         }
@@ -194,7 +201,13 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>Records that a worker deleted its replica because the shard was no longer assigned to it.</summary>
     public void RecordReplicaDeleted(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.RecordReplicaDeleted(workerId));
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.RecordReplicaDeleted(nodeId));
+
+    private void WithReplica(ulong shardId, ulong workerId, Action<ShardGroup, ulong, DateTimeOffset> action) =>
+        WithGroup(shardId, (group, now) => action(group, group.GetNodeId(workerId), now));
+
+    private T? WithReplica<T>(ulong shardId, ulong workerId, Func<ShardGroup, ulong, DateTimeOffset, T> query) =>
+        WithGroup(shardId, (group, now) => query(group, group.GetNodeId(workerId), now));
 
     private void WithGroup(ulong shardId, Action<ShardGroup, DateTimeOffset> action)
     {

@@ -47,6 +47,12 @@ internal sealed record Scenario
     /// <summary>Whether workers can split and merge shards and report shard sizes. Current Vectron workers cannot.</summary>
     public bool CanSplit { get; init; }
 
+    /// <summary>Whether workers with <see cref="FullSnapshots"/> can return to shards that they have left.</summary>
+    public bool CanRejoin { get; init; }
+
+    /// <summary>The numbers of the workers that cannot return, in spite of <see cref="CanRejoin"/>.</summary>
+    public ImmutableArray<int> WithoutRejoin { get; init; } = [];
+
     /// <summary>
     /// Whether the workers' snapshots contain vectors. If so, the workers report this capability. Snapshots of current
     /// Vectron workers contain no vectors, so a replica that joins after the log was compacted is empty.
@@ -156,6 +162,7 @@ internal sealed record Scenario
             Kind = workerKind,
             IsSearchOnly = isSearchOnly,
             SupportsSplits = CanSplit && !isSearchOnly,
+            SupportsRejoin = CanRejoin && !WithoutRejoin.Contains(number),
             Zone = zone,
             ReportsDiskId = ReportsDiskIds,
             OpenTime = OpenTime,

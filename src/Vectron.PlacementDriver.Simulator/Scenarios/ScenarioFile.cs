@@ -85,9 +85,28 @@ internal static class ScenarioFile
                 "forgets_index is true, so full_snapshots must be true and specification_only must be false");
         }
 
+        ValidateRejoin(scenario);
         foreach (var step in scenario.Steps)
         {
             ValidateStep(scenario, step);
+        }
+    }
+
+    private static void ValidateRejoin(Scenario scenario)
+    {
+        if (scenario.CanRejoin && scenario.SpecificationOnly)
+        {
+            throw new FormatException("specification_only is true, so can_rejoin must be false");
+        }
+
+        if (!scenario.CanRejoin && !scenario.WithoutRejoin.IsEmpty)
+        {
+            throw new FormatException("without_rejoin is allowed only with can_rejoin");
+        }
+
+        foreach (var number in scenario.WithoutRejoin)
+        {
+            EnsureInRange("a worker in without_rejoin", number, 1, scenario.Workers + scenario.Spare);
         }
     }
 

@@ -52,6 +52,9 @@ internal enum StepKind
     /// <summary>Asks the driver to drain workers.</summary>
     Drain,
 
+    /// <summary>Asks the driver to use drained workers again.</summary>
+    Undrain,
+
     /// <summary>Asks the driver to remove workers.</summary>
     Remove,
 

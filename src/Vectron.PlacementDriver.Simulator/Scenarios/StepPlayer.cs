@@ -198,6 +198,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Drain:
                 Drain(process);
                 break;
+            case StepKind.Undrain:
+                Undrain(process);
+                break;
             case StepKind.Remove:
                 process.IsLeaving = true;
                 SendUntilOk(new RemoveWorkerRequest { WorkerId = FormatWorkerId(process) });
@@ -297,6 +300,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 process.IsLeaving = false;
             }
         });
+    }
+
+    private void Undrain(WorkerProcess process)
+    {
+        process.IsLeaving = false;
+        var request = new Protocol.Admin.V1.UndrainWorkerRequest { WorkerId = FormatWorkerId(process) };
+        SendUntilOk(request);
     }
 
     private void ChangeAddress(WorkerProcess process)

@@ -37,6 +37,9 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <summary>Whether workers that are added from now on announce the capability <c>dot</c>.</summary>
     public bool AnnounceDot { get; set; }
 
+    /// <summary>Whether workers with <c>full_snapshots</c> that are added from now on have <c>rejoin</c> too.</summary>
+    public bool SupportRejoin { get; set; }
+
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
 
@@ -114,6 +117,7 @@ public sealed class LiveWorkers : IAsyncDisposable
         {
             Kind = kind,
             AnnouncesDot = AnnounceDot,
+            SupportsRejoin = SupportRejoin,
             IsSearchOnly = isSearchOnly,
             HeartbeatInterval = HeartbeatInterval,
             MembershipReportInterval = 3 * HeartbeatInterval,

@@ -53,7 +53,10 @@ internal sealed record SimulationOptions
     /// </summary>
     /// <param name="number">The worker's 1-based number.</param>
     public WorkerProfile CreateWorkerProfile(int number) =>
-        new($"worker-{number}.seed-{Seed}.simulated:6201", $"worker-{number}.seed-{Seed}.simulated:7201");
+        new($"worker-{number}.seed-{Seed}.simulated:6201", $"worker-{number}.seed-{Seed}.simulated:7201")
+        {
+            SupportsRejoin = true,
+        };
 
     /// <summary>The name of one of this run's collections. Runs with different seeds do not collide.</summary>
     /// <param name="number">The collection's 0-based number.</param>

@@ -3,8 +3,11 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>What a worker's process knows about a replica that it runs.</summary>
-internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
+internal sealed class RunningReplica(Assignment assignment, ulong nodeId, ulong indexAtStart)
 {
+    /// <summary>The replica's id in its group.</summary>
+    public ulong NodeId { get; } = nodeId;
+
     /// <summary>The latest assignment from the driver. Every read or write request must carry its epoch.</summary>
     public Assignment Assignment { get; set; } = assignment;
 

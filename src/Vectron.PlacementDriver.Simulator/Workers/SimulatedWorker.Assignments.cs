@@ -72,26 +72,32 @@ internal sealed partial class SimulatedWorker
         var unassignedShards = runningReplicas.Keys.Where(shardId => !assignedShards.Contains(shardId)).ToArray();
         foreach (var shardId in unassignedShards)
         {
-            if (groups.IsNeeded(shardId, Id))
-            {
-                tally.CountUnsafeDeletion();
-                problems.Add($"worker {Id} was told to delete shard {shardId} while its group still needs it");
-            }
-
-            groups.RecordReplicaDeleted(shardId, Id);
-            groups.Stop(shardId, Id);
-            groups.LoseDisk(shardId, Id); // Only this replica's data is lost.
-            runningReplicas.Remove(shardId);
-            disk.Directories.Remove(shardId);
-            tally.CountDeleted();
+            DeleteReplica(shardId);
         }
+    }
+
+    private void DeleteReplica(ulong shardId)
+    {
+        if (groups.IsNeeded(shardId, Id))
+        {
+            tally.CountUnsafeDeletion();
+            problems.Add($"worker {Id} was told to delete shard {shardId} while its group still needs it");
+        }
+
+        groups.RecordReplicaDeleted(shardId, Id);
+        groups.Stop(shardId, Id);
+        groups.LoseDisk(shardId, Id); // Only this replica's data is lost.
+        runningReplicas.Remove(shardId);
+        disk.Directories.Remove(shardId);
+        tally.CountDeleted();
     }
 
     private bool TryUpdateOrStartReplica(Assignment assignment)
     {
-        if (!runningReplicas.TryGetValue(assignment.ShardId, out var replica))
+        var nodeId = GetListedNodeId(assignment);
+        if (!runningReplicas.TryGetValue(assignment.ShardId, out var replica) || nodeId > replica.NodeId)
         {
-            return TryStartReplica(assignment);
+            return TryAdoptNodeId(assignment.ShardId, nodeId) && TryStartReplica(assignment, nodeId);
         }
 
         replica.Assignment = assignment;
@@ -101,7 +107,7 @@ internal sealed partial class SimulatedWorker
         return true;
     }
 
-    private bool TryStartReplica(Assignment assignment)
+    private bool TryStartReplica(Assignment assignment, ulong nodeId)
     {
         // Read the index first, because entering the group can bring the replica up to date.
         var indexOnDisk = groups.GetIndexOnDisk(assignment.ShardId, Id);
@@ -121,7 +127,8 @@ internal sealed partial class SimulatedWorker
         }
 
         disk.OwnerId = Id;
-        var replica = new RunningReplica(assignment, indexOnDisk);
+        disk.NodeIdsByShardId[assignment.ShardId] = nodeId;
+        var replica = new RunningReplica(assignment, nodeId, indexOnDisk);
         var hasData = indexOnDisk > 0;
         if (hasData && Profile.OpenTime > TimeSpan.Zero)
         {

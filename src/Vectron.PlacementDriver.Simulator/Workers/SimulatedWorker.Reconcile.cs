@@ -37,7 +37,7 @@ internal sealed partial class SimulatedWorker
             if (!assignment.Replicas.IsEmpty && FindGroupIfLeader(assignment.ShardId) is { } group)
             {
                 var leavingIds = group.Members.Keys.Where(id => !assignment.Replicas.Contains(id));
-                leavingMembers.AddRange(leavingIds.Select(id => (assignment.ShardId, id)));
+                leavingMembers.AddRange(leavingIds.Select(id => (assignment.ShardId, NodeIds.GetWorkerId(id))));
             }
         }
 
@@ -93,7 +93,7 @@ internal sealed partial class SimulatedWorker
         }
 
         var deadline = now + ChangeTimeout;
-        if (!assignment.Replicas.Contains(Id))
+        if (!assignment.Replicas.Contains(group.Leader))
         {
             return FindTransfer(assignment, group, deadline);
         }
@@ -157,6 +157,11 @@ internal sealed partial class SimulatedWorker
             _ => groups.TryTransferLeadership(shardId, Id, targetId),
         };
         RecordProblemIfNew(outcome);
+        if (outcome.IsReturn)
+        {
+            tally.CountReturn();
+        }
+
         if (outcome.IsCommitted)
         {
             RecordCompleted(assignment, pending);
@@ -179,7 +184,7 @@ internal sealed partial class SimulatedWorker
                 unsentAcks.Add(new ShardLeaderTransferAck
                 {
                     ShardId = assignment.ShardId,
-                    FromNodeId = Id,
+                    FromNodeId = runningReplicas[assignment.ShardId].NodeId,
                     ToNodeId = completed.TargetId,
                     ShardEpoch = assignment.Epoch,
                 });

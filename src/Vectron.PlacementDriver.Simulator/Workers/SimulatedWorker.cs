@@ -104,6 +104,7 @@ internal sealed partial class SimulatedWorker(
         foreach (var (shardId, replica) in runningReplicas)
         {
             ReportReplica(heartbeat, shardId, replica);
+            ReportNodeId(heartbeat, shardId, replica);
             if (Profile.SupportsSplits)
             {
                 ReportSize(heartbeat, shardId);
@@ -185,7 +186,7 @@ internal sealed partial class SimulatedWorker(
     private GroupView? FindGroupIfLeader(ulong shardId)
     {
         var group = groups.GetView(shardId);
-        var isLeader = group is not null && group.Leader == Id;
+        var isLeader = group is not null && group.Leader == runningReplicas[shardId].NodeId;
         return isLeader ? group : null;
     }
 

@@ -12,6 +12,9 @@ internal sealed class WorkerDisk
     /// </summary>
     public SortedDictionary<ulong, ImmutableSortedDictionary<ulong, string>> Directories { get; } = [];
 
+    /// <summary>The node id under which each shard last started. It outlasts the shard's directory.</summary>
+    public Dictionary<ulong, ulong> NodeIdsByShardId { get; } = [];
+
     /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
@@ -25,6 +28,7 @@ internal sealed class WorkerDisk
     public void Replace()
     {
         Directories.Clear();
+        NodeIdsByShardId.Clear();
         OwnerId = 0;
         ReplacementCount++;
     }

@@ -11,13 +11,26 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public WorkerKind Kind { get; init; }
 
     /// <summary>The capabilities that the worker registers with.</summary>
-    public ImmutableArray<string> Capabilities => AnnouncesDot ? ["dot", .. RoleCapabilities] : RoleCapabilities;
+    public ImmutableArray<string> Capabilities
+    {
+        get
+        {
+            var capabilities = AnnouncesDot ? RoleCapabilities.Insert(0, "dot") : RoleCapabilities;
+            return Rejoins ? capabilities.Add("rejoin") : capabilities;
+        }
+    }
 
     /// <summary>Whether the worker announces the capability <c>dot</c>. Vectron's workers do not.</summary>
     public bool AnnouncesDot { get; init; }
 
     /// <summary>Whether the worker only serves searches and never becomes a replica.</summary>
     public bool IsSearchOnly { get; init; }
+
+    /// <summary>Whether the worker has the change for returns, which needs <c>full_snapshots</c> too.</summary>
+    public bool SupportsRejoin { get; init; }
+
+    /// <summary>Whether the worker announces <c>rejoin</c>, and runs replicas under their listed node ids.</summary>
+    public bool Rejoins => SupportsRejoin && HasVectorsInSnapshots && SupportsNewerFields && !IsSearchOnly;
 
     /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
     public bool SupportsSplits { get; init; }

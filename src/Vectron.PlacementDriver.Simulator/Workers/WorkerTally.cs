@@ -11,6 +11,7 @@ internal sealed class WorkerTally
     private int refusedHeartbeats;
     private int failedChanges;
     private int addedMembers;
+    private int returns;
     private int removedMembers;
     private int unsafeDeletions;
     private int doubleBootstraps;
@@ -39,6 +40,9 @@ internal sealed class WorkerTally
     /// <summary>Members added to existing groups.</summary>
     public int AddedMembers => addedMembers;
 
+    /// <summary>Added members whose worker had been a member of that group before.</summary>
+    public int Returns => returns;
+
     /// <summary>Members removed from groups.</summary>
     public int RemovedMembers => removedMembers;
 
@@ -63,6 +67,8 @@ internal sealed class WorkerTally
     public void CountFailedChange() => Interlocked.Increment(ref failedChanges);
 
     public void CountAddedMember() => Interlocked.Increment(ref addedMembers);
+
+    public void CountReturn() => Interlocked.Increment(ref returns);
 
     public void CountRemovedMember() => Interlocked.Increment(ref removedMembers);
 

@@ -23,6 +23,7 @@ public sealed class CommandLineTests
     [Theory]
     [InlineData("simulate --address nowhere")]
     [InlineData("serve --workers 2 --outage")]
+    [InlineData("serve --rejoin")]
     public async Task Invoke_UnusableInput_ExitsWithCode2(string commandLine) =>
         (await CreateRootCommand().Parse(commandLine).InvokeAsync()).Should().Be(SimulatorExitCode.UsageError);
 

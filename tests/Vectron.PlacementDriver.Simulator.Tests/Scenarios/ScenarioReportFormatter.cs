@@ -11,7 +11,8 @@ internal static class ScenarioReportFormatter
     {
         writeLine($"{report.Scenario.About} Seed {report.Scenario.Seed}, {report.Shards} shards.");
         writeLine($"simulated {report.Duration:hh\\:mm\\:ss}, recovered {report.TimeToHeal?.ToString("hh\\:mm\\:ss") ?? "never"} after the last step");
-        writeLine($"new replicas {report.Moves}, minimum possible {report.MinimumMoves}; "
+        writeLine($"new replicas {report.Moves}, minimum possible {report.MinimumMoves}, "
+            + $"returns {report.Tally.Returns}; "
             + $"failed changes {report.Tally.FailedChanges}, heartbeats refused {report.Tally.RefusedHeartbeats}");
         writeLine($"requests served {report.Requests.GetCount(RequestOutcome.Served)}, refused for a stale epoch "
             + $"{report.Requests.GetCount(RequestOutcome.StaleEpoch)}, without leader {report.Requests.GetCount(RequestOutcome.NoLeader)}, "

@@ -233,6 +233,7 @@ public sealed class VirtualDriver : IDisposable
             ListWorkersForCollectionRequest holders => GetCompletedResult(service.ListWorkersForCollection(holders, context)),
             SetMaintenanceRequest maintenance =>
                 GetCompletedResult(CreateWorkerService().SetMaintenance(maintenance, context)),
+            UndrainWorkerRequest undrain => GetCompletedResult(CreateWorkerService().UndrainWorker(undrain, context)),
             DescribeCopiesRequest copies => GetCompletedResult(CreateWorkerService().DescribeCopies(copies, context)),
             RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),
             ConfirmCopiesRequest confirm => GetCompletedResult(CreateWorkerService().ConfirmCopies(confirm, context)),

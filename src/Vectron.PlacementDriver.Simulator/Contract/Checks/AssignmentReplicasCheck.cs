@@ -11,14 +11,14 @@ internal sealed class AssignmentReplicasCheck : IContractCheck
     {
         foreach (var item in exchange.AssignedShards)
         {
-            var hasDuplicates = item.Replicas.Distinct().Count() != item.Replicas.Length;
+            var hasDuplicates = item.WorkerIds.Distinct().Count() != item.Replicas.Length;
             if (item.Replicas.IsEmpty || hasDuplicates)
             {
                 var replicas = string.Join(", ", item.Replicas);
                 yield return $"shard {item.ShardId} has no replicas or duplicate replicas: [{replicas}]";
             }
 
-            foreach (var unknownId in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))
+            foreach (var unknownId in item.WorkerIds.Where(id => !cluster.Workers.ContainsKey(id)))
             {
                 yield return $"shard {item.ShardId} has a replica on worker {unknownId}, which never registered";
             }

@@ -42,7 +42,7 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
     // worker as a replica again, as a restored driver does while it is frozen.
     private static bool WasToldOfRemoval(ObservedWorker worker, Assignment lastAssignment, ObservedCluster cluster)
     {
-        var wasNamedAsReplica = lastAssignment.Replicas.Contains(worker.Id);
+        var wasNamedAsReplica = lastAssignment.WorkerIds.Contains(worker.Id);
         if (wasNamedAsReplica)
         {
             return false;

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Groups;
 
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
@@ -46,7 +47,7 @@ internal sealed class InitialMembersCheck : IContractCheck
 
         foreach (var (id, address) in item.InitialMembers)
         {
-            var registeredAddress = cluster.Workers.GetValueOrDefault(id)?.RaftAddress;
+            var registeredAddress = cluster.Workers.GetValueOrDefault(NodeIds.GetWorkerId(id))?.RaftAddress;
             if (registeredAddress != address)
             {
                 var registered = registeredAddress ?? "nothing";
