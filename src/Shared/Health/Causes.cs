@@ -8,12 +8,6 @@ internal static class Causes
     /// <summary>Follows a finding's likeliest causes to their end. One without a cause is its own root.</summary>
     public static HealthFinding FindRoot(HealthFinding finding, IReadOnlyList<HealthFinding> findings)
     {
-        // An older node does not say which part of its advice must be kept.
-        if (finding.Summary is null)
-        {
-            return finding;
-        }
-
         // A cause that names its workers or nodes is more specific than one such as a freeze.
         var likeliest = findings.Where(cause => MayExplain(cause, finding) && CoversWorkers(cause, finding))
             .OrderByDescending(cause => cause.GetDefinition().Precedence)
@@ -112,12 +106,6 @@ internal static class Causes
         if (cause.ShardIds.Count > 0 && symptom.ShardIds.Count > 0)
         {
             return Findings.CoversShards(cause, symptom);
-        }
-
-        // An older node does not say whose replicas the shards lack. This only affects the order of its findings.
-        if (symptom is { Summary: null, WorkerIds.Count: 0, NodeIds.Count: 0 })
-        {
-            return true;
         }
 
         return cause.NodeIds.Intersect(symptom.NodeIds).Any()

@@ -286,7 +286,6 @@ internal static class Checks
     public static readonly CheckDefinition BackupFolder = Add(new("backup-folder", Harmless));
     public static readonly CheckDefinition Version = Add(new("version", Harmless));
     public static readonly CheckDefinition FeatureLevel = Add(new("feature-level", Harmless));
-    public static readonly CheckDefinition HealthUnknown = Add(new("health-unknown", CanFailCalls));
 
     public static readonly CheckDefinition Advertised = Add(new("advertised", CanFailCalls)
     {

@@ -4,7 +4,6 @@ namespace Vectron.PlacementDriver.Shared.Health;
 
 /// <summary>
 /// Combines the findings about nodes, workers and shards into the cluster's health. The server does this for every view.
-/// The command line does it only for nodes of earlier releases, which send no verdict.
 /// </summary>
 internal static class ClusterVerdict
 {

@@ -29,7 +29,7 @@ internal static class HealthSummary
         // The details of how the cluster was set up would distract from an outage.
         var cause = alike[0];
         var canWait = hasOutage
-            && cause is { Degrades: false, Summary: not null }
+            && !cause.Degrades
             && cause.GetDefinition().IsAboutSetup;
         var problems = SummaryText.ListProblems(alike, isBrief: canWait);
         var advice = canWait ? SummaryText.DescribeEssentials(alike) : SummaryText.DescribeStep(alike);

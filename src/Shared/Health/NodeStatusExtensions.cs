@@ -33,7 +33,7 @@ internal static class NodeStatusExtensions
     public static bool IsServing(this NodeStatus node) => node.HasAnswered() && node.WaitingFor.Length == 0;
 
     /// <summary>The kind of problem of a node that did not answer.</summary>
-    /// <remarks>The first release sends no kind. Its text, which the finding quotes, says what is wrong.</remarks>
+    /// <remarks>A problem without a kind counts as silence.</remarks>
     public static NodeProblem GetProblemKind(this NodeStatus node) =>
         node.ProblemKind == NodeProblem.Unspecified ? NodeProblem.Silent : node.ProblemKind;
 

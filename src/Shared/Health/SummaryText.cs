@@ -71,7 +71,6 @@ internal static class SummaryText
     private static string GetBrief(HealthFinding finding) =>
         finding.Summary is { Brief.Length: > 0 } parts ? parts.Brief : finding.Problem;
 
-    // The next step of an older node may lack the only command that helps.
     private static string GetStep(HealthFinding finding) =>
-        finding is { Summary: not null, NextStep.Length: > 0 } ? finding.NextStep : finding.Advice;
+        finding.NextStep.Length > 0 ? finding.NextStep : finding.Advice;
 }

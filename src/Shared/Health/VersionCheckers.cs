@@ -41,9 +41,7 @@ internal static class VersionCheckers
             yield break;
         }
 
-        // The level is 0 if the answering node is too old to report levels.
-        var isLevelKnown = level > 0;
-        if (isLevelKnown && level < status.NewestFeatureLevel)
+        if (level < status.NewestFeatureLevel)
         {
             yield return Findings.Warning(
                 $"the cluster stays at feature level {level}, although this version supports level {status.NewestFeatureLevel}: every node is limited to the current level",

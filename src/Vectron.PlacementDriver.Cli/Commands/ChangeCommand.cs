@@ -145,8 +145,11 @@ internal sealed record ChangeCommand
             ChangeWaiter.WarnOfIgnoredOptions(session, WaitOptions);
         }
 
+        // Building the requests checks the command line, whose mistakes are reported even if no node answers.
+        await BuildRequests(session, cancellationToken);
         try
         {
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
             return session.Get(DryRun)
                 ? await SimulateAsync(session, cancellationToken)
                 : await ChangeAsync(session, cancellationToken);

@@ -1,5 +1,3 @@
-using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -13,25 +11,15 @@ internal static class ClusterStateReader
     public static Task<ClusterPicture> FetchAsync(Session session, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
 
-    /// <summary>
-    /// Fetches the whole state with the health of each shard. If the node's version is too old to report health, this
-    /// prints a warning and derives what it can.
-    /// </summary>
-    public static Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken) =>
-        FetchWithHealthAsync(session, call: null, cancellationToken);
-
-    /// <summary>Like the other overload, with options for the call.</summary>
-    public static async Task<ClusterPicture> FetchWithHealthAsync(
-        Session session, PlacementCallOptions? call, CancellationToken cancellationToken)
+    /// <summary>Fetches the whole state with the health of each shard.</summary>
+    public static async Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken)
     {
-        var request = new WatchRequest { ShardHealth = true };
-        var picture = await session.Client.GetPictureAsync(request, call, cancellationToken);
-        if (DerivedHealth.IsNeeded(picture))
-        {
-            CommandOutput.WriteError($"warning: {ReportedHealth.OldVersionProblem}: {ReportedHealth.OldVersionRemedy}");
-            DerivedHealth.Fill(picture);
-        }
-
-        return picture;
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
+        return await FetchWithHealthAsync(session, call: null, cancellationToken);
     }
+
+    /// <summary>Like the other overload, for a caller that has checked the nodes' versions itself.</summary>
+    public static Task<ClusterPicture> FetchWithHealthAsync(
+        Session session, PlacementCallOptions? call, CancellationToken cancellationToken) =>
+        session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, call, cancellationToken);
 }

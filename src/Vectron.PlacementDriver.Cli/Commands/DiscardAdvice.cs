@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -11,25 +7,6 @@ internal static class DiscardAdvice
 {
     /// <summary>The risk of deleting a copy without a scrub.</summary>
     public const string Consequence = "the copy that is given up may be the only one with all vectors";
-
-    /// <summary>The advice if the driver is too old to list copies.</summary>
-    public const string ForOldDriver =
-        $"This version of the driver cannot tell whether replicas are complete, so {Consequence}. "
-        + "Upgrade it and run 'vectron-pd scrub' first";
-
-    /// <summary>Lists shards with their copies; null if the driver is too old for that.</summary>
-    public static async Task<ImmutableArray<ShardCopies>?> ListCopiesIfSupportedAsync(
-        Session session, DescribeCopiesRequest request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await CopyListing.ReadAsync(session.Admin, request, cancellationToken)).Shards;
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            return null;
-        }
-    }
 
     /// <summary>Says which collections to scrub; null if all the shards are known to be complete.</summary>
     public static string? FindWarningForIncompleteCopies(IEnumerable<ShardCopies> shards)

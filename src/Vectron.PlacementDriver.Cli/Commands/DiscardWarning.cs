@@ -1,6 +1,7 @@
 using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -61,12 +62,8 @@ internal static class DiscardWarning
     {
         var sourceId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId;
         var request = new DescribeCopiesRequest { WorkerId = sourceId };
-        if (await DiscardAdvice.ListCopiesIfSupportedAsync(session, request, cancellationToken) is not { } shards)
-        {
-            return DiscardAdvice.ForOldDriver;
-        }
-
-        var movedShards = shards.Where(shard => HasReplicaOn(shard, sourceId));
+        var listing = await CopyListing.ReadAsync(session.Admin, request, cancellationToken);
+        var movedShards = listing.Shards.Where(shard => HasReplicaOn(shard, sourceId));
         if (change.MoveReplica is { } move)
         {
             movedShards = movedShards.Where(shard => shard.ShardId == move.ShardId);

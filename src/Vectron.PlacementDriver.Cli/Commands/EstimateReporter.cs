@@ -53,7 +53,7 @@ internal sealed class EstimateReporter(
             return progress.Outlook;
         }
 
-        // Balancing has no outlook, and earlier versions of the driver never send one.
+        // Balancing has no outlook.
         var minutes = (int)Math.Ceiling(TimeSpan.FromMilliseconds(progress.MsLeft).TotalMinutes);
         return minutes > 0 ? $"About {Plural.Of(minutes, "minute")} left at the current pace." : null;
     }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -16,13 +17,9 @@ internal static class LowerFactorWarning
         Session session, SetPlacementRequest change, CancellationToken cancellationToken)
     {
         var request = new DescribeCopiesRequest { Collection = change.Collection };
-        if (await DiscardAdvice.ListCopiesIfSupportedAsync(session, request, cancellationToken) is not { } shards)
-        {
-            return Format(change, deletedCopies: "copies", DiscardAdvice.ForOldDriver);
-        }
-
+        var listing = await CopyListing.ReadAsync(session.Admin, request, cancellationToken);
         var factor = change.Rules.ReplicationFactor;
-        var shrinkingShards = shards.Where(shard => CountSurplus(shard, factor) > 0).ToArray();
+        var shrinkingShards = listing.Shards.Where(shard => CountSurplus(shard, factor) > 0).ToArray();
         if (shrinkingShards.Length == 0)
         {
             return null;
@@ -51,13 +48,6 @@ internal static class LowerFactorWarning
 
     private static string? ChooseAdvice(ShardCopies[] shards, bool acceptsLoss)
     {
-        // From feature level 5 on, the driver waits for a scrub by itself. Only such a driver sends ScrubStart.
-        var driverWaitsForScrub = shards[0].ScrubStart is not null;
-        if (!driverWaitsForScrub)
-        {
-            return DiscardAdvice.FindWarningForIncompleteCopies(shards);
-        }
-
         // Even a copy that counts as complete may have lost vectors before its worker gained full snapshots.
         if (acceptsLoss && !shards.All(shard => shard.NeverWritten))
         {

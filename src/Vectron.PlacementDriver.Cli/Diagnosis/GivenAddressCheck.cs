@@ -93,7 +93,6 @@ internal static class GivenAddressCheck
 
     private static HealthFinding? FindDifference(ImmutableArray<StatusSurvey.Answer> answers)
     {
-        // Nodes of earlier releases do not pass on what such a node tells them.
         if (answers.FirstOrDefault(answer => SecondCluster.IsSourceOf(answer.Status)) is { } founder)
         {
             return SecondCluster.Describe(founder.Status.AnsweringNodeId);

@@ -5,7 +5,7 @@ internal static class RepeatedReasons
 {
     /// <summary>Returns the lines, with each reason written out only the first time.</summary>
     /// <param name="lines">The lines.</param>
-    /// <param name="reasons">The reasons with which lines can end. An older node sends none.</param>
+    /// <param name="reasons">The reasons with which lines can end.</param>
     public static IEnumerable<string> Shorten(IEnumerable<string> lines, IReadOnlyList<string> reasons)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);

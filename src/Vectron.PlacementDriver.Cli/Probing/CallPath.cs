@@ -119,7 +119,7 @@ internal static class CallPath
     }
 
     private static bool IsUnavailable(GetClusterStatusResponse status) =>
-        status.LeaderNodeId == 0 || status.Health?.Status == ClusterVerdict.Unavailable;
+        status.LeaderNodeId == 0 || status.Health.Status == ClusterVerdict.Unavailable;
 
     private static bool IsAboutRefusedClients(HealthFinding finding) =>
         (finding.Is(Checks.ClientRefused) && finding.Degrades) || ClientCertificateChecker.IsRefusal(finding);

@@ -118,7 +118,7 @@ internal static class ProbeAdvice
             return;
         }
 
-        if (!WarnsAgainstRestart(finding))
+        if (!finding.WarnsAgainstRestart)
         {
             return;
         }
@@ -131,19 +131,6 @@ internal static class ProbeAdvice
 
         string AddException(string advice) =>
             advice.Length == 0 ? "" : $"apart from {workers}, which may hang: {advice}";
-    }
-
-    private static bool WarnsAgainstRestart(HealthFinding finding)
-    {
-        if (finding.HasWarnsAgainstRestart)
-        {
-            return finding.WarnsAgainstRestart;
-        }
-
-        // Nodes before 1.11.0 lack the field, and use only these words.
-        var advice = $"{finding.Advice} {finding.NextStep} {finding.Summary?.Essential}";
-        return advice.Contains("not restart", StringComparison.Ordinal)
-            || advice.Contains("restart none", StringComparison.Ordinal);
     }
 
     // The list of a finding's workers may be shortened, but its count is not.

@@ -1,4 +1,3 @@
-using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
@@ -19,7 +18,7 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
     public (ulong WorkerId, ulong ShardId) Key => (Worker.WorkerId, Route.ShardId);
 
     /// <summary>Whether the route names the worker, so that a gateway could send this read now.</summary>
-    public bool IsRouted => GetRoutedIds(Route).Contains(Worker.WorkerId);
+    public bool IsRouted => Route.RouteWorkerIds.Contains(Worker.WorkerId);
 
     /// <summary>Whether the worker's heartbeats have stopped, or seem to have.</summary>
     public bool IsToSilentWorker => IsSilent(Worker);
@@ -37,7 +36,7 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
         // A route names no leader until its shard has had one.
         foreach (var route in routes.Shards.Values.Where(route => route.LeaderId != 0))
         {
-            foreach (var id in GetRoutedIds(route).Union(route.Replicas).Union(silentSearcherIds))
+            foreach (var id in route.RouteWorkerIds.Union(route.Replicas).Union(silentSearcherIds))
             {
                 if (!workers.TryGetValue(id, out var worker) || IsOutOfService(worker))
                 {
@@ -71,17 +70,9 @@ internal sealed record ProbeRead(WorkerView Worker, ShardView Route)
     public static int CountTimedReads(int workerCount) =>
         Math.Clamp(ReadsInAll / Math.Max(1, workerCount), ReadLatency.MinReads, MaxTimedReadsPerWorker);
 
-    /// <summary>Whether a worker is in maintenance. Older nodes report that only in its state.</summary>
-    public static bool IsInMaintenance(WorkerView worker) =>
-        worker.InMaintenance || worker.State == StatusWords.StateInMaintenance;
-
-    // Older nodes list only the replicas.
-    private static RepeatedField<ulong> GetRoutedIds(ShardView route) =>
-        route.RouteWorkerIds.Count > 0 ? route.RouteWorkerIds : route.Replicas;
-
     private static bool IsSilent(WorkerView worker) => !worker.Healthy || worker.Suspect;
 
     // Another worker may run at the address of a retired one.
     private static bool IsOutOfService(WorkerView worker) =>
-        IsInMaintenance(worker) || worker.State == StatusWords.StateRetired;
+        worker.InMaintenance || worker.State == StatusWords.StateRetired;
 }

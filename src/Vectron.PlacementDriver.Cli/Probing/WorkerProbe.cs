@@ -94,7 +94,7 @@ internal sealed class WorkerProbe(
         var anyCollection = routes.Collections.Keys.FirstOrDefault("");
         var picture = await readPicture(new WatchRequest { Collection = anyCollection }, cancellationToken);
         WorkerView[] workers = [.. picture.Workers.Values];
-        maintenanceIds.UnionWith(workers.Where(ProbeRead.IsInMaintenance).Select(worker => worker.WorkerId));
+        maintenanceIds.UnionWith(workers.Where(worker => worker.InMaintenance).Select(worker => worker.WorkerId));
         ProbeRead[] reads = [.. ProbeRead.ListAll(routes, picture.Workers)];
         routedIds = [.. reads.Where(read => read.IsRouted).Select(read => read.Worker.WorkerId)];
         return (reads, workers, routes.Shards.Count);
@@ -103,7 +103,7 @@ internal sealed class WorkerProbe(
     private async Task<ImmutableHashSet<ulong>> FindMissingIdsAsync(
         WorkerView[] uncheckedWorkers, CancellationToken cancellationToken)
     {
-        var ids = uncheckedWorkers.Where(worker => !worker.Draining && worker.State != StatusWords.StateDraining)
+        var ids = uncheckedWorkers.Where(worker => !worker.Draining)
             .Select(worker => worker.WorkerId)
             .Except(maintenanceIds)
             .ToImmutableHashSet();

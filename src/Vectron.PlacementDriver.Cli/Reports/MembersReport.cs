@@ -109,10 +109,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     /// <param name="DiskTotalBytes">The size of the node's disk.</param>
     /// <param name="CertificateEnd">When the node's certificate expires; null if it has none.</param>
     /// <param name="Version">The node's software version.</param>
-    /// <param name="MaxFeatureLevel">
-    /// The highest feature level that the node supports. Null if the node did not respond, or if the node that sent the
-    /// status is too old to report feature levels.
-    /// </param>
+    /// <param name="MaxFeatureLevel">The highest level that the node supports; null if it did not respond.</param>
     internal sealed record NodeRow(
         ulong NodeId,
         string GrpcAddress,

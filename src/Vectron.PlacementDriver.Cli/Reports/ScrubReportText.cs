@@ -131,12 +131,6 @@ internal sealed class ScrubReportText(ScrubReport report)
             return $"Not all of these copies could be marked, so gateways may still use them: {report.MarkFailure}";
         }
 
-        if (report.Copies.Any(copy => copy is { Status: CopyStatus.Stale, Marked: false }))
-        {
-            return "Copies that lack vectors are marked. "
-                + "Below feature level 5, stale ones are not, so gateways may still use them.";
-        }
-
         var anyLacking = report.Copies.Any(copy => copy.Status == CopyStatus.Lacking);
         var anyStale = report.Copies.Any(copy => copy.Status == CopyStatus.Stale);
         var fault = (anyLacking, anyStale) switch

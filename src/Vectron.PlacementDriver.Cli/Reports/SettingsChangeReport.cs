@@ -9,8 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>Lists the settings that were changed, or that would be changed if this is a dry run.</summary>
 internal sealed record SettingsChangeReport(bool DryRun, long Revision, ImmutableArray<SettingsChangeReport.ChangedSetting> Changes) : Report
 {
-    private const string NotChecked = "The node that answered is too old to check new values for risks.";
-
     /// <summary>What the new values endanger, or block at once.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
@@ -21,7 +19,7 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
     public static SettingsChangeReport Of(UpdateSettingsResponse response, bool dryRun) =>
         new(dryRun, response.Revision, [.. response.Changes.Select(ChangedSetting.Of)])
         {
-            Warnings = response is { RisksChecked: false, Changes.Count: > 0 } ? [NotChecked] : [.. response.Warnings],
+            Warnings = [.. response.Warnings],
         };
 
     /// <summary>Adds a warning that the command has printed already.</summary>

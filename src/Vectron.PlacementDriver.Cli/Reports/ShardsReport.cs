@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Spectre.Console;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -66,13 +65,11 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
 
     private static bool HasProblem(ShardView shard) => !shard.Retiring && DescribeProblems(shard).Length > 0;
 
-    private static string DescribeProblems(ShardView shard) =>
-        shard.Health is null ? "" : string.Join(", ", shard.Health.Problems);
+    private static string DescribeProblems(ShardView shard) => string.Join(", ", shard.Health.Problems);
 
     private static ShardRow CreateRow(ShardView shard, long nowUnixMs)
     {
         var problem = shard.Retiring ? StatusWords.ShardRetiring : DescribeProblems(shard);
-        var health = shard.Health?.Status ?? ReportedHealth.UnknownStatus;
         return new ShardRow(
             shard.ShardId,
             shard.Collection,
@@ -83,7 +80,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
             [.. shard.Replicas],
             problem,
             shard.PlacementReason,
-            health,
+            shard.Health.Status,
             GetCleanScrubAgeMs(shard, nowUnixMs));
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
@@ -38,14 +37,10 @@ internal sealed record StatusReport(
     /// <summary>All problems, plus risks that do not degrade the cluster. The severities match those of <c>doctor</c>.</summary>
     public ImmutableArray<StatusFinding> Findings { get; init; } = [];
 
-    /// <summary>
-    /// The number of workers in each health status, healthiest first; empty if the node does not report health.
-    /// </summary>
+    /// <summary>The number of workers in each health status, healthiest first.</summary>
     public ImmutableArray<StatusCount> WorkerHealth { get; init; } = [];
 
-    /// <summary>
-    /// The number of shards in each health status, healthiest first; empty if the node does not report health.
-    /// </summary>
+    /// <summary>The number of shards in each health status, healthiest first.</summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
     /// <summary>
@@ -65,7 +60,7 @@ internal sealed record StatusReport(
 
     private string LeaderText => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
-    /// <summary>Creates the report from a response to which <see cref="ReportedHealth"/> has added findings.</summary>
+    /// <summary>Creates the report from a response.</summary>
     public static StatusReport Of(GetClusterStatusResponse status)
     {
         var members = status.GetMembers();
@@ -77,9 +72,6 @@ internal sealed record StatusReport(
             })
             .ToImmutableArray();
         var problems = findings.Where(finding => finding.Degrades).Select(finding => finding.What);
-
-        // Nodes of the first release are at feature level 1, but do not report it.
-        var featureLevel = Math.Max(1, status.FeatureLevel);
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
@@ -99,7 +91,7 @@ internal sealed record StatusReport(
             status.Counts.LeaderlessShards,
             status.Counts.UnderReplicatedShards,
             status.Counts.RetiringShards,
-            featureLevel)
+            status.FeatureLevel)
         {
             Findings = findings,
             ServesNoShard = ClusterVerdict.ServesNoShard(status.Health),
@@ -114,16 +106,12 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
         console.MarkupLine($"health       {HealthShownInText}");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
-        console.MarkupLineInterpolated($"workers      {DescribeWorkers()}");
+        console.MarkupLineInterpolated($"workers      {Workers}{FormatBreakdown(WorkerHealth)}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated($"shards       {DescribeShards()}");
         console.MarkupLineInterpolated($"revision     {DescribeRevision()}");
         RenderFindings(console);
     }
-
-    private string DescribeWorkers() => WorkerHealth.IsEmpty
-        ? $"{Workers}, {HealthyWorkers} sending heartbeats"
-        : $"{Workers}{FormatBreakdown(WorkerHealth)}";
 
     private string DescribeShards() =>
         $"{Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, "

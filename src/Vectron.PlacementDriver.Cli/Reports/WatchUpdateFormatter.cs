@@ -148,7 +148,7 @@ internal static class WatchUpdateFormatter
     private static List<string> ListWorkerDifferences(WorkerView before, WorkerView after)
     {
         var differences = new List<string>();
-        AddIfChanged(differences, GetStatus(before), GetStatus(after));
+        AddIfChanged(differences, before.Health, after.Health);
         AddIfChanged(differences, FormatDraining(before), FormatDraining(after));
         AddIfChanged(differences, FormatMaintenance(before), FormatMaintenance(after));
         AddIfChanged(differences, before.GrpcAddress, after.GrpcAddress, "gRPC address ");
@@ -167,14 +167,6 @@ internal static class WatchUpdateFormatter
         AddIfChanged(differences, FormatRetiring(before), FormatRetiring(after));
         return differences;
     }
-
-    // Older nodes do not report health, so fall back to the worker's state.
-    private static string GetStatus(WorkerView worker) => worker switch
-    {
-        { Health.Length: > 0 } => worker.Health,
-        { Healthy: true } => worker.State,
-        _ => $"{worker.State} without heartbeats",
-    };
 
     private static string FormatDraining(WorkerView worker) => worker.Draining ? "draining" : "not draining";
 

@@ -48,7 +48,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     {
         var shards = picture.Shards.Values.Where(shard => !shard.Retiring);
         var leaderCounts = shards.CountBy(shard => shard.LeaderId).ToDictionary();
-        var incompleteCounts = shards.SelectMany(GetWorkersWithIncompleteCopy).CountBy(id => id).ToDictionary();
+        var incompleteCounts = shards.SelectMany(shard => shard.Health.IncompleteWorkerIds)
+            .CountBy(id => id)
+            .ToDictionary();
         var rows = picture.Workers.Values.Select(worker => CreateRow(
             worker,
             picture.ClockUnixMs,
@@ -91,18 +93,6 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         var byAnnouncement = Workers.Where(worker => worker is { Role: "write", State: not StatusWords.StateRetired })
             .ToLookup(worker => worker.Capabilities.Contains(FullSnapshots), worker => worker.WorkerId);
         return byAnnouncement.Contains(true) ? [.. byAnnouncement[false]] : [];
-    }
-
-    // In this report, a copy is incomplete if it is marked or has probably missed writes.
-    private static IEnumerable<ulong> GetWorkersWithIncompleteCopy(ShardView shard)
-    {
-        if (shard.Health is { IncompleteWorkerIds.Count: > 0 })
-        {
-            return shard.Health.IncompleteWorkerIds;
-        }
-
-        // Older nodes do not send IncompleteWorkerIds, so fall back to the copies that a scrub has marked.
-        return shard.MarkedWorkerIds;
     }
 
     private static WorkerRow CreateRow(

@@ -20,15 +20,10 @@ internal sealed class DueShards(PlacementDriverClient client)
 
     private readonly HashSet<ulong> failingWorkerIds = [];
 
-    /// <summary>Reads the shards for one round. Returns null if the driver keeps no schedule.</summary>
-    public async Task<ImmutableArray<ShardCopies>?> TryReadAsync(
-        ShardFilter filter, CancellationToken cancellationToken)
+    /// <summary>Reads the shards for one round.</summary>
+    public async Task<ImmutableArray<ShardCopies>> ReadAsync(ShardFilter filter, CancellationToken cancellationToken)
     {
-        if (await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, filter, cancellationToken) is not { } due)
-        {
-            return null;
-        }
-
+        var due = await ScrubQueue.ReadDueAsync(client, ShardsPerRound, filter, cancellationToken);
         var shardsOfFailingWorkers = due.Where(HasFailingWorker).ToArray();
         if (shardsOfFailingWorkers.Length <= FailingShardsPerRound)
         {
@@ -37,13 +32,8 @@ internal sealed class DueShards(PlacementDriverClient client)
 
         // Read again without the failing workers, to fill the round with other shards.
         var withoutFailing = filter with { SkippedWorkerIds = filter.SkippedWorkerIds.Union(failingWorkerIds) };
-        var otherShards = await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, withoutFailing, cancellationToken);
-        if (otherShards is null)
-        {
-            return null;
-        }
-
-        return [.. shardsOfFailingWorkers.Take(FailingShardsPerRound), .. otherShards.Value];
+        var otherShards = await ScrubQueue.ReadDueAsync(client, ShardsPerRound, withoutFailing, cancellationToken);
+        return [.. shardsOfFailingWorkers.Take(FailingShardsPerRound), .. otherShards];
     }
 
     /// <summary>Chooses further shards for a round, within the same limits.</summary>

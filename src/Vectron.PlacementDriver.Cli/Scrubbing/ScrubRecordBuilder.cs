@@ -12,21 +12,14 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
     public ScrubbedShard Build()
     {
         var checkedCopies = outcome.Results.Where(WasChecked).ToArray();
-        var record = new ScrubbedShard
+        return new ScrubbedShard
         {
             ShardId = outcome.Shard.ShardId,
             Epoch = outcome.Shard.Epoch,
             CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
+            Result = CreateResult(),
         };
-
-        // The marks are part of the Result, which the driver stores only from feature level 5 on.
-        if (outcome.DriverTakesMarksInRecord)
-        {
-            record.Result = CreateResult();
-        }
-
-        return record;
     }
 
     private bool WasChecked(CopyResult copy)

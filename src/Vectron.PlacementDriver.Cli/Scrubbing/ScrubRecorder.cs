@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -11,10 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// this class keeps the error for the report instead of throwing. The findings took long to collect, and the operator
 /// still needs them for the repair.
 /// </summary>
-/// <remarks>
-/// Each outcome is sent as a <em>record</em>. From feature level 5 on, the record includes the marks for bad copies.
-/// Below that level, the marks are sent in separate calls.
-/// </remarks>
+/// <remarks>Each outcome is sent as a <em>record</em>, which includes the marks for bad copies.</remarks>
 internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
@@ -32,7 +27,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     // An operator confirmed these workers' copies during the scrub, so the driver dropped the results for them.
     private readonly HashSet<ulong> confirmedWorkerIds = [];
 
-    /// <summary>Why some marks were not stored, whether they were sent in a record or separately; or null.</summary>
+    /// <summary>Why some marks were not stored; or null.</summary>
     public string? MarkingError { get; private set; }
 
     /// <summary>Why some records were not stored; or null.</summary>
@@ -104,72 +99,21 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private async Task SendAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        var separateMarks = batch.Where(outcome => !outcome.DriverTakesMarksInRecord).SelectMany(GetCopiesToMark);
-        var marksInRecords = batch.Where(outcome => outcome.DriverTakesMarksInRecord).SelectMany(GetCopiesToMark);
-        await SendSeparateMarksAsync(separateMarks, cancellationToken);
-        await SendRecordsAsync(batch, [.. marksInRecords], cancellationToken);
-    }
-
-    private async Task SendSeparateMarksAsync(IEnumerable<CopyResult> copiesToMark, CancellationToken cancellationToken)
-    {
-        foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))
-        {
-            try
-            {
-                var request = new MarkCopiesRequest
-                {
-                    WorkerId = Display.Format(copies.Key),
-                    ShardIds = { copies.Select(copy => copy.ShardId) },
-                    VectorIds = { copies.Select(copy => copy.GetShortestId()) },
-                };
-                await admin.MarkCopiesAsync(request, call: null, cancellationToken);
-                marked.UnionWith(copies.Select(copy => (copy.ShardId, copy.WorkerId)));
-            }
-            catch (PlacementDriverException failure)
-            {
-                MarkingError = Describe(failure);
-            }
-        }
-    }
-
-    private async Task SendRecordsAsync(
-        List<ShardOutcome> batch, CopyResult[] marksInRecords, CancellationToken cancellationToken)
-    {
+        var marks = batch.SelectMany(outcome => outcome.Results.Where(outcome.ShouldMark)).ToArray();
         try
         {
             var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
             var response = await admin.RecordScrubAsync(request, call: null, cancellationToken);
             confirmedWorkerIds.UnionWith(response.Value.ConfirmedWorkerIds);
-            marked.UnionWith(marksInRecords.Select(copy => (copy.ShardId, copy.WorkerId)));
+            marked.UnionWith(marks.Select(copy => (copy.ShardId, copy.WorkerId)));
         }
         catch (PlacementDriverException failure)
         {
-            // Older drivers and feature levels do not support records. That is harmless unless a record is essential.
-            var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            if (isUnsupported && !batch.Any(IsRecordEssential))
-            {
-                return;
-            }
-
-            RecordingError = Describe(failure);
-            if (marksInRecords.Length > 0)
+            RecordingError = failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+            if (marks.Length > 0)
             {
                 MarkingError = RecordingError;
             }
         }
     }
-
-    // A driver that takes marks in records depends on every record. And only a record can report a poor search index.
-    private static bool IsRecordEssential(ShardOutcome outcome) =>
-        outcome.DriverTakesMarksInRecord || outcome.Results.Any(copy => copy.PoorIndex);
-
-    private static IEnumerable<CopyResult> GetCopiesToMark(ShardOutcome outcome) =>
-        outcome.Results.Where(outcome.ShouldMark);
-
-    private static string Describe(PlacementDriverException failure) => failure switch
-    {
-        { StatusCode: StatusCode.Unimplemented } => "it runs an older version",
-        { Detail.Length: > 0 } => failure.Detail,
-        _ => failure.Message,
-    };
 }

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
@@ -50,7 +48,6 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// </summary>
     public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        await FillInDistanceMetricsAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
 
         // Every search passes through the gate. To stop the scrub, the gate cancels its Stopped token.
@@ -64,29 +61,6 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var allOutcomes = await comparison;
         var outcomes = await RemoveDeletedAsync(allOutcomes, cancellationToken);
         return CreateReport(outcomes, recorder, gate, deletedShardCount: allOutcomes.Length - outcomes.Length);
-    }
-
-    // Nodes before version 1.1 list shards without their distance metric, so it is read from the collection.
-    private async Task FillInDistanceMetricsAsync(
-        ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
-    {
-        var withoutDistance = shards.Where(shard => shard.Distance.Length == 0);
-        foreach (var collectionShards in withoutDistance.GroupBy(shard => shard.Collection, StringComparer.Ordinal))
-        {
-            try
-            {
-                var request = new GetCollectionStatusRequest { Name = collectionShards.Key };
-                var status = await client.GetCollectionStatusAsync(request, call: null, cancellationToken);
-                foreach (var shard in collectionShards)
-                {
-                    shard.Distance = status.Value.Distance;
-                }
-            }
-            catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
-            {
-                // The collection was deleted, so its findings will be dropped.
-            }
-        }
     }
 
     private async Task<ShardOutcome[]> CompareAsync(

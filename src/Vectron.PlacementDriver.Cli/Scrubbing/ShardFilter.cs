@@ -9,9 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal sealed record ShardFilter(
     ImmutableHashSet<string> SkippedCollections, ImmutableHashSet<ulong> SkippedWorkerIds)
 {
-    /// <summary>Whether the filter names any collection or worker.</summary>
-    public bool SkipsAnything => !SkippedCollections.IsEmpty || !SkippedWorkerIds.IsEmpty;
-
     /// <summary>Whether a shard may be scrubbed.</summary>
     public bool Allows(ShardCopies shard) => !SkippedCollections.Contains(shard.Collection) && !HasSkippedWorker(shard);
 

@@ -19,12 +19,6 @@ internal sealed record ShardOutcome(
     /// <summary>Examples of vectors on which the replicas disagree, for the advice to the operator.</summary>
     public ImmutableArray<Dispute> Disputes { get; init; } = [];
 
-    /// <summary>
-    /// Whether the driver takes marks as part of a scrub's record. It does from feature level 5 on, where it also sends
-    /// a <c>ScrubStart</c>. Below that level, marks need separate calls.
-    /// </summary>
-    public bool DriverTakesMarksInRecord => Shard.ScrubStart is not null;
-
     /// <summary>Whether the replicas disagree, or a copy is not ok.</summary>
     public bool HasFindings => !Disputes.IsEmpty || Results.Any(result => result.Status != CopyStatus.Ok);
 
@@ -48,9 +42,6 @@ internal sealed record ShardOutcome(
     private bool MayChangeRoutes =>
         Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
 
-    // The separate call for marks can only mark a copy as lacking.
-    private bool CanDriverMarkStaleCopies => DriverTakesMarksInRecord;
-
     /// <summary>
     /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are
     /// reported as unchecked.
@@ -69,13 +60,8 @@ internal sealed record ShardOutcome(
     /// Whether to ask the driver to mark a copy as lacking or stale. A copy that was marked before the scrub is not
     /// marked again, because an operator may have cleared the mark meanwhile with <c>worker confirm</c>.
     /// </summary>
-    public bool ShouldMark(CopyResult result) => result switch
-    {
-        { Marked: true } => false,
-        { Status: CopyStatus.Lacking } => true,
-        { Status: CopyStatus.Stale } => CanDriverMarkStaleCopies,
-        _ => false,
-    };
+    public bool ShouldMark(CopyResult result) =>
+        result is { Marked: false, Status: CopyStatus.Lacking or CopyStatus.Stale };
 
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord() => new ScrubRecordBuilder(this).Build();

@@ -9,11 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Takeover;
 /// </summary>
 /// <param name="cluster">The cluster to import.</param>
 /// <param name="namedFactor">The operator's factor for all collections; null to go by their shards.</param>
-/// <param name="featureLevel">The new cluster's feature level.</param>
-internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFactor, uint featureLevel)
+internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFactor)
 {
-    private const uint LevelForExtraReplicas = 8;
-
     private readonly ShardStatus[] shards = [.. cluster.Collections.SelectMany(collection => collection.Shards)];
 
     /// <summary>
@@ -23,11 +20,8 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
         namedFactor ?? collection.Shards.Select(shard => shard.Replicas.Count).DefaultIfEmpty().Min();
 
     /// <summary>Returns the problems that prevent the import.</summary>
-    public IEnumerable<string> FindObstacles()
-    {
-        string[] factorProblems = [.. namedFactor is { } factor ? CheckNamedFactor(factor) : FindUnclearFactors()];
-        return factorProblems.Length > 0 ? factorProblems : CheckLevelForExtras();
-    }
+    public IEnumerable<string> FindObstacles() =>
+        namedFactor is { } factor ? CheckNamedFactor(factor) : FindUnclearFactors();
 
     /// <summary>Says which replicas will be dropped, removed or added.</summary>
     public IEnumerable<string> GetNotes()
@@ -80,18 +74,6 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
                     + $"{Plural.Of(fewest, "replica")}, and the most original replicas in one shard are "
                     + $"{mostOriginal}. Pass the old driver's factor as --replication-factor";
             }
-        }
-    }
-
-    private IEnumerable<string> CheckLevelForExtras()
-    {
-        var allowsExtras = featureLevel >= LevelForExtraReplicas;
-        if (!allowsExtras && FindShardsWithExtras().FirstOrDefault() is ({ } example, var factor))
-        {
-            yield return $"shard {example.ShardId} has {example.Replicas.Count} replicas instead of {factor}. Extra "
-                + $"replicas need feature level {LevelForExtraReplicas}, but the new cluster is at level "
-                + $"{featureLevel}: start or upgrade all its nodes. A higher --replication-factor would add empty "
-                + "replicas to the other shards";
         }
     }
 

@@ -34,10 +34,9 @@ internal sealed class TakeoverChecks
     /// <summary>Checks a cluster.</summary>
     /// <param name="cluster">The cluster as the old driver reports it.</param>
     /// <param name="replicationFactor">The operator's factor for all collections; null to go by their shards.</param>
-    /// <param name="featureLevel">The new cluster's feature level.</param>
     /// <returns>The problems that prevent the import, and informational notes.</returns>
     public static (ImmutableArray<string> Obstacles, ImmutableArray<string> Notes) Run(
-        OldClusterState cluster, int? replicationFactor, uint featureLevel)
+        OldClusterState cluster, int? replicationFactor)
     {
         var checks = new TakeoverChecks(cluster);
         checks.CheckWorkers();
@@ -47,7 +46,7 @@ internal sealed class TakeoverChecks
         checks.CheckCollectionAddresses();
         checks.AddNotes();
 
-        var counts = new ReplicaCountCheck(cluster, replicationFactor, featureLevel);
+        var counts = new ReplicaCountCheck(cluster, replicationFactor);
         return ([.. counts.FindObstacles(), .. checks.obstacles], [.. checks.notes, .. counts.GetNotes()]);
     }
 

@@ -77,10 +77,8 @@ public sealed class CollectionRoutes
 
     private static List<WorkerView> FindRouteWorkers(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
-        // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
-        var workerIds = shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas;
-        var routeWorkers = new List<WorkerView>(workerIds.Count);
-        foreach (var workerId in workerIds)
+        var routeWorkers = new List<WorkerView>(shard.RouteWorkerIds.Count);
+        foreach (var workerId in shard.RouteWorkerIds)
         {
             if (workers.TryGetValue(workerId, out var worker))
             {

@@ -40,7 +40,7 @@ public sealed class ManualChangeTests
     [Trait("Category", "Long")]
     public async Task ManualMove_CanBeCancelledBeforeAndAfterTheTargetJoins()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("scheduling", "pause", "rebalance");
         var target = (await fixture.Workers.AddAsync(1))[0];
         await target.StopAsync();
@@ -66,7 +66,7 @@ public sealed class ManualChangeTests
     [Fact]
     public async Task WorkerCommands_AcceptTheYesFlagAndDurationsInDays()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.Workers.AddSearchOnlyAsync();
 
         (await fixture.RunAsync("worker", "maintenance", "2", "7d", "-y")).ExitCode.Should().Be(0);

@@ -17,7 +17,7 @@ public sealed class CheckClassTests
         Checks.CollectionRules, Checks.RuleTooNarrow, Checks.RuleUnknownName, Checks.NoSpare, Checks.BalancingWaits,
         Checks.Paused, Checks.Limits, Checks.LocationSpelling,
         Checks.NodeCount, Checks.Disk, Checks.Clock, Checks.Noticed, Checks.NodeSettings, Checks.BackupFolder,
-        Checks.Version, Checks.FeatureLevel, Checks.HealthUnknown,
+        Checks.Version, Checks.FeatureLevel,
     ];
 
     [Fact]

@@ -27,13 +27,9 @@ public sealed class DoctorCheckTests
     [InlineData("down", "node-down", nameof(DoctorSeverity.Error), "node 3 at n3:7001: no answer", "start it")]
     [InlineData("down", "node-redundancy", nameof(DoctorSeverity.Error), "2 of 3 nodes are serving", "stop no")]
     [InlineData("directory", "node-directory", nameof(DoctorSeverity.Error), "another data directory", "readmit the node")]
-    [InlineData("directory-text-only", "node-down", nameof(DoctorSeverity.Error),
-        "its data directory is not the one that was admitted", "see its log")]
     [InlineData("refused", "certificate", nameof(DoctorSeverity.Error),
         "node 3 at n3:7001: node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from",
         "Replace the CA certificate too")]
-    [InlineData("refused-text-only", "node-down", nameof(DoctorSeverity.Error),
-        "node 3 was refused: its certificate", "see its log")]
     [InlineData("waiting", "node-waiting", nameof(DoctorSeverity.Error), "node 3 at n3:7001: for a leader", "see its log")]
     [InlineData("leaderless", "leader", nameof(DoctorSeverity.Error), "there is no leader", "check that a majority of the nodes are running")]
     [InlineData("cut-off", "leader", nameof(DoctorSeverity.Error), "node 3 does not hear from the leader, node 1", "the leader can connect")]
@@ -182,10 +178,9 @@ public sealed class DoctorCheckTests
 
     private static IEnumerable<DoctorFinding> CheckWorkerAddresses(ClusterPicture picture)
     {
-        var status = CreateClusterStatus();
-        status.Health = new ClusterHealth();
-        ReportedHealth.AddMissingFindings(status, picture, scheduling: null);
-        return status.Health.NodeFindings.Select(DoctorFinding.Of);
+        var addresses = picture.Workers.Values.Select(worker => new WorkerAddresses(
+            worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, IsRetired: worker.State == "retired"));
+        return AddressCheckers.CheckWorkers(addresses.ToArray()).Select(DoctorFinding.Of);
     }
 
     private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string expectedProblem, string expectedRemedy)

@@ -25,11 +25,6 @@ internal static class DoctorSamples
             case "one": status.Nodes.RemoveAt(2); status.Nodes.RemoveAt(1); break;
             case "down": lastNode.Problem = "no answer"; break;
             case "directory": (lastNode.Problem, lastNode.ProblemKind) = ("runs on another data directory", NodeProblem.OtherDirectory); break;
-
-            // Nodes of the first release describe the problem only as text, and do not set ProblemKind.
-            // The first text means that node 3 has incarnation a1, but node 1 expects it to have incarnation a2.
-            case "directory-text-only": lastNode.Problem = "this is node 3 (a1), the caller, node 1, knows it as a2: its data directory is not the one that was admitted"; break;
-            case "refused-text-only": lastNode.Problem = "node 3 was refused: its certificate is not signed by an authority of -tls-ca"; break;
             case "refused": lastNode.ProblemKind = NodeProblem.Certificate; lastNode.Problem = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 00:00:00Z to 2025-12-31 00:00:00Z only"; break;
             case "one-at-lower-level": foreach (var node in status.Nodes) { node.MaxFeatureLevel = node == lastNode ? 1U : 2U; } status.FeatureLevel = 1; break;
             case "waiting": lastNode.WaitingFor = "for a leader"; break;

@@ -143,15 +143,6 @@ public sealed class HealthSummaryTests
     public void MissingFindings_AreNoProofThatCallsWork() =>
         Summarize("worker-down@1 shards-at-risk~1")[0].Effects.Should().Equal("shards-at-risk~1");
 
-    [Fact]
-    public void FindingsOfAnOlderNode_KeepTheirWholeText()
-    {
-        HealthFinding[] findings = [Parse("frozen"), Parse("worker-down@1"), Parse("last-copy$1"), Parse("room?")];
-        Array.ForEach(findings, finding => (finding.Summary, finding.NextStep) = (null, "step"));
-
-        Summarize(findings).Should().HaveCount(4).And.OnlyContain(entry => entry.Notes.Single() == "advice");
-    }
-
     [Theory]
     [InlineData("room?", true)]
     [InlineData("clock room?", false)]

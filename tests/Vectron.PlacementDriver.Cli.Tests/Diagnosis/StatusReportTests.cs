@@ -21,9 +21,10 @@ public sealed class StatusReportTests
     {
         var report = CreateReport(new ClusterHealth
         {
+            Status = "degraded",
             Findings =
             {
-                new HealthFinding { Severity = "error", Problem = "shard 1 is at risk" },
+                new HealthFinding { Severity = "error", Problem = "shard 1 is at risk", Degrades = true },
                 new HealthFinding { Severity = "warning", Problem = "shard 1 has too few replicas", Degrades = true },
                 new HealthFinding { Severity = "warning", Problem = "no spare worker" },
             },
@@ -37,40 +38,9 @@ public sealed class StatusReportTests
     [Fact]
     public void Report_WithOnlyRisks_IsHealthy()
     {
-        var report = CreateReport(new ClusterHealth { Findings = { new HealthFinding { Severity = "warning", Problem = "no spare worker" } } });
+        var report = CreateReport(new ClusterHealth { Status = "healthy", Findings = { Findings.Warning("no spare", "") } });
 
         (report.Health, report.Problems.Length, report.Findings.Length).Should().Be(("healthy", 0, 1));
-    }
-
-    [Fact]
-    public void Report_FromANodeWithoutNodeCheckers_HasTheNodeFindings()
-    {
-        var report = CreateReport(new ClusterHealth(), variant: "down");
-
-        report.Health.Should().Be("degraded");
-        report.Findings.Select(finding => finding.Check).Should().Equal("node-down", "node-redundancy");
-    }
-
-    [Fact]
-    public void Report_FromANodeWithoutAnyCheckers_ShowsUnknownHealth()
-    {
-        var report = CreateReport(health: null);
-
-        (report.Health, report.ExitCode).Should().Be(("unknown", ExitCode.Done));
-        report.Findings.Should().ContainSingle().Which.What.Should().Contain("too old");
-    }
-
-    [Fact]
-    public void Report_FromAFrozenClusterWithoutAnyCheckers_IsDegraded()
-    {
-        var scheduling = new GetSchedulingResponse { Freeze = new ClusterFreeze { Reason = "it was restored from a backup" } };
-        var status = CreateClusterStatus();
-
-        ReportedHealth.AddMissingFindings(status, CreateClusterPicture(), scheduling);
-        var report = StatusReport.Of(status);
-
-        report.Health.Should().Be("degraded");
-        report.Problems.Should().ContainSingle().Which.Should().Contain("frozen").And.Contain("it was restored from a backup");
     }
 
     [Fact]
@@ -78,18 +48,12 @@ public sealed class StatusReportTests
     {
         var status = CreateClusterStatus();
 
-        ReportedHealth.AddFindingsAndMarkUnavailable(status, readFailure: "no leader is known");
+        status.Health = new ClusterHealth();
+        OutageHealth.Mark(status, readFailure: "no leader is known");
         var report = StatusReport.Of(status);
 
         (report.Health, report.ExitCode).Should().Be(("unavailable", ExitCode.Unreachable));
         report.Problems[0].Should().Contain("may be outdated").And.EndWith("no leader is known");
-    }
-
-    [Fact]
-    public void Report_FromTheFirstRelease_HasFeatureLevel1AndNoPerNodeLevels()
-    {
-        CreateReport(health: null).FeatureLevel.Should().Be(1);
-        MembersReport.Of(CreateClusterStatus()).Nodes[0].MaxFeatureLevel.Should().BeNull();
     }
 
     [Theory]
@@ -117,11 +81,10 @@ public sealed class StatusReportTests
     public void WorkersOnSeveralLoopbackAddresses_AreOnOneMachine() => AddressCheckers.CheckWorkers(
         [new(1, "127.0.0.1:1", "127.0.0.1:2", IsRetired: false), new(2, "127.0.0.2:1", "[::1]:2", IsRetired: false)]).Should().BeEmpty();
 
-    private static StatusReport CreateReport(ClusterHealth? health, string variant = "")
+    private static StatusReport CreateReport(ClusterHealth health, string variant = "")
     {
         var status = CreateClusterStatus(variant);
         status.Health = health;
-        ReportedHealth.AddMissingFindings(status, CreateClusterPicture(), new GetSchedulingResponse());
         return StatusReport.Of(status);
     }
 }

@@ -48,12 +48,12 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     public string Address { get; }
 
     /// <summary>Starts a whole node, with Raft and a log.</summary>
-    public static async Task<LiveWorkersFixture> StartAsync(int featureLevel = 4)
+    public static async Task<LiveWorkersFixture> StartAsync()
     {
         var cluster = await ProcessCluster.StartLightweightAsync(
-            1, "-unhealthy-after", "1h", "-shards-per-collection", "2", "-max-feature-level", $"{featureLevel}");
+            1, "-unhealthy-after", "1h", "-shards-per-collection", "2");
         var fixture = new LiveWorkersFixture(cluster, cluster.Nodes[0].Addresses.Grpc);
-        await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == featureLevel);
+        await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == FeatureLevels.Newest);
         await fixture.Workers.AddAsync(3);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs");
         return fixture;

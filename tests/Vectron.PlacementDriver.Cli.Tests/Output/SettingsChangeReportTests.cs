@@ -35,19 +35,16 @@ public sealed class SettingsChangeReportTests
         CommandOutput.Format(report, asJson: false).Should().StartWith($"{name}: 1 -> {value} ({expected})");
     }
 
-    [Theory]
-    [InlineData(true, "warning: A risk.")]
-    [InlineData(false, "warning: The node that answered is too old to check")]
-    public void Change_ShowsTheWarningsOrThatNoneWereLookedFor(bool isChecked, string expected)
+    [Fact]
+    public void Change_ShowsTheWarnings()
     {
         var response = new UpdateSettingsResponse
         {
             Changes = { new SettingChange { Name = "max_moves", From = 2, To = 1 } },
             Warnings = { "A risk." },
-            RisksChecked = isChecked,
         };
 
         CommandOutput.Format(SettingsChangeReport.Of(response, dryRun: false), asJson: false)
-            .Should().Contain(expected);
+            .Should().Contain("warning: A risk.");
     }
 }

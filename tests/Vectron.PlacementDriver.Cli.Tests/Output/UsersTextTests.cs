@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 
@@ -21,7 +20,7 @@ public sealed class UsersTextTests
     [InlineData("vectron-pd freeze leave")]
     public async Task Markers_InEveryTextOfAUser_StayText(string name)
     {
-        await using var fixture = await LiveWorkersFixture.StartAsync(FeatureLevels.Newest);
+        await using var fixture = await LiveWorkersFixture.StartAsync();
         var runs = await PlantMarkersAsync(fixture, name);
 
         var surplus = await FindCommandsAsync(fixture, "while all its workers are up");

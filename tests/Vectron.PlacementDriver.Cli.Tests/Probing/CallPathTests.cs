@@ -109,7 +109,7 @@ public sealed class CallPathTests
     }
 
     [Fact]
-    public void OldNodeWithoutHealth_LeavesItsStepsNotChecked()
+    public void HealthWithoutCounts_LeavesItsStepsNotChecked()
     {
         var status = CreateStatus(status => status.Health = new ClusterHealth());
 

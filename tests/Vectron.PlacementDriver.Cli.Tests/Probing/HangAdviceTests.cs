@@ -46,17 +46,10 @@ public sealed class HangAdviceTests
     [Theory]
     [InlineData(true, "leave them running", true)]
     [InlineData(false, "it does not restart by itself", false)]
-    [InlineData(null, "do not restart them", true)]
-    [InlineData(null, "restart none that runs", true)]
-    [InlineData(null, "bring them back", false)]
-    public void WarningAgainstARestart_IsFoundByItsField_AndByItsWordsOnlyFromOlderNodes(
-        bool? field, string advice, bool getsException)
+    public void WarningAgainstARestart_IsFoundByItsField(bool field, string advice, bool getsException)
     {
         var finding = new HealthFinding { Check = "shards-leaderless", Advice = advice, WorkerIds = { 2, 3 } };
-        if (field is { } value)
-        {
-            finding.WarnsAgainstRestart = value;
-        }
+        finding.WarnsAgainstRestart = field;
 
         ProbeAdvice.Adapt([finding], CreateResult(ProbeProblem.Hang, sendsHeartbeats: false));
 
@@ -67,7 +60,7 @@ public sealed class HangAdviceTests
     private static ProbeResult CreateResult(ProbeProblem problem, bool sendsHeartbeats, params string[] capabilities)
     {
         var worker = new WorkerView { WorkerId = 2, Healthy = sendsHeartbeats, Capabilities = { capabilities } };
-        var read = new ProbeRead(worker, new ShardView { ShardId = 1, Replicas = { 2 } });
+        var read = new ProbeRead(worker, new ShardView { ShardId = 1, RouteWorkerIds = { 2 } });
         return new ProbeResult(WorkerCount: 1, [new ProbeFailure(read, problem, Detail: "")]);
     }
 }

@@ -55,7 +55,7 @@ public sealed class SlowWorkerTests
     private static ProbeFailure CreateTimeout(ulong workerId)
     {
         var worker = new WorkerView { WorkerId = workerId, Healthy = true };
-        var route = new ShardView { ShardId = 1, Replicas = { workerId } };
+        var route = new ShardView { ShardId = 1, RouteWorkerIds = { workerId } };
         return new ProbeFailure(new ProbeRead(worker, route), ProbeProblem.Hang, Detail: "");
     }
 }

@@ -26,7 +26,8 @@ public sealed class UnansweredLookupTests
     [InlineData(StatusCode.Unavailable)]
     public void LookupOfAWorker(StatusCode code)
     {
-        var read = new ProbeRead(new WorkerView { WorkerId = 2, Healthy = true }, new ShardView { Replicas = { 2 } });
+        var route = new ShardView { RouteWorkerIds = { 2 } };
+        var read = new ProbeRead(new WorkerView { WorkerId = 2, Healthy = true }, route);
         var result = new ProbeResult(WorkerCount: 1, [ProbeFailure.Of(read, CreateError(code), hasConnected: false)!]);
 
         ShouldNameOnlyTheLookup(ProbeFindings.Of(result).Single());

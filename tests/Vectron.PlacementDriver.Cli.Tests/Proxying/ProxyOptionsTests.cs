@@ -47,26 +47,13 @@ public sealed class ProxyOptionsTests
             .And.Be(forBoth.Output.Replace("/healthz?", "/healthz?stale-routes&", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("1.5.0+b4a2793847c7.1f2e3d4c", "without --ca", false)]
-    [InlineData("1.10.0-rc.1+1f2e3d4c", "without --ca", false)]
-    [InlineData("1.4.0+1f2e3d4c", "node 2 runs 1.4.0", true)]
-    [InlineData("", "node 2 did not report its version", true)]
-    public async Task Checks_UseTls_UnlessAllNodesAreKnownToAnswerInPlainText(
-        string version, string warning, bool expectsTls)
+    [Fact]
+    public async Task Checks_OfOneKindOfClient_UsePlainText()
     {
-        var run = await RunAsync($"--for worker {AddTls}", version);
+        var run = await RunAsync($"--for worker {AddTls}");
 
-        run.Output.Contains("check-ssl", StringComparison.Ordinal).Should().Be(expectsTls, run.ToString());
-        run.Errors.Should().Contain($"warning: {warning}");
-        run.Errors.Contains("checks use TLS", StringComparison.Ordinal).Should().Be(expectsTls, run.Errors);
+        run.Output.Should().Contain(" check").And.NotContain("check-ssl");
     }
-
-    [Theory]
-    [InlineData($"--for gateway --tls-checks {AddTls}", true)]
-    [InlineData("--for gateway --tls-checks", false)] // These nodes have no TLS.
-    public async Task TlsChecks_AreKeptForADowngrade(string arguments, bool expectsTls) =>
-        (await RunAsync(arguments)).Output.Contains("check-ssl", StringComparison.Ordinal).Should().Be(expectsTls);
 
     [Theory]
     [InlineData(AddTls, "works only once the nodes use TLS")]
@@ -157,14 +144,13 @@ public sealed class ProxyOptionsTests
     public void Path_ThatHaproxyWouldTakeForAKeyword_StaysAFile() =>
         HaproxyPath.Quote("@system-ca").Should().Be("\"./@system-ca\"");
 
-    // Runs the command against a cluster without TLS. Node 1 has the version 1.5.0.
-    private static async Task<CliRun> RunAsync(string arguments, string secondVersion = "1.5.0")
+    // Runs the command against a cluster without TLS.
+    private static async Task<CliRun> RunAsync(string arguments)
     {
         var status = new GetClusterStatusResponse { AnsweringNodeId = 1, LeaderNodeId = 1 };
-        status.Nodes.Add(new NodeStatus { NodeId = 1, Member = true, GrpcAddress = "127.0.0.1:1", Version = "1.5.0" });
+        status.Nodes.Add(new NodeStatus { NodeId = 1, Member = true, GrpcAddress = "127.0.0.1:1" });
         status.Nodes[0].Role = "leader";
-        status.Nodes.Add(
-            new NodeStatus { NodeId = 2, Member = true, GrpcAddress = "127.0.0.2:1", Version = secondVersion });
+        status.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, GrpcAddress = "127.0.0.2:1" });
         await using var node = await FakeDriverNode.StartAsync(_ => status);
 
         // On a busy machine, a node's first call can take longer than the default timeout.

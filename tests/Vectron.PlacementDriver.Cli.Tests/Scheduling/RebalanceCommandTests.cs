@@ -19,11 +19,4 @@ public sealed class RebalanceCommandTests
         RebalanceCommand.DescribeRound(hasStarted: false, ClusterPicture.Empty).Should().BeNull();
         RebalanceCommand.DescribeRound(hasStarted: true, ClusterPicture.Empty).Should().Be("a round of balancing has started");
     }
-
-    [Fact]
-    public void ExplainNotStarted_ReturnsTheReasonFromTheDriver()
-    {
-        RebalanceCommand.ExplainNotStarted(new() { Message = "the replicas are balanced" }).Should().Be("nothing was moved: the replicas are balanced");
-        RebalanceCommand.ExplainNotStarted(new()).Should().Contain("this version of the driver does not say why");
-    }
 }

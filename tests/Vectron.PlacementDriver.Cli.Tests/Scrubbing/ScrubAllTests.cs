@@ -12,13 +12,11 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 /// <summary>Tests <c>scrub --all</c> and <c>--follow</c>, and where their results show.</summary>
 public sealed class ScrubAllTests
 {
-    [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task ScrubAll_ChecksEachShardWithSeveralCopiesOnce_AndListsWhatIsMissing(int featureLevel)
+    public async Task ScrubAll_ChecksEachShardWithSeveralCopiesOnce_AndListsWhatIsMissing()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var other = await fixture.Workers.CreateCollectionAsync("other");
         await fixture.RunAsync("settings", "set", "replication_factor=1");
         await fixture.Workers.CreateCollectionAsync("single");
@@ -61,14 +59,12 @@ public sealed class ScrubAllTests
         fixture.Replication.Current.History.Entries.Should().HaveCount(historyLength + 1);
     }
 
-    [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task TwoFollowers_OutliveTheDriverAndAWorker_AndMarkOnlyTheCopiesThatMissedWrites(int featureLevel)
+    public async Task TwoFollowers_OutliveTheDriverAndAWorker_AndMarkOnlyTheCopiesThatMissedWrites()
     {
         var driverTime = new SkippingClock();
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel, time: driverTime);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(time: driverTime);
         fixture.Docs.Write(200);
         await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers[0].StopAsync();

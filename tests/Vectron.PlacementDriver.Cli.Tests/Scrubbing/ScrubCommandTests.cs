@@ -118,13 +118,11 @@ public sealed class ScrubCommandTests
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1);
     }
 
-    [Theory]
-    [InlineData(4, new ulong[] { 1, 2, 3 })]
-    [InlineData(5, new ulong[] { 1, 2 })]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task Scrub_WhenOneCompleteReplicaMissedADelete_BlamesOnlyThatReplica(int featureLevel, ulong[] routedWorkerIds)
+    public async Task Scrub_WhenOneCompleteReplicaMissedADelete_BlamesOnlyThatReplica()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
 
         // Removing the vector from workers 1 and 2 simulates a delete that worker 3 missed.
@@ -137,8 +135,8 @@ public sealed class ScrubCommandTests
         (await fixture.RunAsync("scrub", "docs")).Output.Should()
             .Contain("If they were deleted, refill worker 3 from worker 1.");
         var route = (await fixture.RunAsync("route", "docs", id)).Output;
-        fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal)).Select(worker => worker.Id).Should().BeSubsetOf(routedWorkerIds);
-        (await fixture.GetCopiesAsync()).Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(new ulong[] { 1, 2, 3 }.Except(routedWorkerIds));
+        fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal)).Select(worker => worker.Id).Should().BeSubsetOf([1UL, 2UL]);
+        (await fixture.GetCopiesAsync()).Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(3UL);
     }
 
     [Fact]
@@ -199,20 +197,6 @@ public sealed class ScrubCommandTests
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("search-only worker 4");
-    }
-
-    // Only a real node refuses the commands of a later level.
-    [Fact]
-    [Trait("Category", "Long")]
-    public async Task Scrub_BelowFeatureLevel3_ReportsIncompleteCopiesWithoutMarkingThem()
-    {
-        await using var fixture = await LiveWorkersFixture.StartAsync(featureLevel: 2);
-        fixture.Workers[0].LoseVector(fixture.Docs.Write(20)[0]);
-
-        var run = await fixture.RunAsync("scrub", "docs");
-
-        run.ExitCode.Should().Be(7);
-        run.Output.Should().Contain("on worker 1 lacks 1 of").And.Contain("Not all of these copies could be marked").And.Contain("feature level 3");
     }
 
     [Fact]

@@ -36,13 +36,10 @@ public sealed class ScrubFollowerTests
         (failure.StatusCode, driver.CallCount).Should().Be((refusal, expectedCalls));
     }
 
-    // A node that is too old to list the needed workers answers with INVALID_ARGUMENT.
-    [Theory]
-    [InlineData(StatusCode.PermissionDenied, false)]
-    [InlineData(StatusCode.InvalidArgument, true)]
-    public async Task Search_WithoutAListOfNeededWorkers_IsAllowedOnlyWithAnOlderNode(StatusCode code, bool isAllowed)
+    [Fact]
+    public async Task Search_WithoutAFreshListOfNeededWorkers_IsNotAllowed()
     {
-        await using var app = await StartAsync(new ScriptedDriver("ar", code));
+        await using var app = await StartAsync(new ScriptedDriver("ar", StatusCode.PermissionDenied));
         await using var client = Connect(app);
         var time = new ScrubClock();
         var needed = new NeededWorkerList(client, time);
@@ -52,7 +49,7 @@ public sealed class ScrubFollowerTests
 
         time.Skip(TimeSpan.FromSeconds(1));
 
-        (await needed.AllowsAsync(search, CancellationToken.None)).Should().Be(isAllowed);
+        (await needed.AllowsAsync(search, CancellationToken.None)).Should().BeFalse();
     }
 
     [Fact]

@@ -6,14 +6,12 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubRaceTests
 {
     [Theory]
-    [InlineData(4, true)]
-    [InlineData(5, true)]
-    [InlineData(5, false)]
-    [InlineData(6, false)]
+    [InlineData(true)]
+    [InlineData(false)]
     [Trait("Category", "Long")]
-    public async Task Scrub_ThatBeganBeforeAConfirmation_DoesNotUndoIt(int featureLevel, bool wasMarked)
+    public async Task Scrub_ThatBeganBeforeAConfirmation_DoesNotUndoIt(bool wasMarked)
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
         fixture.Replication.Apply(new Domain.Copies.MarkCopies(3, wasMarked ? [1, 2] : [9]));
         var oldList = await fixture.GetShardsAsync();
@@ -24,7 +22,7 @@ public sealed class ScrubRaceTests
         var report = await fixture.ScrubListedAsync(oldList);
 
         report.Clean.Should().BeFalse();
-        report.Copies.Any(copy => copy.Marked).Should().Be(featureLevel < 5, "later levels know when a scrub began");
+        report.Copies.Should().NotContain(copy => copy.Marked, "the driver knows when a scrub began");
         (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("differ");
         await fixture.ScrubAsync();
@@ -39,7 +37,6 @@ public sealed class ScrubRaceTests
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var oldList = await fixture.GetShardsAsync();
-        oldList[0].Distance = "";
         await fixture.Client.DeleteCollectionAsync(new() { Name = "docs" });
         await fixture.Workers.CreateCollectionAsync(isCreatedAgain ? "docs" : "other");
 

@@ -98,21 +98,6 @@ public sealed class ScrubVerdictTests
         (await ConfirmAsync(fixture, "1", "--allow-empty")).ExitCode.Should().Be(0);
     }
 
-    [Theory]
-    [InlineData(4)]
-    [InlineData(5)]
-    [Trait("Category", "Long")]
-    public async Task Scrub_OfAnEmptiedCollection_SucceedsAtEarlierLevelsToo(int featureLevel)
-    {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
-        fixture.Docs.Delete(fixture.Docs.Write(20));
-        await fixture.ReportWritesAsync();
-
-        var report = await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
-
-        (report.ExitCode, report.RecordFailure, report.EmptyShardIds.Length).Should().Be((ExitCode.Done, null, 2));
-    }
-
     // Far from the origin, the two rankings have little in common.
     [Theory]
     [InlineData(false)]
@@ -187,7 +172,7 @@ public sealed class ScrubVerdictTests
     [Trait("Category", "Long")]
     public async Task CommandsThatGiveUpCopies_WithYes_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4, kind: kind);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind);
         await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
         fixture.Docs.Write(20);
         await fixture.Workers.AddAsync(1, kind);
@@ -200,10 +185,14 @@ public sealed class ScrubVerdictTests
             await fixture.RunAsync("placement", "set", "docs", "--replication-factor", "1", "--yes"),
         ];
 
-        runs.Should().AllSatisfy(run =>
-            (run.ExitCode, run.Errors.Contains("Run 'vectron-pd scrub' for that collection first", StringComparison.Ordinal)).Should().Be((0, asksForScrub), run.ToString()));
+        runs.Should().AllSatisfy(run => run.ExitCode.Should().Be(0, run.ToString()));
+        runs[..2].Should().AllSatisfy(run => Warns(run, "Run 'vectron-pd scrub' for that collection first"));
+        Warns(runs[^1], "They are deleted only after a scrub");
         runs[^1].Errors.Should().Contain("to 1 deletes 4 copies of its shards. They cannot come back");
         (await fixture.RunAsync("placement", "set", "docs", "--replication-factor", "3")).Errors.Should().NotContain("cannot come back");
+
+        void Warns(CliRun run, string text) =>
+            run.Errors.Contains(text, StringComparison.Ordinal).Should().Be(asksForScrub, run.ToString());
     }
 
     private static Task<CliRun> ConfirmAsync(LiveWorkersFixture fixture, params string[] arguments) =>

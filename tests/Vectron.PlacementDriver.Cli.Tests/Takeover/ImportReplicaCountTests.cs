@@ -50,31 +50,11 @@ public sealed class ImportReplicaCountTests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
-    public async Task Import_WithAFourthReplicaAtLevel7_IsRefusedByCommandAndNode()
-    {
-        await using var oldDriver = await StartWithAddedWorkersAsync("write");
-        await using var cluster = await ProcessCluster.StartLightweightAsync(1, "-max-feature-level", "7");
-        await using var client = new PlacementDriverClient(
-            new PlacementDriverClientOptions { Addresses = [cluster.Nodes[0].Addresses.Grpc] });
-        var part = ImportRequestBuilder.Build(await ReadAsync(oldDriver), 3, "old")[0];
-
-        var run = await RunAsync(cluster, "import", oldDriver.Address, "--replication-factor", "3");
-        var refusal = await Assert.ThrowsAnyAsync<PlacementDriverException>(
-            async () => await client.Admin.ImportClusterAsync(part, null, CancellationToken.None));
-
-        run.ExitCode.Should().Be((int)ExitCode.Refused);
-        run.Output.Should().Contain("Extra replicas need feature level 8").And.NotContain("will be removed");
-        refusal.StatusCode.Should().Be(StatusCode.InvalidArgument);
-        refusal.Detail.Should().Be("shard 1 has 4 replicas, must have from 1 to 3");
-    }
-
-    [Fact]
     public async Task Notes_WithTooFewReplicasBesidesASearchOnlyOne_WarnOfEmptyReplicas()
     {
         await using var oldDriver = await StartWithAddedWorkersAsync("search_only");
 
-        var (obstacles, notes) = TakeoverChecks.Run(await ReadAsync(oldDriver), replicationFactor: 4, featureLevel: 8);
+        var (obstacles, notes) = TakeoverChecks.Run(await ReadAsync(oldDriver), replicationFactor: 4);
 
         obstacles.Should().BeEmpty();
         notes.Should().ContainMatch("shards with fewer than 4 replicas: 16;*empty*--replication-factor 3 *");
@@ -87,7 +67,7 @@ public sealed class ImportReplicaCountTests
         var cluster = await ReadAsync(oldDriver);
         cluster.Collections[0].Shards[0].Replicas.RemoveAt(0);
 
-        var (_, notes) = TakeoverChecks.Run(cluster, replicationFactor: 3, featureLevel: 8);
+        var (_, notes) = TakeoverChecks.Run(cluster, replicationFactor: 3);
 
         notes.Should().ContainMatch("shards with fewer than 3 replicas: 1;*empty*--replication-factor can cost*")
             .And.NotContainMatch("*--replication-factor 2*");

@@ -21,7 +21,7 @@ public sealed class ImportedSettingsTests
         cluster.Collections[0].Distance = word;
 
         ImportRequestBuilder.Build(cluster, 3, "old")[0].Collections[0].Distance.Should().Be(expected);
-        TakeoverChecks.Run(cluster, 3, featureLevel: 12).Notes
+        TakeoverChecks.Run(cluster, 3).Notes
             .Count(note => note.Contains("is imported as euclidean", StringComparison.Ordinal))
             .Should().Be(word == expected ? 0 : 1);
     }
@@ -36,7 +36,7 @@ public sealed class ImportedSettingsTests
     {
         var cluster = CreateCluster(shards, "5@1");
 
-        new ReplicaCountCheck(cluster, namedFactor: null, featureLevel: 12).FindObstacles().Should().BeEmpty();
+        new ReplicaCountCheck(cluster, namedFactor: null).FindObstacles().Should().BeEmpty();
         ImportRequestBuilder.Build(cluster, replicationFactor: null, "old")[0].Collections
             .Select(collection => collection.ReplicationFactor).Should().Equal(expected, 5);
     }
@@ -49,9 +49,9 @@ public sealed class ImportedSettingsTests
     {
         var cluster = CreateCluster("3@1", shards);
 
-        new ReplicaCountCheck(cluster, namedFactor: null, featureLevel: 12).FindObstacles()
+        new ReplicaCountCheck(cluster, namedFactor: null).FindObstacles()
             .Should().ContainSingle().Which.Should().Match("*'c1' is unclear*--replication-factor");
-        new ReplicaCountCheck(cluster, namedFactor: 3, featureLevel: 12).FindObstacles().Should().BeEmpty();
+        new ReplicaCountCheck(cluster, namedFactor: 3).FindObstacles().Should().BeEmpty();
         ImportRequestBuilder.Build(cluster, 3, "old")[0].Collections
             .Should().OnlyContain(collection => collection.ReplicationFactor == 3);
     }

@@ -13,7 +13,7 @@ public sealed class UnconfirmedChangeTests
     [Trait("Category", "Long")]
     public async Task RiskyChange_NeedsYes_AndThenStillWarns(string line)
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("scheduling", "pause", "repair", "drain", "rebalance");
         await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
         await fixture.Workers.AddAsync(1);

@@ -26,36 +26,16 @@ public sealed class DrainCommandTests
     [Fact]
     public void CountHeldReplicas_OfARemovedWorker_IsZero() => DrainCommand.CountHeldReplicas(ClusterPicture.Empty, 1).Should().Be(0);
 
-    [Fact]
-    public void DetectUndrain_WorkerStopsDraining_ReportsThatTheDrainWasCancelled()
+    [Theory]
+    [InlineData(true, 3, null)]
+    [InlineData(false, 0, null)]
+    [InlineData(false, 3, "worker 1 is no longer draining: the drain was cancelled (remaining replicas: 3)")]
+    public void Drain_IsCancelled_IfTheWorkerKeepsReplicasWithoutDraining(bool draining, int replicas, string? expected)
     {
-        var detectUndrain = DrainCommand.CreateUndrainDetector(1);
+        var worker = new WorkerView { WorkerId = 1, Draining = draining, Replicas = replicas };
+        var picture = ClusterPicture.Empty.WithChanges(new StateView { Workers = { worker } });
 
-        detectUndrain(PictureWithState("ready")).Should().BeNull("this state may be from before the drain, or the driver may never show workers as draining");
-        detectUndrain(PictureWithState("draining")).Should().BeNull();
-        detectUndrain(PictureWithState("in maintenance")).Should().BeNull("a worker in maintenance may still be draining");
-        detectUndrain(ClusterPicture.Empty).Should().BeNull("the worker was removed, so it holds no replicas");
-        detectUndrain(PictureWithState("ready")).Should().Contain("worker 1 is no longer draining").And.Contain("remaining replicas: 3");
-
-        static ClusterPicture PictureWithState(string state) => ClusterPicture.Empty.WithChanges(
-            new StateView { Workers = { new WorkerView { WorkerId = 1, Replicas = 3, State = state } } });
-    }
-
-    [Fact]
-    public void DetectUndrain_DownWorkerStopsDraining_ReportsThatTheDrainWasCancelled()
-    {
-        var detectUndrain = DrainCommand.CreateUndrainDetector(1);
-
-        detectUndrain(PictureWithDownWorker(draining: true)).Should().BeNull();
-        detectUndrain(PictureWithDownWorker(draining: false)).Should().Contain("worker 1 is no longer draining");
-
-        static ClusterPicture PictureWithDownWorker(bool draining) => ClusterPicture.Empty.WithChanges(new StateView
-        {
-            Workers =
-            {
-                new WorkerView { WorkerId = 1, State = "down", Health = "down", Draining = draining, Replicas = 3 },
-            },
-        });
+        DrainCommand.FindCancellation(picture, 1).Should().Be(expected);
     }
 
     private static ClusterPicture CreatePicture(ShardView shard, int heldReplicas) => ClusterPicture.Empty.WithChanges(

@@ -9,7 +9,7 @@ public sealed class MaintenanceCommandTests
     [Trait("Category", "Long")]
     public async Task Wait_OnStartingAndEndingMaintenance_ReturnsOnceTheWorkerLeavesOrRejoinsTheRoutes()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         foreach (var worker in fixture.Workers.All.Take(2))
         {
             var startRun = await StartMaintenanceAsync(fixture, worker.Id);
@@ -29,7 +29,7 @@ public sealed class MaintenanceCommandTests
     [Trait("Category", "Long")]
     public async Task Wait_WhenTheWorkerMustNotStop_FailsWithTheReason()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         (await fixture.RunAsync("worker", "maintenance", "1", "35s", "--wait")).Errors.Should().Contain("leaves no time for a restart");
 
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
@@ -64,7 +64,7 @@ public sealed class MaintenanceCommandTests
     [Fact]
     public async Task Wait_AfterAnotherMaintenanceWasEnded_LeavesTheAnswerToTheFinalCheck()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
         (await fixture.RunAsync("worker", "maintenance", "2", "10m")).ExitCode.Should().Be(0);
         await fixture.Workers[0].StopSilentlyAsync();
@@ -80,7 +80,7 @@ public sealed class MaintenanceCommandTests
     [Trait("Category", "Long")]
     public async Task Wait_WhenCanStopSaysNo_RefusesWithoutWaitingAndChangesNothing()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
 
         var run = await fixture.RunAsync("worker", "maintenance", "2", "2h", "--wait", "--route-ttl", "1h", "--wait-timeout", "10s");
@@ -94,7 +94,7 @@ public sealed class MaintenanceCommandTests
     [Trait("Category", "Long")]
     public async Task Wait_WhileAWorkerNamesNoLeader_NeitherEndsForItNorLetsAnotherStop()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         fixture.Workers[0].SetIsolated(true);
         await fixture.Workers.SendHeartbeatsAsync();
 

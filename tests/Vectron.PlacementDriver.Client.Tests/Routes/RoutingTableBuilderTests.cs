@@ -69,6 +69,7 @@ public sealed class RoutingTableBuilderTests
         Epoch = 1,
         LeaderId = leaderId,
         Replicas = { 1, 2, 3 },
+        RouteWorkerIds = { 1, 2, 3 },
     };
 
     private static string GetServingAddress(RoutingTable table) =>

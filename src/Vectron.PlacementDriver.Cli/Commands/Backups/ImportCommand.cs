@@ -40,17 +40,11 @@ internal static class ImportCommand
     {
         var source = session.GetRequired(SourceAddresses);
         var replicationFactor = session.Get(ReplicationFactor);
-
-        // A new cluster starts at the first feature level, and upgrades itself. Wait for the upgrade before reading
-        // the old driver, so that what is imported is as fresh as possible.
-        var levelNotes = await FeatureLevelWaiter.WaitAsync(
-            () => session.FetchStatusAsync(cancellationToken), session.Timeout, cancellationToken);
-        var status = await session.FetchStatusAsync(cancellationToken);
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var (cluster, differences) = await ReadOldClusterAsync(session, source, cancellationToken);
-        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor, status.FeatureLevel);
+        var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
         var isDryRun = session.Get(ChangeCommand.DryRun);
-        var report = ImportReport.Of(
-            cluster, source, isDryRun, obstacles: [.. differences, .. obstacles], notes: [.. notes, .. levelNotes]);
+        var report = ImportReport.Of(cluster, source, isDryRun, obstacles: [.. differences, .. obstacles], notes);
         if (!report.Obstacles.IsEmpty)
         {
             return report;

@@ -74,6 +74,8 @@ internal sealed class DoctorStatusReader(Session session)
     private async Task<GetClusterStatusResponse> CompleteAsync(
         GetClusterStatusResponse localStatus, CancellationToken cancellationToken)
     {
+        VersionGuard.CheckNodes(localStatus);
+
         // Without a leader a linearizable read would only time out, but the nodes still report their own status.
         var answeringNodeKnowsLeader = localStatus.LeaderNodeId != 0;
 
@@ -81,19 +83,19 @@ internal sealed class DoctorStatusReader(Session session)
         var hasLeader = answeringNodeKnowsLeader || localStatus.FindLeader() is not null;
         if (!hasLeader)
         {
-            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, readFailure: null);
+            ClusterVerdict.MarkUnavailable(localStatus.Health);
             return localStatus;
         }
 
         try
         {
             var status = await session.FetchStatusAsync(cancellationToken);
-            await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: true, cancellationToken);
+            VersionGuard.CheckNodes(status);
             return status;
         }
         catch (PlacementDriverException failure) when (StatusReader.IsOutage(failure))
         {
-            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
+            OutageHealth.Mark(localStatus, failure.Detail);
             return localStatus;
         }
     }

@@ -25,6 +25,7 @@ internal static class HaproxyConfigCommand
         Session session, int[] httpPorts, ProxyOptions proxy, CancellationToken cancellationToken)
     {
         var status = await session.FetchMembersAsync(cancellationToken);
+        VersionGuard.CheckNodes(status);
         var targets = GetTargets(status, httpPorts);
         var caFile = GlobalOptions.GetSecurity(session.ParseResult)?.CaFile;
         targets = await CheckTargetsAsync(targets, cancellationToken);
@@ -35,7 +36,7 @@ internal static class HaproxyConfigCommand
         }
 
         var nodesUseTls = caFile is not null || proxy.TlsFiles is not null;
-        proxy = proxy with { ChecksUseTls = nodesUseTls && NeedsTlsChecks(proxy, status) };
+        proxy = proxy with { ChecksUseTls = nodesUseTls && proxy.Client == ProxyClient.Any };
         return new HaproxyConfigReport(HaproxyConfig.Write(targets, proxy));
     }
 
@@ -85,22 +86,6 @@ internal static class HaproxyConfigCommand
         {
             Warn($"whoever reaches {listenAddress} has the identity in {files.Certificate}");
         }
-    }
-
-    private static bool NeedsTlsChecks(ProxyOptions proxy, GetClusterStatusResponse status)
-    {
-        if (proxy.ChecksUseTls || proxy.Client == ProxyClient.Any)
-        {
-            return true;
-        }
-
-        if (PlainTextCheckSupport.FindObstacle(status) is not { } obstacle)
-        {
-            return false;
-        }
-
-        Warn(obstacle);
-        return true;
     }
 
     private static void Warn(string text) => CommandOutput.WriteNote($"warning: {text}");

@@ -30,11 +30,6 @@ internal sealed class HaproxyConfigOptions
         Validators = { PathArguments.RejectEmpty },
     };
 
-    private readonly Option<bool> tlsChecks = new("--tls-checks")
-    {
-        Description = "Keeps the health checks of nodes with TLS on TLS, as a downgrade below 1.5.0 needs",
-    };
-
     private readonly Option<string> listen = new("--listen")
     {
         Description = "The address at which HAProxy accepts clients",
@@ -51,7 +46,7 @@ internal sealed class HaproxyConfigOptions
     /// <summary>Adds the options to a command, and returns it.</summary>
     public Command AddTo(Command command)
     {
-        foreach (var option in new Option[] { client, certificate, ca, tlsChecks, HttpPorts.Option, listen, user })
+        foreach (var option in new Option[] { client, certificate, ca, HttpPorts.Option, listen, user })
         {
             command.Add(option);
         }
@@ -59,7 +54,7 @@ internal sealed class HaproxyConfigOptions
         return command;
     }
 
-    /// <summary>Returns the proxy's settings. Its checks use TLS only if the operator has asked for that.</summary>
+    /// <summary>Returns the proxy's settings.</summary>
     /// <exception cref="UsageException">A value is wrong, or an option lacks another one that it needs.</exception>
     public ProxyOptions GetProxyOptions(Session session) => new(GetListenAddress(session))
     {
@@ -71,7 +66,6 @@ internal sealed class HaproxyConfigOptions
             _ => ProxyClient.Gateway,
         },
         TlsFiles = GetTlsFiles(session),
-        ChecksUseTls = session.Get(tlsChecks),
     };
 
     private ProxyTlsFiles? GetTlsFiles(Session session)

@@ -52,36 +52,18 @@ internal static class LeaderCommand
         };
         return new ChangeCommand
         {
-            BuildRequests = async (session, cancellationToken) =>
+            BuildRequests = ChangeCommand.SingleRequest(session =>
             {
-                var nodeId = session.Get(node);
+                // The driver cannot tell a typed 0 from an omitted argument.
                 var isNodeGiven = session.ParseResult.GetResult(node) is { Tokens.Count: > 0 };
-                if (isNodeGiven)
+                if (isNodeGiven && session.Get(node) == AnyNode)
                 {
-                    await CheckGivenNodeAsync(session, nodeId, cancellationToken);
+                    throw new UsageException("node is 0, must be at least 1");
                 }
 
-                return [new DryRunRequest { TransferLeadership = new() { NodeId = nodeId } }];
-            },
+                return new DryRunRequest { TransferLeadership = new() { NodeId = session.Get(node) } };
+            }),
             Execute = TransferAsync,
         }.AttachTo(command);
-    }
-
-    // Throws if the driver would choose a node that the operator did not ask for.
-    private static async Task CheckGivenNodeAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
-    {
-        // The driver cannot tell a typed 0 from an omitted argument.
-        if (nodeId == AnyNode)
-        {
-            throw new UsageException("node is 0, must be at least 1");
-        }
-
-        // A leader older than 1.0.0 ignores the target.
-        var status = await session.FetchStatusAsync(cancellationToken);
-        var leader = status.Nodes.FirstOrDefault(node => node.NodeId == status.LeaderNodeId);
-        if (leader is not null && leader.Version.StartsWith("0.", StringComparison.Ordinal))
-        {
-            throw new RefusedException($"node {leader.NodeId} leads with version {leader.Version}, which chooses its successor itself: upgrade it, or name no node");
-        }
     }
 }

@@ -139,6 +139,7 @@ internal static class SettingsCommand
             }
         }
 
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var trustsReplicas = request.Values.GetValueOrDefault("trust_replicas") == 1;
         if (trustsReplicas)
         {

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
@@ -27,11 +26,13 @@ internal static class StatusCommand
     {
         var timeout = session.GetTimeoutOrDefault(DefaultTimeout);
         var reader = new StatusReader(session, timeout);
-        var read = ReadWithHealthAsync(session, reader, cancellationToken);
+        var read = reader.ReadLinearizableAsync(StatusSurvey.TimeoutPerNode, cancellationToken);
         var fallback = reader.AskAllIfSlowAsync(read, Consistency.Local, cancellationToken);
         try
         {
-            return StatusReport.Of(await read);
+            var status = await read;
+            VersionGuard.CheckNodes(status);
+            return StatusReport.Of(status);
         }
         catch (PlacementDriverException failure) when (StatusReader.IsOutage(failure))
         {
@@ -42,16 +43,9 @@ internal static class StatusCommand
             }
 
             localStatus = await new MemberListCheck(session, timeout).CorrectAsync(localStatus, cancellationToken);
-            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
+            VersionGuard.CheckNodes(localStatus);
+            OutageHealth.Mark(localStatus, failure.Detail);
             return StatusReport.Of(localStatus);
         }
-    }
-
-    private static async Task<GetClusterStatusResponse> ReadWithHealthAsync(
-        Session session, StatusReader reader, CancellationToken cancellationToken)
-    {
-        var status = await reader.ReadLinearizableAsync(StatusSurvey.TimeoutPerNode, cancellationToken);
-        await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: false, cancellationToken);
-        return status;
     }
 }

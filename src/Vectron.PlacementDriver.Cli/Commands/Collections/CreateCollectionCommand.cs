@@ -89,7 +89,7 @@ internal static class CreateCollectionCommand
             return new DryRunRequest { CreateCustomCollection = BuildCustomRequest(session) };
         }
 
-        // Prefer the plain call, because every version of the driver supports it.
+        // Prefer the plain call, because a gateway may make it too.
         var request = new CreateCollectionRequest
         {
             Name = session.GetRequired(Name),

@@ -78,6 +78,7 @@ internal static class PlacementCommand
             ChangeWaiter.WarnOfIgnoredOptions(session, waitOptions: []);
         }
 
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var oldRules = await GetRulesAsync(session, collection, cancellationToken);
 
         // Without a rule, --accept-loss and --wait still apply to the work that an earlier change has left.

@@ -13,9 +13,6 @@ internal static class RouteCommand
     // serving returns the same status code, so this trailer tells the two cases apart.
     private const string NoReplicaTrailer = "vectron-no-replica";
 
-    // Nodes before 1.9.0 send no trailer, and the exit code must be the same with them.
-    private const string NoReplicaText = "has no healthy replica";
-
     /// <summary>The vector's id, which may look like an option.</summary>
     public static Argument<string> VectorId { get; } = new("vector") { Description = "The vector's id" };
 
@@ -52,7 +49,6 @@ internal static class RouteCommand
     private static bool MeansNoHealthyReplica(PlacementDriverException answer)
     {
         var hasTrailer = (answer.InnerException as RpcException)?.Trailers.Get(NoReplicaTrailer) is not null;
-        return answer.StatusCode == StatusCode.Unavailable
-            && (hasTrailer || answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal));
+        return answer.StatusCode == StatusCode.Unavailable && hasTrailer;
     }
 }

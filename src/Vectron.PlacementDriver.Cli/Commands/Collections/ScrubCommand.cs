@@ -52,11 +52,15 @@ internal static class ScrubCommand
         if (follows)
         {
             var log = new ScrubLog(session.IsJsonOutput, TimeProvider.System);
-            var follower = new ScrubFollower(session.Client, options, log, TimeProvider.System);
+            var follower = new ScrubFollower(session.Client, options, log, TimeProvider.System)
+            {
+                CheckCluster = token => VersionGuard.CheckClusterAsync(session, token),
+            };
             await follower.RunAsync(collection, cancellationToken);
             return ExitCode.Done;
         }
 
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var report = await ScrubOnceAsync(session, collection, options, cancellationToken);
         if (!session.IsJsonOutput)
         {

@@ -31,6 +31,7 @@ internal static class ExplainCommand
                 WorkerId = session.Get(worker) ?? "",
                 Revision = session.Get(revision),
             };
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
             var response = await session.Admin.ExplainShardAsync(request, null, cancellationToken);
             return SentencesReport.Of(response.Value);
         });

@@ -29,6 +29,7 @@ internal static class PlanCommand
                     DrainingWorkerIds = { session.Get(draining) ?? [] },
                     DownWorkerIds = { session.Get(down) ?? [] },
                 };
+                await VersionGuard.CheckClusterAsync(session, cancellationToken);
                 var response = await session.Admin.PlanMovesAsync(request, call: null, cancellationToken);
                 return PlanReport.Of(request, response.Value);
             });

@@ -25,7 +25,8 @@ internal static class RebalanceCommand
         if (DescribeRound(response.Started, picture) is not { } roundDescription)
         {
             // Moves may still be due, and only wait for others to end.
-            var notStarted = new ChangeCommand.Result(ExplainNotStarted(response), ProgressLabel: "balancing moves");
+            var notStarted = new ChangeCommand.Result(
+                $"nothing was moved: {response.Message}", ProgressLabel: "balancing moves");
             return new BalanceWait(session, new MoveFollower(session)).AddTo(notStarted, picture);
         }
 
@@ -56,14 +57,5 @@ internal static class RebalanceCommand
         }
 
         return BalanceWait.FindMovingShards(picture).Length > 0 ? "a round of balancing was already in progress" : null;
-    }
-
-    /// <summary>Explains why no round was started.</summary>
-    internal static string ExplainNotStarted(RebalanceResponse response)
-    {
-        var reason = response.Message.Length > 0
-            ? response.Message
-            : "this version of the driver does not say why; see 'vectron-pd plan'";
-        return $"nothing was moved: {reason}";
     }
 }

@@ -20,7 +20,7 @@ internal static class ShortShards
     /// <summary>Says why shards are short, and what happens next; empty if the driver does not say.</summary>
     public static async Task<string> FetchOutlookAsync(Session session, CancellationToken cancellationToken)
     {
-        var findings = (await session.FetchStatusAsync(cancellationToken)).Health?.Findings ?? [];
+        var findings = (await session.FetchStatusAsync(cancellationToken)).Health.Findings;
         return findings.FirstOrDefault(finding => finding.Check == Checks.ShardsUnderReplicated.Name)?.Outlook ?? "";
     }
 

@@ -35,6 +35,7 @@ internal static class CanStopCommand
                 throw new UsageException("specify the workers by their ids, or with --zone");
             }
 
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
             var response = await session.Admin.CanStopAsync(request, null, cancellationToken);
             return SentencesReport.Of(response.Value);
         });

@@ -32,6 +32,7 @@ internal static class ConfirmCommand
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var options = ScrubOptions.Of(session);
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var copiesRequest = new DescribeCopiesRequest { WorkerId = id };
         var listing = await CopyListing.ReadAsync(session.Admin, copiesRequest, cancellationToken);
         var workerId = ulong.Parse(id, CultureInfo.InvariantCulture);

@@ -6,7 +6,6 @@ using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -66,7 +65,7 @@ internal static class DrainCommand
             CountRemaining: picture => CountHeldReplicas(picture, workerId))
         {
             CheckGoal = (picture, token) => CheckGoalAsync(picture, workerId, stuckShards, token),
-            FindAbortReason = CreateUndrainDetector(workerId),
+            FindAbortReason = picture => FindCancellation(picture, workerId),
             StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),
             ShowsEstimate = true,
         };
@@ -112,44 +111,10 @@ internal static class DrainCommand
             + "nothing moves until you run 'vectron-pd scheduling resume drain'");
     }
 
-    /// <summary>
-    /// Creates a function that checks whether the drain was cancelled. The function returns a message if so, and null
-    /// otherwise.
-    /// </summary>
-    internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong workerId)
-    {
-        // An old driver may never show the drain, so there it counts as cancelled only after it was seen running.
-        var showsDrains = false;
-        return picture =>
-        {
-            if (!picture.Workers.TryGetValue(workerId, out var worker) || worker.Replicas == 0)
-            {
-                return null;
-            }
-
-            if (IsKnownToDrain(worker) || HasDrainingFlag(worker))
-            {
-                showsDrains = true;
-            }
-
-            if (showsDrains && IsKnownNotToDrain(worker))
-            {
-                return $"worker {workerId} is no longer draining: "
-                    + $"the drain was cancelled (remaining replicas: {worker.Replicas})";
-            }
-
-            return null;
-        };
-    }
-
-    // Older drivers report draining only in State, or not at all. So a worker may pass neither this test nor the next.
-    private static bool IsKnownToDrain(WorkerView worker) =>
-        worker.Draining || worker.State == StatusWords.StateDraining;
-
-    private static bool IsKnownNotToDrain(WorkerView worker) => HasDrainingFlag(worker)
-        ? !worker.Draining
-        : worker.State is StatusWords.StateReady or StatusWords.StateJoining;
-
-    // A driver that reports health also sends the Draining flag.
-    private static bool HasDrainingFlag(WorkerView worker) => worker.Health.Length > 0;
+    /// <summary>Says that the drain was cancelled; null if it goes on, or has nothing left to move.</summary>
+    internal static string? FindCancellation(ClusterPicture picture, ulong workerId) =>
+        picture.Workers.GetValueOrDefault(workerId) is { Draining: false, Replicas: > 0 } worker
+            ? $"worker {workerId} is no longer draining: "
+                + $"the drain was cancelled (remaining replicas: {worker.Replicas})"
+            : null;
 }

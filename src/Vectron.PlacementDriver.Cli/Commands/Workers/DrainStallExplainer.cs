@@ -40,12 +40,6 @@ internal sealed class DrainStallExplainer(Session session, ulong workerId)
         GetProgressResponse progress, CancellationToken cancellationToken)
     {
         var status = await session.FetchStatusAsync(cancellationToken);
-        if (status.Health is null)
-        {
-            // The driver is too old to report health, so only its general summary of the progress is available.
-            return progress.Sentences;
-        }
-
         var findings = status.Health.Findings.Where(finding => finding.WorkerIds.Contains(workerId)).ToArray();
         var problems = findings
             .Where(finding => finding.Degrades)

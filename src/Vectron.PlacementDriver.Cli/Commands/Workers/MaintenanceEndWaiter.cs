@@ -31,11 +31,7 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
             reportProgress(remaining);
             if (remaining == 0)
             {
-                var isOldDriver = copies.Any(copy => !copy.HasTakesPart);
-                var caveat = isOldDriver
-                    ? "; this version of the driver does not say whether it has finished opening them"
-                    : "";
-                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
+                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards");
             }
 
             foreach (var note in await stallReporter.UpdateAsync(remaining, cancellationToken))
@@ -74,16 +70,8 @@ internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string wo
             .Distinct();
     }
 
-    private static bool IsServing(CopyDescription copy)
-    {
-        // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
-        if (copy.MayBeStopped || copy.Obstacle.Length > 0)
-        {
-            return false;
-        }
-
-        // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
-        var isOldDriver = !copy.HasTakesPart;
-        return copy.TakesPart || isOldDriver;
-    }
+    // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it. TakesPart says that
+    // the replica runs and knows its leader.
+    private static bool IsServing(CopyDescription copy) =>
+        copy is { MayBeStopped: false, Obstacle: "", TakesPart: true };
 }

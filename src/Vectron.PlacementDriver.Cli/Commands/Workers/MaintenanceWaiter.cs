@@ -47,12 +47,6 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
                 return (ExitCode.Refused, $"do not stop worker {workerId}: its maintenance has ended meanwhile");
             }
 
-            // Older versions of the driver do not send the ShardsRouted field.
-            if (!stopImpact.HasShardsRouted)
-            {
-                return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver. {HowToEnd}");
-            }
-
             TimeSpan timeUntilDecision;
             if (stopImpact.ShardsRouted > 0)
             {
