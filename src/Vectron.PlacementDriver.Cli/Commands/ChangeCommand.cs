@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// Describes a command that changes the cluster. This class adds the options that such commands share:
 /// <c>--dry-run</c>, <c>--yes</c> for destructive or risky changes, and <c>--wait</c> for long-running changes.
 /// </summary>
-internal sealed record ChangeCommand
+internal sealed partial record ChangeCommand
 {
     /// <summary>Whether to only report what would change.</summary>
     public static Option<bool> DryRun { get; } = new("--dry-run")
@@ -47,6 +47,16 @@ internal sealed record ChangeCommand
     /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? FindObjection { get; init; }
 
+    /// <summary>
+    /// Returns a result if the cluster is already as asked, so that no request is sent; otherwise null.
+    /// </summary>
+    public Func<Session, CancellationToken, Task<Result?>>? FindDoneResult { get; init; }
+
+    /// <summary>
+    /// Returns why the driver would refuse the change for now, or null. <c>--wait</c> waits for null before the change.
+    /// </summary>
+    public Func<Session, CancellationToken, Task<string?>>? FindPassingObstacle { get; init; }
+
     /// <summary>Describes the value that the change overwrites, as "name: old -> new"; null for none.</summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeReplacedValue { get; init; }
 
@@ -56,8 +66,8 @@ internal sealed record ChangeCommand
     /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
-    /// <summary>A sentence for every dry run. It is not among the dangers, which scripts expect to be empty.</summary>
-    public string? DryRunReminder { get; init; }
+    /// <summary>A sentence for a dry run that is not among the dangers, which scripts expect to be empty.</summary>
+    public Func<Session, CancellationToken, Task<string?>>? GetDryRunReminder { get; init; }
 
     /// <summary>
     /// Whether each real request is preceded by a dry run, whose warnings are printed. They need no confirmation.
@@ -65,7 +75,7 @@ internal sealed record ChangeCommand
     public bool DryRunsFirstForWarnings { get; init; }
 
     /// <summary>
-    /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
+    /// Whether the change continues after the driver has responded, or may have to wait. It then accepts <c>--wait</c>.
     /// </summary>
     public bool IsLongRunning { get; init; }
 
@@ -146,18 +156,52 @@ internal sealed record ChangeCommand
         }
 
         // Building the requests checks the command line, whose mistakes are reported even if no node answers.
-        await BuildRequests(session, cancellationToken);
+        var requests = await BuildRequests(session, cancellationToken);
         try
         {
             await VersionGuard.CheckClusterAsync(session, cancellationToken);
+            if (await ShowIfDoneAsync(session, requests, cancellationToken) is { } exitCode)
+            {
+                return exitCode;
+            }
+
             return session.Get(DryRun)
                 ? await SimulateAsync(session, cancellationToken)
                 : await ChangeAsync(session, cancellationToken);
         }
+        catch (PlacementDriverException refusal)
+            when (refusal.StatusCode is StatusCode.AlreadyExists or StatusCode.NotFound)
+        {
+            // Somebody else may have made the same change meanwhile.
+            if (await ShowIfDoneAsync(session, requests, cancellationToken) is { } exitCode)
+            {
+                return exitCode;
+            }
+
+            throw;
+        }
         catch (PlacementDriverException refusal) when (ExplainRefusal?.Invoke(session, refusal) is { } explanation)
         {
-            throw new RefusedException(explanation);
+            var isUnsupported = refusal.StatusCode != StatusCode.FailedPrecondition;
+            throw new RefusedException(explanation) { Code = isUnsupported ? FailureCodes.Unsupported : null };
         }
+    }
+
+    private async Task<ExitCode?> ShowIfDoneAsync(
+        Session session, ImmutableArray<DryRunRequest> requests, CancellationToken cancellationToken)
+    {
+        if (FindDoneResult is null || await FindDoneResult(session, cancellationToken) is not { } result)
+        {
+            return null;
+        }
+
+        if (session.Get(DryRun))
+        {
+            return Show(session, ExitCode.Done, DryRunReport.Of(responses: [], dangers: []));
+        }
+
+        var (code, message) = await WaitIfAskedAsync(session, result, waited: TimeSpan.Zero, cancellationToken);
+        return Show(session, code, new ChangeReport(message) { Changed = false }.With(requests.Single()));
     }
 
     private async Task<ExitCode> SimulateAsync(Session session, CancellationToken cancellationToken)
@@ -165,28 +209,50 @@ internal sealed record ChangeCommand
         var report = await BuildDryRunReportAsync(session, cancellationToken);
         if (await AskAsync(FindObjection, session, cancellationToken) is { } objection)
         {
-            CommandOutput.Show(report with { Sentences = [objection], Workers = 0 }, session.IsJsonOutput);
-            return ExitCode.No;
+            return Show(session, ExitCode.No, report with { Sentences = [objection], Workers = 0 });
         }
 
         var replaced = await AskAsync(DescribeReplacedValue, session, cancellationToken);
-        var sentences = report.Sentences.AddRange(new[] { replaced, DryRunReminder }.OfType<string>());
-        CommandOutput.Show(report with { Sentences = sentences }, session.IsJsonOutput);
-        return ExitCode.Done;
+        var reminder = await AskAsync(GetDryRunReminder, session, cancellationToken);
+        var sentences = report.Sentences.AddRange(new[] { replaced, reminder }.OfType<string>());
+        return Show(session, ExitCode.Done, report with { Sentences = sentences });
     }
 
     private async Task<ExitCode> ChangeAsync(Session session, CancellationToken cancellationToken)
     {
+        var start = TimeProvider.System.GetTimestamp();
+        if (await WaitForObstaclesAsync(session, cancellationToken) is { } obstacle)
+        {
+            var message = $"the time is up, and nothing was changed: {obstacle}";
+            return Show(session, ExitCode.WaitTimedOut, new ChangeReport(message) { Changed = false });
+        }
+
+        var waited = TimeProvider.System.GetElapsedTime(start);
         await ConfirmAsync(session, cancellationToken);
         if (await AskAsync(FindObjection, session, cancellationToken) is { } objection)
         {
-            CommandOutput.Show(new MessageReport(objection), session.IsJsonOutput);
-            return ExitCode.No;
+            return Show(session, ExitCode.No, new ChangeReport(objection) { Changed = false });
         }
 
         var replaced = await AskAsync(DescribeReplacedValue, session, cancellationToken);
-        var (code, message) = await ExecuteAllAsync(session, cancellationToken);
-        CommandOutput.Show(new MessageReport(message) { Note = replaced }, session.IsJsonOutput);
+        var (code, report) = await ExecuteAllAsync(session, waited, cancellationToken);
+        return Show(session, code, report with { Note = replaced });
+    }
+
+    private async Task<string?> WaitForObstaclesAsync(Session session, CancellationToken cancellationToken)
+    {
+        if (FindPassingObstacle is not { } findObstacle || !session.Get(ChangeWaiter.WaitOption))
+        {
+            return null;
+        }
+
+        var limit = session.GetDuration(ChangeWaiter.TimeoutOption);
+        return await ObstacleWait.RunAsync(() => findObstacle(session, cancellationToken), limit, cancellationToken);
+    }
+
+    private static ExitCode Show(Session session, ExitCode code, Report report)
+    {
+        CommandOutput.Show(report with { GivenCode = FailureCodes.Of(code) }, session.IsJsonOutput);
         return code;
     }
 
@@ -231,81 +297,44 @@ internal sealed record ChangeCommand
         }
     }
 
-    private async Task<(ExitCode Code, string Message)> ExecuteAllAsync(
-        Session session, CancellationToken cancellationToken)
+    private async Task<(ExitCode Code, ChangeReport Report)> ExecuteAllAsync(
+        Session session, TimeSpan waited, CancellationToken cancellationToken)
     {
+        var report = new ChangeReport(NoChangeMessage) { Changed = false };
         var messages = new List<string>();
         foreach (var request in await BuildRequests(session, cancellationToken))
         {
-            var outcome = await ExecuteOneAsync(session, request, cancellationToken);
-            if (outcome.Code != ExitCode.Done)
+            if (DryRunsFirstForWarnings)
             {
-                return outcome;
+                await DryRunAndShowWarningsAsync(session, request, cancellationToken);
             }
 
-            messages.Add(outcome.Message);
+            var result = await Execute(session, request, cancellationToken);
+
+            // One change makes this true. Otherwise one unknown answer makes it null.
+            report = result.AddFields(report.With(request)) with { Changed = report.Changed | result.Changed };
+            var (code, message) = await WaitIfAskedAsync(session, result, waited, cancellationToken);
+            if (code != ExitCode.Done)
+            {
+                return (code, report with { Message = message });
+            }
+
+            messages.Add(message);
+            report = report with { Message = string.Join("; ", messages) };
         }
 
-        var summary = messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages);
-        return (ExitCode.Done, summary);
+        return (ExitCode.Done, report);
     }
 
-    private async Task<(ExitCode Code, string Message)> ExecuteOneAsync(
-        Session session, DryRunRequest request, CancellationToken cancellationToken)
+    private static async Task<(ExitCode Code, string Message)> WaitIfAskedAsync(
+        Session session, Result result, TimeSpan waited, CancellationToken cancellationToken)
     {
-        if (DryRunsFirstForWarnings)
+        if (!result.CanWait || !session.Get(ChangeWaiter.WaitOption))
         {
-            await DryRunAndShowWarningsAsync(session, request, cancellationToken);
+            return (ExitCode.Done, result.Message);
         }
 
-        var result = await Execute(session, request, cancellationToken);
-        if (result.CanWait && session.Get(ChangeWaiter.WaitOption))
-        {
-            return await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken);
-        }
-
-        return (ExitCode.Done, result.Message);
-    }
-
-    /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
-    /// <remarks>
-    /// A change has at most one way to wait. Either it sets <see cref="Poll"/>, which does the whole wait. Or it sets
-    /// <see cref="CountRemaining"/>, and <see cref="ChangeWaiter"/> watches the cluster. Only that watch uses
-    /// <see cref="FinalMessage"/> and the other functions.
-    /// </remarks>
-    /// <param name="Message">The message to print if the command does not wait, or stops waiting early.</param>
-    /// <param name="ProgressLabel">The label of the progress display, for example "replicas on worker 3".</param>
-    /// <param name="CountRemaining">Counts the remaining items in a cluster state.</param>
-    /// <param name="FinalMessage">The message to print when no items remain.</param>
-    internal sealed record Result(
-        string Message,
-        string ProgressLabel = "",
-        Func<ClusterPicture, int>? CountRemaining = null,
-        string FinalMessage = "")
-    {
-        /// <summary>
-        /// Decides how the wait ends, if a count of 0 does not prove that the goal is reached. It gets each cluster
-        /// state, and returns null to keep waiting.
-        /// </summary>
-        public Func<ClusterPicture, CancellationToken, Task<(ExitCode Code, string Message)?>>? CheckGoal { get; init; }
-
-        /// <summary>
-        /// Checks a cluster state and returns the reason why the change was aborted; null if it was not aborted.
-        /// </summary>
-        public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
-
-        /// <summary>Says why the change makes no progress. A <see cref="Poll"/> must update it itself.</summary>
-        public StallReporter? StallReporter { get; init; }
-
-        /// <summary>Whether the change needs many moves, so that the wait shows the driver's estimate.</summary>
-        public bool ShowsEstimate { get; init; }
-
-        /// <summary>
-        /// Polls the driver until the change is complete. Its first argument receives the number of remaining items.
-        /// </summary>
-        public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
-
-        /// <summary>Whether there is anything for <c>--wait</c> to do.</summary>
-        public bool CanWait => CountRemaining is not null || Poll is not null;
+        var limit = session.GetDuration(ChangeWaiter.TimeoutOption) - waited;
+        return await ChangeWaiter.WaitForCompletionAsync(session, result, limit, cancellationToken);
     }
 }

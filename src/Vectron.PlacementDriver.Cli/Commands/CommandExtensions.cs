@@ -49,6 +49,11 @@ internal static class CommandExtensions
     /// <summary>Returns the exit code and the message for an expected exception; null for any other.</summary>
     public static (ExitCode Code, string Message)? Explain(Exception failure, ParseResult parsed)
     {
+        if (failure is FailureWithReportException { InnerException: { } cause })
+        {
+            return Explain(cause, parsed);
+        }
+
         if (MapException(failure) is not { } error)
         {
             return null;
@@ -71,12 +76,16 @@ internal static class CommandExtensions
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return ExitCode.Interrupted;
+            return FailureOutput.ShowJson(parsed, ExitCode.Interrupted, "the command was interrupted");
         }
-        catch (Exception failure) when (MapException(failure) is { } error)
+        catch (Exception failure) when (Explain(failure, parsed) is { } error)
         {
-            CommandOutput.WriteError(error.Message);
-            return error.Code;
+            return FailureOutput.Show(parsed, error.Code, error.Message, failure);
+        }
+        catch (Exception bug)
+        {
+            FailureOutput.ShowJson(parsed, ExitCode.Unexpected, bug.Message);
+            throw;
         }
     }
 
@@ -94,12 +103,16 @@ internal static class CommandExtensions
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return ExitCode.Interrupted;
+            return FailureOutput.ShowJson(parsed, ExitCode.Interrupted, "the command was interrupted");
         }
         catch (Exception failure) when (Explain(failure, parsed) is { } error)
         {
-            CommandOutput.WriteError(error.Message);
-            return error.Code;
+            return FailureOutput.Show(parsed, error.Code, error.Message, failure);
+        }
+        catch (Exception bug)
+        {
+            FailureOutput.ShowJson(parsed, ExitCode.Unexpected, bug.Message);
+            throw;
         }
     }
 

@@ -127,8 +127,10 @@ internal static class GlobalOptions
     /// <summary>Whether the calls to the driver use TLS.</summary>
     public static bool UsesTls(ParseResult parsed) => GetSecurity(parsed) is not null;
 
-    /// <summary>Whether to write JSON, for scripts.</summary>
-    public static bool IsJsonOutput(ParseResult parsed) => parsed.GetValue(Output) == JsonFormat;
+    /// <summary>Whether to write JSON, for scripts. This also works for a command line with errors.</summary>
+    public static bool IsJsonOutput(ParseResult parsed) =>
+        parsed.GetResult(Output) is { Tokens: [.., var format] }
+        && format.Value.Equals(JsonFormat, StringComparison.OrdinalIgnoreCase);
 
     private static string? GetAddressText(ParseResult parsed) =>
         parsed.GetValue(Address) ?? Environment.GetEnvironmentVariable(AddressVariable);

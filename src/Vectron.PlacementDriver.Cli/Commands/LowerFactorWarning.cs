@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -6,6 +7,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>Says which copies a lower replication factor deletes, and whether vectors may be lost.</summary>
 internal static class LowerFactorWarning
 {
+    private const string NoWayBack = "They cannot come back: a worker without 'rejoin' never returns to a shard that "
+        + "it has left, and workers without full_snapshots cannot fill a new replica";
+
     // A drain is refused until the factor is lower, and by then the driver has chosen, unless repairs are paused.
     private const string WhichCopiesStay =
         "The driver chooses which copies stay, so some may stay on workers that you want to remove. "
@@ -27,17 +31,20 @@ internal static class LowerFactorWarning
 
         var surplus = shrinkingShards.Sum(shard => CountSurplus(shard, factor));
         var deletedCopies = surplus == 1 ? "1 copy" : $"{surplus} copies";
-        var advice = ChooseAdvice(shrinkingShards, change.AcceptLoss);
-        return Format(change, deletedCopies, advice);
-    }
-
-    private static string Format(SetPlacementRequest change, string deletedCopies, string? advice)
-    {
-        var warning = $"Lowering the replication factor of '{change.Collection}' to {change.Rules.ReplicationFactor} "
-            + $"deletes {deletedCopies} of its shards. "
-            + "They cannot come back: a worker never rejoins a shard that it has left, "
-            + "and workers without full_snapshots cannot fill a new replica";
-        return advice is null ? $"{warning}. {WhichCopiesStay}" : $"{warning}. {advice}. {WhichCopiesStay}";
+        var picture = await session.Client.GetPictureAsync(
+            new WatchRequest { Collection = change.Collection }, call: null, cancellationToken);
+        var workerIds = shrinkingShards.SelectMany(shard => shard.Copies)
+            .Where(copy => !copy.SearchOnly)
+            .Select(copy => copy.WorkerId);
+        string?[] sentences =
+        [
+            $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {deletedCopies} "
+                + "of its shards",
+            await Rejoining.AllCanAsync(session, picture, workerIds, cancellationToken) ? null : NoWayBack,
+            ChooseAdvice(shrinkingShards, change.AcceptLoss),
+            WhichCopiesStay,
+        ];
+        return string.Join(". ", sentences.OfType<string>());
     }
 
     private static int CountSurplus(ShardCopies shard, int replicationFactor)

@@ -45,10 +45,10 @@ internal static class Synonyms
         ($"(members|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
 
         // With a name or id, "collections get docs" becomes "shards docs". Without one, it only lists the collections.
-        (@"collections (?:get|show|describe|info) (\S+)", "shards $1"),
+        (@"collections (?:get|describe|info) (\S+)", "shards $1"),
         (@"workers? (?:get|show|describe|info) (\S+)", "shards --worker $1"),
         ($"workers? {Show}", "workers"),
-        ($"collections {Show}", "collections"),
+        ("collections (?:get|list|ls|describe|show$)", "collections"),
 
         // Translate the other verbs.
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|disk-sound|confirm)", "worker $1"),

@@ -15,10 +15,14 @@ internal static class UsageError
     /// <param name="swallowedWord">What <see cref="SwallowedWords"/> has found; null for nothing.</param>
     public static void Write(ParseResult parsed, string? swallowedWord)
     {
-        var problems = DescribeProblems(parsed).Prepend(swallowedWord).OfType<string>();
+        var problems = DescribeProblems(parsed).Prepend(swallowedWord).OfType<string>()
+            .Distinct(StringComparer.Ordinal)
+            .Take(MaxProblems)
+            .ToArray();
+        FailureOutput.ShowJson(parsed, ExitCode.WrongUsage, string.Join("; ", problems));
         var command = parsed.CommandResult.Command;
         var path = GetPath(parsed.CommandResult);
-        foreach (var problem in problems.Distinct(StringComparer.Ordinal).Take(MaxProblems))
+        foreach (var problem in problems)
         {
             CommandOutput.WriteError(VisibleText.Of(problem));
         }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
@@ -45,7 +46,7 @@ internal static class VersionGuard
     {
         if (status.GetAnsweringMembers().FirstOrDefault(IsTooOld) is { } node)
         {
-            throw new RefusedException(
+            throw Refuse(
                 $"node {node.NodeId} runs {node.Version}, but this vectron-pd needs {OldestRelease} or later: "
                 + "use the vectron-pd of that node's release until all nodes are upgraded");
         }
@@ -60,7 +61,7 @@ internal static class VersionGuard
             var isHeldBack = status.GetAnsweringMembers().Any(node => node.MaxFeatureLevel < OldestFeatureLevel);
             if (isHeldBack || TimeProvider.System.GetElapsedTime(start) >= session.Timeout)
             {
-                throw new RefusedException(
+                throw Refuse(
                     $"the cluster is at feature level {status.FeatureLevel}, but this vectron-pd needs level "
                     + $"{OldestFeatureLevel} or higher: run all nodes without -max-feature-level");
             }
@@ -68,6 +69,8 @@ internal static class VersionGuard
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
+
+    private static RefusedException Refuse(string message) => new(message) { Code = FailureCodes.Unsupported };
 
     // A version looks like 1.12.0+b4a2793847c7, or 1.12.0-rc.1+b4a2793847c7.
     private static bool IsTooOld(NodeStatus node) =>

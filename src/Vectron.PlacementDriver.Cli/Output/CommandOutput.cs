@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Output;
@@ -48,6 +49,10 @@ internal static class CommandOutput
 
     /// <summary>Shows one of a stream of reports, as a line of JSON.</summary>
     public static void ShowAsJsonLine(Report report) => WriteJson(report, JsonLineOptions, Console.Out);
+
+    /// <summary>Shows a failure as a line of JSON, which also fits the end of a stream of reports.</summary>
+    public static void ShowFailure(MessageReport failure, TextWriter writer) =>
+        WriteJson(failure with { Message = SecretText.HidePasswords(failure.Message) }, JsonLineOptions, writer);
 
     /// <summary>Shows a report on standard error, because standard output carries other data.</summary>
     /// <param name="report">The report.</param>

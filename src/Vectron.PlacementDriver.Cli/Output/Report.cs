@@ -13,6 +13,13 @@ internal abstract record Report
     [JsonIgnore]
     public virtual ExitCode ExitCode => ExitCode.Done;
 
+    /// <summary>Why the command has failed, as one of <see cref="FailureCodes"/>; null for a success.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Code => GivenCode ?? FailureCodes.Of(ExitCode);
+
+    /// <summary>The code of a failure that <see cref="ExitCode"/> does not show, or not as precisely.</summary>
+    internal string? GivenCode { get; init; }
+
     /// <summary>Writes the report as human-readable text.</summary>
     public abstract void Render(IAnsiConsole console);
 }

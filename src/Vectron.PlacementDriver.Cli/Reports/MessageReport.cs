@@ -5,11 +5,15 @@ using Vectron.PlacementDriver.Cli.Output;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>A report that consists of a single message.</summary>
-internal sealed record MessageReport(string Message) : Report
+internal record MessageReport(string Message) : Report
 {
     /// <summary>A second line, such as the value that a change has replaced; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
+
+    /// <summary>How an existing collection differs from the one that was asked for; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Difference>? Differences { get; init; }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -20,4 +24,7 @@ internal sealed record MessageReport(string Message) : Report
             console.MarkupLineInterpolated($"{Note}");
         }
     }
+
+    /// <summary>A property of <see cref="CollectionReport"/> that does not have the value that was asked for.</summary>
+    internal sealed record Difference(string Field, string Actual, string Asked);
 }

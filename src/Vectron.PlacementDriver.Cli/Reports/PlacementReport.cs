@@ -25,6 +25,10 @@ internal sealed record PlacementReport(
     ImmutableArray<string> UseZones,
     ImmutableArray<string> AvoidZones) : Report
 {
+    /// <summary>Whether <c>placement set</c> has changed anything; null if the nodes do not say.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Changed { get; init; }
+
     /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 

@@ -9,6 +9,9 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>Lists the settings that were changed, or that would be changed if this is a dry run.</summary>
 internal sealed record SettingsChangeReport(bool DryRun, long Revision, ImmutableArray<SettingsChangeReport.ChangedSetting> Changes) : Report
 {
+    /// <summary>Whether any setting has changed.</summary>
+    public bool Changed => !DryRun && !Changes.IsEmpty;
+
     /// <summary>What the new values endanger, or block at once.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 

@@ -50,8 +50,8 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
             table.AddTextRow(
                 Display.Format(shard.ShardId),
                 shard.Collection,
-                FormatKey(shard.KeyRangeStart),
-                FormatKey(shard.KeyRangeEnd),
+                shard.KeyRangeStartHex,
+                shard.KeyRangeEndHex,
                 Display.Format(shard.Epoch),
                 Display.FormatWorkerOrDash(shard.LeaderId),
                 Display.Format(shard.Replicas),
@@ -107,5 +107,12 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         string Problem,
         string PlacementReason,
         string Health,
-        long? CleanScrubAgoMs);
+        long? CleanScrubAgoMs)
+    {
+        /// <summary>The first key as 16 hex digits. Programs such as jq round a number of this size.</summary>
+        public string KeyRangeStartHex => FormatKey(KeyRangeStart);
+
+        /// <summary>The last key as 16 hex digits.</summary>
+        public string KeyRangeEndHex => FormatKey(KeyRangeEnd);
+    }
 }

@@ -15,6 +15,7 @@ internal static class CallMetadata
     private const string LeaderTrailer = "vectron-leader";
     private const string OutcomeTrailer = "vectron-outcome";
     private const string StartingTrailer = "vectron-starting";
+    private const string ChangedTrailer = "vectron-changed";
     private const string UnknownOutcome = "unknown";
 
     public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
@@ -51,6 +52,7 @@ internal static class CallMetadata
         {
             AppliedIndex = GetAppliedIndex(trailers),
             Role = trailers.GetValue(RoleTrailer),
+            Changed = bool.TryParse(trailers.GetValue(ChangedTrailer), out var changed) ? changed : null,
         };
 
     private static long? GetAppliedIndex(Metadata trailers)

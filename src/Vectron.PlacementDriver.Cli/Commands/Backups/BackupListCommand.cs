@@ -39,7 +39,7 @@ internal static class BackupListCommand
         {
             ShowNewest(list, GlobalOptions.IsJsonOutput(parsed));
         }
-        else
+        else if (!list.Backups.IsEmpty)
         {
             ShowAll(list, GlobalOptions.IsJsonOutput(parsed));
         }
@@ -47,7 +47,10 @@ internal static class BackupListCommand
         if (list.Backups.IsEmpty)
         {
             var ofCluster = uidPrefix.Length > 0 ? $" of a cluster whose random id starts with '{uidPrefix}'" : "";
-            throw new NotFoundException($"{directory} has no intact backup{ofCluster}");
+            var failure = new NotFoundException($"{directory} has no intact backup{ofCluster}");
+
+            // The list still names the files that cannot be used.
+            throw parsed.GetValue(Newest) ? failure : new FailureWithReportException(list, failure);
         }
 
         return ExitCode.Done;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -63,8 +62,8 @@ internal static class DoctorCommand
         }
         catch (PlacementDriverException failure) when (reader.IsUnreachable(failure))
         {
-            CommandOutput.Show(CreateProbeReport(result: null) with { Changes = await changes }, session.IsJsonOutput);
-            throw;
+            var report = CreateProbeReport(result: null) with { Changes = await changes };
+            throw new FailureWithReportException(report, failure);
         }
 
         var hasFailedRead = !result.Failures.IsEmpty || !result.Recovered.IsEmpty || !result.Unconfirmed.IsEmpty;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
@@ -19,7 +18,7 @@ internal sealed class DoctorStatusReader(Session session)
     public async Task<GetClusterStatusResponse> ReadAsync(CancellationToken cancellationToken) =>
         await CompleteAsync(await session.FetchLocalStatusAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Reads the status. If no node answers, it shows how each address fails before it throws.</summary>
+    /// <summary>Reads the status. If no node answers, the exception reports how each address fails.</summary>
     /// <param name="showsPath">Whether that report ends with the steps of a client's call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public async Task<GetClusterStatusResponse> ReadOrReportAsync(
@@ -52,8 +51,7 @@ internal sealed class DoctorStatusReader(Session session)
                 report = report with { ProbedWorkers = 0, Path = CallPath.WithoutAnswer(survey) };
             }
 
-            CommandOutput.Show(report, session.IsJsonOutput);
-            throw;
+            throw new FailureWithReportException(report, failure);
         }
         finally
         {

@@ -18,7 +18,7 @@ internal static class LeaderCommand
         return command.WithReport(async (session, cancellationToken) =>
         {
             var response = await session.Client.GetLeaderAsync(new GetLeaderRequest(), null, cancellationToken);
-            return new MessageReport(response.Value.LeaderAddress);
+            return new LeaderReport(response.Value.LeaderAddress);
         });
     }
 
@@ -31,7 +31,11 @@ internal static class LeaderCommand
         var leaderId = response.Value.LeaderNodeId;
         if (targetId == AnyNode || leaderId == targetId)
         {
-            return new ChangeCommand.Result($"node {leaderId} leads");
+            return new ChangeCommand.Result($"node {leaderId} leads")
+            {
+                Changed = response.Changed,
+                AddFields = report => report with { LeaderNodeId = leaderId },
+            };
         }
 
         var outcome = leaderId == 0 ? "the leader is not known yet" : $"node {leaderId} leads";

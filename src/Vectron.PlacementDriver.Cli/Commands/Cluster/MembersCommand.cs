@@ -153,19 +153,20 @@ internal static class MembersCommand
                 var added = await session.Admin.AddMemberAsync(change.AddMember, callOptions, cancellationToken);
                 await WaitUntilServingAsync(session, change.AddMember.NodeId, cancellationToken);
                 RemindOfInitialMembers(session);
-                return new ChangeCommand.Result(added.Value.Message);
+                return new ChangeCommand.Result(added.Value.Message) { Changed = added.Changed };
             case DryRunRequest.ChangeOneofCase.RemoveMember:
                 var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, callOptions, cancellationToken);
-                return new ChangeCommand.Result(removed.Value.Message);
+                return new ChangeCommand.Result(removed.Value.Message) { Changed = removed.Changed };
             case DryRunRequest.ChangeOneofCase.TransferLeadership:
                 // This is a step of 'members replace' if the old node is the leader.
                 return await LeaderCommand.TransferAsync(session, change, cancellationToken);
             default:
                 // The only other change that these commands build is a readmission.
                 var request = change.ReadmitMember;
-                await session.Admin.ReadmitMemberAsync(request, callOptions, cancellationToken);
+                var readmitted = await session.Admin.ReadmitMemberAsync(request, callOptions, cancellationToken);
                 await WaitUntilServingAsync(session, request.NodeId, cancellationToken);
-                return new ChangeCommand.Result($"node {request.NodeId} is a member with incarnation {request.Incarnation}");
+                var message = $"node {request.NodeId} is a member with incarnation {request.Incarnation}";
+                return new ChangeCommand.Result(message) { Changed = readmitted.Changed };
         }
     }
 

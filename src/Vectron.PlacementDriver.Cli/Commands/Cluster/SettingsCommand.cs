@@ -1,12 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
-using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
@@ -42,7 +40,8 @@ internal static class SettingsCommand
     {
         var values = new Argument<string[]>("name=value")
         {
-            Description = "Settings and their new values, for example max_workers=500 unhealthy_after_ms=45s",
+            Description = "Settings and their new values, such as max_workers=500 or unhealthy_after_ms=45s. "
+                + "Where they fit, true, false and 90% work too, and 'default' resets a setting",
             Arity = ArgumentArity.OneOrMore,
         };
         values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
@@ -129,17 +128,15 @@ internal static class SettingsCommand
     private static async Task<Report> SetAsync(Session session, string[] values, CancellationToken cancellationToken)
     {
         var dryRun = session.Get(ChangeCommand.DryRun);
-        var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
-        foreach (var text in values)
+        var assignments = Array.ConvertAll(values, SettingAssignment.Parse);
+        if (assignments.CountBy(each => each.Name).FirstOrDefault(name => name.Value > 1).Key is { } repeated)
         {
-            var (name, value) = ParseAssignment(text);
-            if (!request.Values.TryAdd(name, value))
-            {
-                throw new UsageException($"{name} is given twice");
-            }
+            throw new UsageException($"{repeated} is given twice");
         }
 
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
+        var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
+        request.Values.Add(await ResolveDefaultsAsync(session, assignments, cancellationToken));
         var trustsReplicas = request.Values.GetValueOrDefault("trust_replicas") == 1;
         if (trustsReplicas)
         {
@@ -151,32 +148,12 @@ internal static class SettingsCommand
         return trustsReplicas ? report.WithEarlierWarning(TrustReplicasWarning) : report;
     }
 
-    private static (string Name, long Value) ParseAssignment(string text)
+    private static async Task<Dictionary<string, long>> ResolveDefaultsAsync(
+        Session session, SettingAssignment[] assignments, CancellationToken cancellationToken)
     {
-        var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
-        var hasName = separatorIndex > 0;
-        if (!hasName)
-        {
-            throw CreateAssignmentError(text);
-        }
-
-        var name = text[..separatorIndex].ToLowerInvariant();
-        var value = text[(separatorIndex + 1)..];
-        if (long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
-        {
-            return (name, number);
-        }
-
-        // Time settings are in milliseconds, but also accept a value with a unit.
-        var isTimeSetting = name.EndsWith("_ms", StringComparison.Ordinal);
-        if (Durations.Parse(value) is { } duration && isTimeSetting)
-        {
-            return (name, (long)duration.TotalMilliseconds);
-        }
-
-        throw CreateAssignmentError(text);
+        IEnumerable<Setting> settings = assignments.Any(assignment => assignment.Value is null)
+            ? (await session.Admin.GetSettingsAsync(null, cancellationToken)).Value.Settings
+            : [];
+        return assignments.ToDictionary(each => each.Name, each => each.Value ?? each.GetDefault(settings));
     }
-
-    private static UsageException CreateAssignmentError(string text) =>
-        new($"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
 }

@@ -72,8 +72,7 @@ internal static class WatchCommand
         }
 
         // The watch ended while it was not connected, so changes may be missing from the output.
-        CommandOutput.WriteError(problem);
-        return ExitCode.Unreachable;
+        return FailureOutput.Show(session.ParseResult, ExitCode.Unreachable, problem);
     }
 
     private static void CheckOutputAndConnection(WatchConnection connection, CancellationTokenSource stopSource)

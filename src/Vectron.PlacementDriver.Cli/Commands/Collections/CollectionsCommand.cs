@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
-/// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
+/// <summary><c>collections</c>: lists, shows, creates, protects and deletes collections.</summary>
 internal static class CollectionsCommand
 {
     private const string VectorsStay = "That does not erase its vectors: Vectron's workers keep them on disk";
@@ -17,6 +17,7 @@ internal static class CollectionsCommand
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
     {
+        BuildShow(),
         CreateCollectionCommand.Build(),
         BuildDelete(),
         BuildProtect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
@@ -24,6 +25,18 @@ internal static class CollectionsCommand
     }.WithReport(
         async (session, cancellationToken) =>
             CollectionsReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken)));
+
+    private static Command BuildShow()
+    {
+        var name = new Argument<string>("name") { Description = "Name of the collection" };
+        var command = new Command("show", "Shows one collection with all its fields and rules") { name };
+        return command.WithReport(async (session, cancellationToken) =>
+        {
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
+            return await CollectionReader.FindAsync(session, session.GetRequired(name), cancellationToken)
+                ?? throw new NotFoundException($"collection '{session.GetRequired(name)}' does not exist");
+        });
+    }
 
     private static Command BuildProtect(string verb, string description, bool isProtected)
     {
@@ -41,9 +54,10 @@ internal static class CollectionsCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, call: null, cancellationToken);
+                var request = change.SetDeleteProtection;
+                var answer = await session.Admin.SetDeleteProtectionAsync(request, call: null, cancellationToken);
                 var state = isProtected ? "is protected from deletion" : "can be deleted";
-                return new ChangeCommand.Result($"{session.GetRequired(name)} {state}");
+                return new ChangeCommand.Result($"{request.Collection} {state}") { Changed = answer.Changed };
             },
         }.AttachTo(command);
     }
@@ -51,7 +65,11 @@ internal static class CollectionsCommand
     private static Command BuildDelete()
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
-        var command = new Command("delete", "Deletes a collection, without erasing its vectors from disk") { name };
+        var ifExists = new Option<bool>("--if-exists") { Description = "Succeed if the collection does not exist" };
+        var command = new Command("delete", "Deletes a collection, without erasing its vectors from disk")
+        {
+            name, ifExists,
+        };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
@@ -65,6 +83,13 @@ internal static class CollectionsCommand
                 await session.Client.GetCollectionStatusAsync(request, call: null, cancellationToken);
                 return $"{request.Name} will be deleted, which cannot be undone. {VectorsStay}.";
             },
+            FindDoneResult = async (session, cancellationToken) =>
+            {
+                var collection = session.GetRequired(name);
+                var isDone = session.Get(ifExists)
+                    && await CollectionReader.FindAsync(session, collection, cancellationToken) is null;
+                return isDone ? CreateDeleteResult(collection, $"{collection} does not exist") : null;
+            },
             Execute = DeleteAsync,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -75,11 +100,18 @@ internal static class CollectionsCommand
     {
         var name = change.DeleteCollection.Name;
         await session.Client.DeleteCollectionAsync(change.DeleteCollection, call: null, cancellationToken);
-        return new ChangeCommand.Result(
-            Message: $"{name} is deleted; the driver is taking its shards from the workers",
-            ProgressLabel: $"retiring shards of {name}",
-            CountRemaining: picture => picture.Shards.Values.Count(shard => shard.Collection == name && shard.Retiring),
-            FinalMessage: $"{name} is deleted, and the driver has released its shards. "
-                + $"{SomeShardsStay}. {VectorsStay}");
+        return CreateDeleteResult(name, $"{name} is deleted; the driver is taking its shards from the workers") with
+        {
+            Changed = true,
+            FinalMessage = $"{name} is deleted, and the driver has released its shards. "
+                + $"{SomeShardsStay}. {VectorsStay}",
+        };
     }
+
+    // An earlier deletion may still have shards to wait for.
+    private static ChangeCommand.Result CreateDeleteResult(string name, string message) => new(
+        message,
+        ProgressLabel: $"retiring shards of {name}",
+        CountRemaining: picture => picture.Shards.Values.Count(shard => shard.Collection == name && shard.Retiring),
+        FinalMessage: message);
 }

@@ -48,6 +48,11 @@ internal static class CreateCollectionCommand
             + "or exceeds the number of eligible workers",
     };
 
+    private static readonly Option<bool> IfNotExists = new("--if-not-exists")
+    {
+        Description = "Succeed if the collection exists and is as asked; otherwise name each difference",
+    };
+
     private static readonly Option[] CustomOptions =
     [
         Shards,
@@ -66,7 +71,7 @@ internal static class CreateCollectionCommand
     public static Command Build()
     {
         var command = new Command("create", "Creates a collection; its shards are assigned to workers immediately") { Name, Dimension, Distance };
-        foreach (var option in CustomOptions.Append(Force))
+        foreach (var option in CustomOptions.Append(Force).Append(IfNotExists))
         {
             command.Options.Add(option);
         }
@@ -75,6 +80,7 @@ internal static class CreateCollectionCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
+            FindDoneResult = FindExistingAsync,
             ExplainRefusal = NameRules,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
@@ -128,12 +134,30 @@ internal static class CreateCollectionCommand
             await session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken);
         }
 
-        var collectionName = session.GetRequired(Name);
+        var name = session.GetRequired(Name);
         var reminder = session.Get(Shards) > 1 ? $". {FanOut.Reminder}" : "";
-        var finalMessage = $"{collectionName} is created, and all its shards have a leader";
+        var advice = $"; to see its shards, run {ShellCommand.Of("shards", name)}{reminder}";
+        return CreateResult(session, $"{name} is created", advice) with { Changed = true };
+    }
+
+    private static async Task<ChangeCommand.Result?> FindExistingAsync(Session session, CancellationToken token)
+    {
+        var name = session.GetRequired(Name);
+        if (!session.Get(IfNotExists) || await CollectionReader.FindAsync(session, name, token) is not { } existing)
+        {
+            return null;
+        }
+
+        CollectionComparison.RequireSame(existing, BuildCustomRequest(session));
+        return CreateResult(session, $"{name} already exists as asked", advice: "");
+    }
+
+    private static ChangeCommand.Result CreateResult(Session session, string outcome, string advice)
+    {
+        var collectionName = session.GetRequired(Name);
+        var finalMessage = $"{outcome}, and all its shards have a leader";
         return new ChangeCommand.Result(
-            Message: $"{collectionName} is created; to see its shards, run {ShellCommand.Of("shards", collectionName)}"
-                + reminder,
+            Message: outcome + advice,
             ProgressLabel: $"shards of {collectionName} without a leader",
             CountRemaining: picture => CountLeaderlessShards(picture, collectionName))
         {

@@ -86,7 +86,7 @@ internal static class PlacementCommand
         if (!hasWork)
         {
             var summary = "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'";
-            return PlacementReport.Of(collection, summary, oldRules);
+            return PlacementReport.Of(collection, summary, oldRules) with { Changed = false };
         }
 
         var changes = PlacementRuleEdits.Read(session);
@@ -138,7 +138,7 @@ internal static class PlacementCommand
         var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
         var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
         var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", request.Rules);
-        return report with { Warnings = [.. response.Warnings] };
+        return report with { Changed = false, Warnings = [.. response.Warnings] };
     }
 
     private static async Task<PlacementReport> ApplyAsync(
@@ -150,7 +150,8 @@ internal static class PlacementCommand
         // --accept-loss waives the scrubs before removals, until a request without that option ends the waiver.
         // The summary says if this request ends a waiver, which can only be seen before the request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
-        var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
+        var answer = await session.Admin.SetPlacementAsync(request, null, cancellationToken);
+        var response = answer.Value;
 
         // Somebody else may have changed another rule meanwhile.
         var rulesNow = response.Rules ?? request.Rules;
@@ -167,6 +168,7 @@ internal static class PlacementCommand
 
         return PlacementReport.Of(request.Collection, summary, rulesNow) with
         {
+            Changed = answer.Changed,
             ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,

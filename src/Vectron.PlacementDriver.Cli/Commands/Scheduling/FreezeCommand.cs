@@ -1,11 +1,15 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 
 /// <summary><c>freeze declare|leave</c>: starts and ends a freeze, which stops all changes.</summary>
 internal static class FreezeCommand
 {
+    private const string ListsApplyAgain =
+        "Workers will follow their assignment lists again, and delete the shards that are not listed.";
+
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new("freeze", "Controls the freeze that protects workers from an outdated state")
     {
@@ -30,8 +34,8 @@ internal static class FreezeCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
-                return new ChangeCommand.Result("the cluster is frozen");
+                var answer = await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
+                return new ChangeCommand.Result("the cluster is frozen") { Changed = answer.Changed };
             },
         }.AttachTo(command);
     }
@@ -50,10 +54,10 @@ internal static class FreezeCommand
         };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
-            {
-                LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) },
-            }),
+            BuildRequests = ChangeCommand.SingleRequest(session =>
+                session.Get(force) && session.Get(ChangeWaiter.WaitOption)
+                    ? throw new UsageException("--wait never forces: give --wait or --force, not both")
+                    : new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
             DescribeIrreversibleEffects = (session, cancellationToken) =>
                 DescribeLeavingIfAllowedAsync(session, session.Get(force), cancellationToken),
             GetDryRunNotes = async (session, cancellationToken) =>
@@ -64,9 +68,27 @@ internal static class FreezeCommand
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
-                return new ChangeCommand.Result("the cluster is no longer frozen");
+                return new ChangeCommand.Result("the cluster is no longer frozen") { Changed = true };
             },
+            FindPassingObstacle = FindObstaclesAsync,
+            IsLongRunning = true,
         }.AttachTo(command);
+    }
+
+    private static async Task<string?> FindObstaclesAsync(Session session, CancellationToken cancellationToken)
+    {
+        if ((await session.FetchSchedulingAsync(cancellationToken)).Freeze is not { Obstacles.Count: > 0 } freeze)
+        {
+            return null;
+        }
+
+        // A script without --yes must not find that out only after the wait.
+        if (!Terminal.IsInteractive)
+        {
+            Confirmation.Require(session, ListsApplyAgain);
+        }
+
+        return string.Join("; ", freeze.Obstacles);
     }
 
     // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
@@ -85,7 +107,7 @@ internal static class FreezeCommand
 
     private static string FormatConsequences(ClusterFreeze freeze)
     {
-        var text = "Workers will follow their assignment lists again, and delete the shards that are not listed.";
+        var text = ListsApplyAgain;
         var divergingCount = freeze.DivergingShardIds.Count;
         if (divergingCount > 0)
         {

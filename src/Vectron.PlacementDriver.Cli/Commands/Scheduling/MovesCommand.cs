@@ -1,8 +1,10 @@
 using System.CommandLine;
+using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -11,6 +13,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 /// <summary><c>moves</c>: lists the moves in progress, and starts or cancels a move manually.</summary>
 internal static class MovesCommand
 {
+    // The driver's refusals have no code of their own. These two end with a leader's first report.
+    private static readonly string[] MissingReportTexts =
+        ["has never had a leader", "has yet to report its applied index"];
+
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() =>
         new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left")
@@ -49,10 +55,26 @@ internal static class MovesCommand
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeRisk = (session, cancellationToken) =>
                 DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
+            FindPassingObstacle = (session, token) => FindMissingReportAsync(session, BuildRequest(session), token),
             Execute = (session, change, cancellationToken) =>
                 StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,
         }.AttachTo(command);
+    }
+
+    private static async Task<string?> FindMissingReportAsync(
+        Session session, DryRunRequest move, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ChangeCommand.DryRunAsync(session, new DryRunRequest(move) { SkipPlan = true }, cancellationToken);
+            return null;
+        }
+        catch (PlacementDriverException refusal) when (refusal.StatusCode == StatusCode.FailedPrecondition
+            && MissingReportTexts.Any(text => refusal.Detail.Contains(text, StringComparison.Ordinal)))
+        {
+            return refusal.Detail;
+        }
     }
 
     private static async Task<ChangeCommand.Result> StartAsync(
@@ -67,6 +89,7 @@ internal static class MovesCommand
             ProgressLabel: "moves",
             CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1)
         {
+            Changed = true,
             FindAbortReason = picture => FindAbortReason(picture, shardId, source, target),
             CheckGoal = async (picture, token) => HasMoved(picture, shardId, source, target)
                 ? (ExitCode.Done, $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
@@ -129,20 +152,24 @@ internal static class MovesCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var shardId = change.CancelMove.ShardId;
-        var response = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value;
+        var answer = await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken);
+        var response = answer.Value;
 
         // The driver warns only if the target has already joined the shard, so that the move must be rolled back.
         var needsRollback = response.Warning.Length > 0;
         if (!needsRollback)
         {
-            return new ChangeCommand.Result($"the move of shard {shardId} is cancelled");
+            return new ChangeCommand.Result($"the move of shard {shardId} is cancelled") { Changed = answer.Changed };
         }
 
         return new ChangeCommand.Result(
             Message: $"the move of shard {shardId} is being rolled back{FormatWarningSuffix(response.Warning)}",
             ProgressLabel: "rollbacks",
             CountRemaining: picture => IsRollingBack(picture, shardId) ? 1 : 0,
-            FinalMessage: $"the move of shard {shardId} has been rolled back");
+            FinalMessage: $"the move of shard {shardId} has been rolled back")
+        {
+            Changed = answer.Changed,
+        };
     }
 
     // A rollback is a move without a target (id 0), which removes the new replica.

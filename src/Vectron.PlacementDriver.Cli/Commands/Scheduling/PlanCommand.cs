@@ -66,7 +66,11 @@ internal static class PlanCommand
         var moveCount = response.Value.Begun;
         if (moveCount == 0)
         {
-            return new ChangeCommand.Result("no moves are needed");
+            return new ChangeCommand.Result("no moves are needed")
+            {
+                Changed = response.Changed,
+                AddFields = report => report with { StartedMoves = 0 },
+            };
         }
 
         var startedMessage = moveCount == 1
@@ -82,7 +86,11 @@ internal static class PlanCommand
         var result = new ChangeCommand.Result(
             startedMessage,
             ProgressLabel: "moves of the plan",
-            FinalMessage: $"{startedMessage}, and all have finished");
+            FinalMessage: $"{startedMessage}, and all have finished")
+        {
+            Changed = true,
+            AddFields = report => report with { StartedMoves = moveCount },
+        };
         return new PlanWait(moves, new MoveFollower(session), new StuckShards(session)).AddTo(result);
     }
 }

@@ -20,7 +20,18 @@ internal static class RebalanceCommand
     private static async Task<ChangeCommand.Result> ExecuteAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        var response = (await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken)).Value;
+        var answer = await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken);
+        var result = await DescribeAsync(session, answer.Value, cancellationToken);
+        return result with
+        {
+            Changed = answer.Changed,
+            AddFields = report => report with { StartedRound = answer.Value.Started },
+        };
+    }
+
+    private static async Task<ChangeCommand.Result> DescribeAsync(
+        Session session, RebalanceResponse response, CancellationToken cancellationToken)
+    {
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         if (DescribeRound(response.Started, picture) is not { } roundDescription)
         {

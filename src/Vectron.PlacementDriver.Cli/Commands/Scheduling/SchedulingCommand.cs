@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -7,6 +8,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 /// <summary><c>scheduling</c>: pauses and resumes automatic moves.</summary>
 internal static class SchedulingCommand
 {
+    private const string AllKinds = "all";
+
     /// <summary>The kinds of scheduling that can be paused.</summary>
     public static IReadOnlyList<string> Kinds { get; } =
         ["repair", "drain", "rebalance", "leader-balance", "split", "merge"];
@@ -22,50 +25,56 @@ internal static class SchedulingCommand
     {
         var kind = CreateKindArgument();
         var reason = CreateReasonOption();
-        var command = new Command("pause", "Pauses one kind of move; moves already in progress continue")
+        var command = new Command("pause", "Pauses one kind of move, or all kinds; moves already in progress continue")
         {
             kind, reason,
         };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
-            {
-                PauseScheduling = new PauseSchedulingRequest
+            BuildRequests = (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>(
+            [
+                .. Expand(session.GetRequired(kind)).Select(each => new DryRunRequest
                 {
-                    Kind = session.GetRequired(kind),
-                    Reason = session.Get(reason) ?? "",
-                },
-            }),
+                    PauseScheduling = new PauseSchedulingRequest { Kind = each, Reason = session.Get(reason) ?? "" },
+                }),
+            ]),
             DescribeReplacedValue = (session, token) =>
-                DescribeReplacedReasonAsync(session, session.GetRequired(kind), session.Get(reason) ?? "", token),
+                DescribeReplacedReasonsAsync(session, session.GetRequired(kind), session.Get(reason) ?? "", token),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
-                return new ChangeCommand.Result($"{change.PauseScheduling.Kind} is paused");
+                var answer = await session.Admin.PauseSchedulingAsync(change.PauseScheduling, null, cancellationToken);
+                var message = $"{change.PauseScheduling.Kind} is paused";
+                return new ChangeCommand.Result(message) { Changed = answer.Changed };
             },
         }.AttachTo(command);
     }
 
-    private static async Task<string?> DescribeReplacedReasonAsync(
+    private static IReadOnlyList<string> Expand(string kind) => kind == AllKinds ? Kinds : [kind];
+
+    private static async Task<string?> DescribeReplacedReasonsAsync(
         Session session, string kind, string reason, CancellationToken cancellationToken)
     {
         var scheduling = await session.FetchSchedulingAsync(cancellationToken);
-        var pause = scheduling.Pauses.FirstOrDefault(pause => pause.Kind == kind);
-        return pause is null || pause.Reason == reason ? null : $"reason: {Quote(pause.Reason)} -> {Quote(reason)}";
+        var oldReasons = scheduling.Pauses
+            .Where(pause => Expand(kind).Contains(pause.Kind) && pause.Reason != reason)
+            .Select(pause => Quote(pause.Reason))
+            .Distinct()
+            .ToArray();
+        return oldReasons.Length == 0 ? null : $"reason: {string.Join(", ", oldReasons)} -> {Quote(reason)}";
 
         static string Quote(string text) => text.Length == 0 ? "none" : $"'{text}'";
     }
 
     private static Command BuildResume()
     {
-        var kind = CreateKindArgument(extraKinds: "all");
+        var kind = CreateKindArgument();
         var command = new Command("resume", "Resumes one kind of move, or all kinds") { kind };
         return new ChangeCommand
         {
             BuildRequests = async (session, cancellationToken) =>
             {
                 var requestedKind = session.GetRequired(kind);
-                if (requestedKind != "all")
+                if (requestedKind != AllKinds)
                 {
                     return [CreateResumeRequest(requestedKind)];
                 }
@@ -75,8 +84,9 @@ internal static class SchedulingCommand
             },
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.ResumeSchedulingAsync(change.ResumeScheduling, null, cancellationToken);
-                return new ChangeCommand.Result($"{change.ResumeScheduling.Kind} is resumed");
+                var request = change.ResumeScheduling;
+                var answer = await session.Admin.ResumeSchedulingAsync(request, null, cancellationToken);
+                return new ChangeCommand.Result($"{request.Kind} is resumed") { Changed = answer.Changed };
             },
             NoChangeMessage = "nothing was paused",
         }.AttachTo(command);
@@ -85,10 +95,10 @@ internal static class SchedulingCommand
     private static DryRunRequest CreateResumeRequest(string kind) =>
         new() { ResumeScheduling = new ResumeSchedulingRequest { Kind = kind } };
 
-    // This list is used only for help and shell completion. The driver decides which kinds exist.
-    private static Argument<string> CreateKindArgument(params string[] extraKinds)
+    // The list is only for help and shell completion. The driver decides which kinds exist.
+    private static Argument<string> CreateKindArgument()
     {
-        string[] kinds = [.. Kinds, .. extraKinds];
+        string[] kinds = [.. Kinds, AllKinds];
         var kind = new Argument<string>("kind")
         {
             Description = Choices.Describe(kinds),

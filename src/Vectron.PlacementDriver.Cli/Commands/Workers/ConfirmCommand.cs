@@ -39,7 +39,8 @@ internal static class ConfirmCommand
         if (listing.Shards.IsEmpty)
         {
             var message = $"worker {workerId} holds no copies, so there is nothing to confirm";
-            CommandOutput.Show(new MessageReport(message), session.IsJsonOutput);
+            var nothing = new ChangeReport(message) { Changed = false, WorkerId = workerId, ConfirmedCopies = 0 };
+            CommandOutput.Show(nothing, session.IsJsonOutput);
             return ExitCode.Done;
         }
 
@@ -75,12 +76,12 @@ internal static class ConfirmCommand
             report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
         }
 
-        CommandOutput.Show(report, session.IsJsonOutput);
-        CommandOutput.WriteError(refusal);
-
         // After a break, this command exits with the same code as 'scrub': No, which means "a check found a problem".
         var mayHaveCrashedWorker = report.Break is not null;
-        return mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
+        var exitCode = mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
+        CommandOutput.Show(report with { GivenCode = FailureCodes.Of(exitCode) }, session.IsJsonOutput);
+        CommandOutput.WriteError(refusal);
+        return exitCode;
     }
 
     private static string SummarizeScrub(ScrubReport report, ulong workerId, int shardCount)
@@ -103,6 +104,13 @@ internal static class ConfirmCommand
     {
         Confirmation.Require(session, $"{scrubSummary}. After you confirm, gateways will search these copies, and the driver may remove other copies.");
         var response = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
-        return new MessageReport($"the copies on worker {request.WorkerId} ({response.Value.Confirmed} in total) count as complete. {scrubSummary}");
+        var count = response.Value.Confirmed;
+        var message = $"the copies on worker {request.WorkerId} ({count} in total) count as complete. {scrubSummary}";
+        return new ChangeReport(message)
+        {
+            Changed = response.Changed,
+            WorkerId = ulong.Parse(request.WorkerId, CultureInfo.InvariantCulture),
+            ConfirmedCopies = count,
+        };
     }
 }

@@ -59,12 +59,13 @@ internal static class DiskLostCommand
         var wait = isId && session.Get(ChangeWaiter.WaitOption)
             ? await ReplacementWait.PrepareAsync(session, id, cancellationToken)
             : null;
-        await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
+        var answer = await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
         var result = new ChangeCommand.Result(
             Message: $"worker {worker} is retired; {RestartAdvice}",
             ProgressLabel: $"replicas of worker {worker} to replace",
             FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}")
         {
+            Changed = answer.Changed,
             ShowsEstimate = true,
         };
         return wait?.AddTo(result) ?? result;

@@ -35,9 +35,12 @@ internal static class DiskSoundCommand
     private static async Task<ChangeCommand.Result> ExecuteAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        await session.Admin.DeclareDiskSoundAsync(change.DeclareDiskSound, call: null, cancellationToken);
+        var answer = await session.Admin.DeclareDiskSoundAsync(change.DeclareDiskSound, null, cancellationToken);
         var worker = change.DeclareDiskSound.WorkerId;
-        return new ChangeCommand.Result($"worker {worker} may register without has_data; start it again");
+        return new ChangeCommand.Result($"worker {worker} may register without has_data; start it again")
+        {
+            Changed = answer.Changed,
+        };
     }
 
     private static string? ExplainRefusal(Session session, PlacementDriverException refusal) =>

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
-    private const string NoWayBack = "A worker never gets back a shard that it has left, even after 'undrain'. "
+    private const string NoWayBack = "Without the capability 'rejoin' (change 16 in docs/worker-changes.md), "
+        + "a worker never gets back a shard that it has left, even after 'undrain'. "
         + "To restart a worker, use 'vectron-pd worker maintenance' instead.";
 
     /// <summary>Builds the command.</summary>
@@ -26,7 +27,7 @@ internal static class DrainCommand
         var command = new Command(
             "drain",
             "Moves every replica off a worker, which keeps serving until the moves finish. "
-            + "Once the worker has left a shard, it can never rejoin that shard under its current id")
+            + "Only a worker with the capability 'rejoin' can later get those shards back")
         {
             workerArgument,
         };
@@ -36,7 +37,12 @@ internal static class DrainCommand
             DescribeRisk = (session, cancellationToken) =>
                 DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = ExecuteAsync,
-            DryRunReminder = NoWayBack,
+            GetDryRunReminder = async (session, token) =>
+            {
+                var workerId = ulong.Parse(session.GetRequired(workerArgument), CultureInfo.InvariantCulture);
+                var picture = await session.Client.GetPictureAsync(new() { WorkerId = workerId }, null, token);
+                return await Rejoining.AllCanAsync(session, picture, [workerId], token) ? null : NoWayBack;
+            },
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -46,13 +52,17 @@ internal static class DrainCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var idText = change.DrainWorker.WorkerId;
-        await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
+        var answer = await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
         var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
         var replicasToMove = FindShardsToMove(initialPicture, workerId).Length;
 
         // Say it before the wait, while the operator can still undrain.
-        CommandOutput.WriteHint(NoWayBack);
+        if (!await Rejoining.AllCanAsync(session, initialPicture, [workerId], cancellationToken))
+        {
+            CommandOutput.WriteHint(NoWayBack);
+        }
+
         if (session.Get(ChangeWaiter.WaitOption))
         {
             await WarnIfDrainPausedAsync(session, cancellationToken);
@@ -64,6 +74,7 @@ internal static class DrainCommand
             ProgressLabel: $"replicas on worker {idText}",
             CountRemaining: picture => CountHeldReplicas(picture, workerId))
         {
+            Changed = answer.Changed,
             CheckGoal = (picture, token) => CheckGoalAsync(picture, workerId, stuckShards, token),
             FindAbortReason = picture => FindCancellation(picture, workerId),
             StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),

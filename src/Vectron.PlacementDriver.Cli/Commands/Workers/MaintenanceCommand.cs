@@ -107,13 +107,14 @@ internal static class MaintenanceCommand
     private static async Task<ChangeCommand.Result> EndAsync(
         Session session, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
-        await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
+        var answer = await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
         var waiter = new MaintenanceEndWaiter(session.Admin, request.WorkerId, TimeProvider.System);
         var stallReporter = new StallReporter(waiter.FetchReasonsAsync, TimeProvider.System);
         return new ChangeCommand.Result(
             Message: $"worker {request.WorkerId} is no longer in maintenance",
             ProgressLabel: $"copies on worker {request.WorkerId} that are not serving yet")
         {
+            Changed = answer.Changed,
             Poll = (report, token) => waiter.WaitUntilServingAsync(stallReporter, report, token),
             StallReporter = stallReporter,
         };
@@ -123,12 +124,13 @@ internal static class MaintenanceCommand
         Session session, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
         var waiter = new MaintenanceWaiter(session.Admin, request.WorkerId, TimeProvider.System);
-        await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
+        var answer = await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
         var routeTtl = session.GetDuration(RouteTtl);
         return new ChangeCommand.Result(
             Message: $"worker {request.WorkerId} is in maintenance until {Display.FormatTime(request.UntilUnixMs)}",
             ProgressLabel: "seconds until cached routes expire")
         {
+            Changed = answer.Changed,
             Poll = (report, token) => waiter.WaitUntilSafeToStopAsync(routeTtl, request.UntilUnixMs, report, token),
         };
     }

@@ -31,8 +31,8 @@ internal static class WorkerCommand
         var id = WorkerReference.CreateArgument();
         var command = new Command(
             "undrain",
-            "Stops a drain. Replicas that have already moved do not return, because a worker "
-            + "cannot rejoin a shard that it has left")
+            "Stops a drain. Balancing can bring back the replicas that have moved only if the worker has the "
+            + "capability 'rejoin'")
         {
             id,
         };
@@ -44,8 +44,9 @@ internal static class WorkerCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.UndrainWorkerAsync(change.UndrainWorker, call: null, cancellationToken);
-                return new ChangeCommand.Result($"worker {change.UndrainWorker.WorkerId} is no longer draining");
+                var answer = await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
+                var message = $"worker {change.UndrainWorker.WorkerId} is no longer draining";
+                return new ChangeCommand.Result(message) { Changed = answer.Changed };
             },
             DryRunsFirstForWarnings = true,
         }.AttachTo(command);
@@ -68,7 +69,8 @@ internal static class WorkerCommand
             {
                 await session.Client.RemoveWorkerAsync(change.RemoveWorker, call: null, cancellationToken);
                 var workerId = change.RemoveWorker.WorkerId;
-                return new ChangeCommand.Result($"worker {workerId} is removed. {AdviseOnDisk(workerId)}");
+                var message = $"worker {workerId} is removed. {AdviseOnDisk(workerId)}";
+                return new ChangeCommand.Result(message) { Changed = true };
             },
             GetDryRunNotes = (session, _) =>
                 Task.FromResult<ImmutableArray<string>>([$"{AdviseOnDisk(session.GetRequired(id))}."]),
