@@ -1,9 +1,6 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
@@ -36,9 +33,7 @@ internal static class FreezeMargins
         }
 
         // Each restore goes into a cluster with a new random id, so the offsets differ even if the clocks agree.
-        var seed = InvariantText.Of($"{draft.Identity?.Uid} {draft.ClockUnixMs}");
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(seed));
-        var offset = BinaryPrimitives.ReadUInt32BigEndian(hash) % IdOffsetRange;
+        var offset = BinaryPrimitives.ReadUInt32BigEndian(FirstShardIdRule.GetSeed(draft)) % IdOffsetRange;
         return EpochBump.Increment + offset;
     }
 

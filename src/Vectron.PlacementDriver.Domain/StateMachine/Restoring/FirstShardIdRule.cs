@@ -36,9 +36,9 @@ internal static class FirstShardIdRule
         {
             draft.BeginShardIdsAt(id);
         }
-        else if (draft.Identity is { } identity)
+        else if (draft.Identity is not null)
         {
-            draft.BeginShardIdsAt(Derive(identity.Uid, draft.ClockUnixMs, draft.NextShardId));
+            draft.BeginShardIdsAt(Derive(draft));
         }
     }
 
@@ -46,16 +46,18 @@ internal static class FirstShardIdRule
     public static string? Validate(ulong? id) =>
         id is 0 or >= Limit ? InvariantText.Of($"first shard id {id} must be from 1 to {Limit - 1}") : null;
 
-    // The time is part of the seed, because nodes that are reset to a copy from before the first collection keep their
-    // random id, and must not choose the same first id again.
-    private static ulong Derive(string clusterUid, long nowUnixMs, ulong nextShardId)
+    /// <summary>Returns bytes from which ids can be derived that no other cluster is likely to choose.</summary>
+    /// <remarks>The time counts too, because nodes that are reset to an earlier copy keep their random id.</remarks>
+    public static byte[] GetSeed(PlacementDraft draft) =>
+        SHA256.HashData(Encoding.UTF8.GetBytes(InvariantText.Of($"{draft.Identity?.Uid} {draft.ClockUnixMs}")));
+
+    private static ulong Derive(PlacementDraft draft)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(InvariantText.Of($"{clusterUid} {nowUnixMs}")));
-        var steps = BinaryPrimitives.ReadUInt64BigEndian(hash) % ((Limit - Lowest) / Step);
+        var steps = BinaryPrimitives.ReadUInt64BigEndian(GetSeed(draft)) % ((Limit - Lowest) / Step);
         var derivedId = Lowest + (steps * Step) + 1;
 
         // After the sign of a lost state, the ids stay above all that this state may have used.
-        var lowestUnskippedId = ((nextShardId + Step - 2) / Step * Step) + 1;
+        var lowestUnskippedId = ((draft.NextShardId + Step - 2) / Step * Step) + 1;
         return Math.Max(derivedId, lowestUnskippedId);
     }
 }
