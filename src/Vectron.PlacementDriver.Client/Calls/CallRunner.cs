@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Polly;
-using Polly.Retry;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
@@ -29,19 +28,7 @@ internal sealed class CallRunner : IDisposable
         nodes = new NodeRing(
             options.Addresses.Select(SecretText.HideAddressPassword),
             address => new DriverNode(address, options, secureConnections, time));
-        retryPipeline = new ResiliencePipelineBuilder { TimeProvider = time }
-            .AddRetry(new RetryStrategyOptions
-            {
-                // Retries are limited by the call's timeout instead of a count, so that a short election cannot use up
-                // the retries.
-                MaxRetryAttempts = int.MaxValue,
-                BackoffType = DelayBackoffType.Exponential,
-                UseJitter = true,
-                Delay = options.InitialBackoff,
-                MaxDelay = options.MaxBackoff,
-                ShouldHandle = args => ValueTask.FromResult(ShouldRetry(args.Context, args.Outcome.Exception)),
-            })
-            .Build();
+        retryPipeline = RetryPipeline.Create(options, time, args => ShouldRetry(args.Context, args.Outcome.Exception));
     }
 
     public delegate AsyncUnaryCall<TResponse> Rpc<TRequest, TResponse>(

@@ -48,39 +48,54 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     {
         var position = new WatchPosition(request);
         maxSilence = GetMaxSilence(request);
-        var backoff = options.InitialBackoff;
+
+        // Polly backs off while the nodes deliver nothing, and starts afresh after a node that did.
+        var retries = RetryPipeline.Create(options, time, args => args.Outcome.Result is false);
         while (true)
         {
-            var node = nodes.Current;
-            lastNode = node;
-            attempts++;
-            using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            using var call = node.Watch.Watch(position.Request, Headers, cancellationToken: silenceTimeout.Token);
-            while (await ReadNextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
+            IAsyncEnumerator<WatchResponse> updates = null!;
+            var hasUpdate = await retries.ExecuteAsync(
+                token => (updates = WatchNodeAsync(position, token)).MoveNextAsync(),
+                cancellationToken).ConfigureAwait(false);
+            await using (updates.ConfigureAwait(false))
             {
-                if (!position.TryAdvance(response))
+                while (hasUpdate)
                 {
-                    // The message does not follow the previous one. The position now asks for a full snapshot.
-                    break;
+                    yield return updates.Current;
+                    hasUpdate = await updates.MoveNextAsync().ConfigureAwait(false);
                 }
-
-                backoff = options.InitialBackoff;
-                RecordDelivery(response);
-                yield return response;
             }
 
-            cancellationToken.ThrowIfCancellationRequested();
-            OnNodeFailed?.Invoke(CreateException($"Watch was interrupted at {node.Address}"));
-            position.DiscardPartialSnapshot();
-            nodes.AdvancePast(node);
-            await Task.Delay(backoff, time, cancellationToken).ConfigureAwait(false);
-            backoff = GetNextBackoff(backoff);
+            await Task.Delay(options.InitialBackoff, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Creates the exception for a caller whose timeout expired.</summary>
     public PlacementDriverException CreateTimeoutException(TimeSpan timeout) =>
         CreateException($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {Plural.Of(attempts, "attempt")}");
+
+    private async IAsyncEnumerator<WatchResponse> WatchNodeAsync(
+        WatchPosition position, CancellationToken cancellationToken)
+    {
+        var node = nodes.Current;
+        lastNode = node;
+        attempts++;
+        using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var call = node.Watch.Watch(position.Request, Headers, cancellationToken: silenceTimeout.Token);
+
+        // If a message does not follow the previous one, the position asks the next node for a full snapshot.
+        while (await ReadNextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response
+            && position.TryAdvance(response))
+        {
+            RecordDelivery(response);
+            yield return response;
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        OnNodeFailed?.Invoke(CreateException($"Watch was interrupted at {node.Address}"));
+        position.DiscardPartialSnapshot();
+        nodes.AdvancePast(node);
+    }
 
     private TimeSpan GetMaxSilence(WatchRequest request)
     {
@@ -164,12 +179,6 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         {
             hasDeliveredUpdate = true;
         }
-    }
-
-    private TimeSpan GetNextBackoff(TimeSpan backoff)
-    {
-        var doubled = backoff * 2;
-        return doubled < options.MaxBackoff ? doubled : options.MaxBackoff;
     }
 
     private string DescribeTimeout() =>

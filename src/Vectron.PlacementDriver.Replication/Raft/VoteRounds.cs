@@ -1,5 +1,6 @@
 using DotNext.Net.Cluster;
 using Grpc.Core;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
@@ -10,9 +11,6 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 {
-    // After this many doublings, the timeout has reached MaxTimeout, however the timings are configured.
-    private const int MaxBackoffExponent = 16;
-
     private readonly Lock sync = new();
 
     // JoinOrStartRound reads and replaces the round under the lock.
@@ -86,15 +84,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     private Round CreateRound(long term, bool isPreVote)
     {
         var exponent = Volatile.Read(ref backoffExponent);
-        var backoffFactor = 1 << exponent;
         var initialTimeout = isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout;
-        var timeout = initialTimeout * backoffFactor;
-        if (timeout > MaxTimeout)
-        {
-            timeout = MaxTimeout;
-        }
-
-        return new Round(term, isPreVote, exponent, timeout);
+        return new Round(term, isPreVote, exponent, Backoff.GetDelay(initialTimeout, exponent, MaxTimeout));
     }
 
     private static void ObserveException(Task task) => _ = task.ContinueWith(
@@ -114,11 +105,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         failure.InnerException is RpcException { StatusCode: StatusCode.DeadlineExceeded };
 
     // Doubles the next round's timeout only once, however many requests of this round time out.
-    private void IncreaseBackoff(Round round)
-    {
-        var nextExponent = Math.Min(round.BackoffExponent + 1, MaxBackoffExponent);
-        _ = Interlocked.CompareExchange(ref backoffExponent, nextExponent, comparand: round.BackoffExponent);
-    }
+    private void IncreaseBackoff(Round round) =>
+        Interlocked.CompareExchange(ref backoffExponent, round.BackoffExponent + 1, comparand: round.BackoffExponent);
 
     private sealed record Round(long Term, bool IsPreVote, int BackoffExponent, TimeSpan Timeout)
     {
