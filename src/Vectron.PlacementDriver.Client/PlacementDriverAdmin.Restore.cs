@@ -1,4 +1,6 @@
-using System.Globalization;
+using System.IO.Compression;
+using System.Security.Cryptography;
+using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Client.Backups;
 using Vectron.PlacementDriver.Client.Calls;
@@ -12,8 +14,8 @@ public sealed partial class PlacementDriverAdmin
     // Restore calls need a long timeout, because every node decodes the whole state before the restore finishes.
     private static readonly PlacementCallOptions LongTimeoutOptions = new() { Timeout = TimeSpan.FromMinutes(10) };
 
-    // Enough bytes to read the version at the start of a backup.
-    private const int VersionPrefixBytes = 64;
+    // A backup is read and compressed in blocks, so that memory use stays bounded for any file size.
+    private const int RestoreBlockBytes = 4 * 1024 * 1024;
 
     /// <summary>
     /// Checks whether a backup could be restored into this cluster, and returns the cluster's id. The call changes
@@ -32,30 +34,9 @@ public sealed partial class PlacementDriverAdmin
     /// <param name="call">Options of the call.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
-    public async Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
-        int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
-    {
-        var request = new BeginRestoreRequest { DryRun = true, Version = (uint)version };
-        var response = await BeginRestoreAsync(request, call, cancellationToken).ConfigureAwait(false);
-
-        // A backup's version is its feature level, and every release supports level 1.
-        if (version <= 1)
-        {
-            return response;
-        }
-
-        // Nodes of the first release ignore the version, and would refuse the backup only after the whole upload.
-        if (await RunsFirstReleaseAsync(call, cancellationToken).ConfigureAwait(false))
-        {
-            var reason = string.Create(
-                CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {version}, but this cluster runs the first release, which supports only level 1: " +
-                $"run a newer version on every node, or restore a backup taken with the first release of vectron-pd");
-            throw new PlacementDriverException(reason, StatusCode.FailedPrecondition, reason) { Node = response.Node };
-        }
-
-        return response;
-    }
+    public Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
+        int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        BeginRestoreAsync(new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken);
 
     /// <summary>
     /// Restores a backup into a new, unused cluster. The backup is uploaded in parts. If the upload of a part fails, it
@@ -73,25 +54,14 @@ public sealed partial class PlacementDriverAdmin
         Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
-        var firstBytes = await ReadFirstBytesAsync(backup, cancellationToken).ConfigureAwait(false);
-        var begin = new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) };
+        var block = await ReadBlockAsync(backup, cancellationToken).ConfigureAwait(false);
+        var begin = new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(block.Span) };
         var answer = await BeginRestoreAsync(begin, LongTimeoutOptions, cancellationToken).ConfigureAwait(false);
         var restore = answer.Value;
         try
         {
-            var parts = new CompressingPartReader(firstBytes, backup, maxPartBytes: restore.MostPartBytes);
-            await using (parts.ConfigureAwait(false))
-            {
-                await UploadPartsAsync(restore.RestoreId, parts, progress, cancellationToken).ConfigureAwait(false);
-                var finish = new FinishRestoreRequest
-                {
-                    RestoreId = restore.RestoreId,
-                    Parts = parts.PartCount,
-                    Sha256 = parts.GetSha256(),
-                };
-                var finishAnswer = await FinishRestoreAsync(finish, cancellationToken).ConfigureAwait(false);
-                return finishAnswer.Value;
-            }
+            var finish = await UploadAsync(restore, block, backup, progress, cancellationToken).ConfigureAwait(false);
+            return (await FinishRestoreAsync(finish, cancellationToken).ConfigureAwait(false)).Value;
         }
         catch
         {
@@ -100,20 +70,48 @@ public sealed partial class PlacementDriverAdmin
         }
     }
 
-    private async Task<bool> RunsFirstReleaseAsync(PlacementCallOptions? call, CancellationToken cancellationToken)
+    private static async Task<Memory<byte>> ReadBlockAsync(Stream backup, CancellationToken cancellationToken)
     {
-        var status = await GetClusterStatusAsync(call, cancellationToken).ConfigureAwait(false);
-
-        // The first release does not report a feature level, so the field reads as 0.
-        return status.Value.FeatureLevel == 0;
-    }
-
-    private static async Task<byte[]> ReadFirstBytesAsync(Stream backup, CancellationToken cancellationToken)
-    {
-        var buffer = new byte[VersionPrefixBytes];
+        var buffer = new byte[RestoreBlockBytes];
         var length = await backup.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
             .ConfigureAwait(false);
-        return buffer[..length];
+        return buffer.AsMemory(0, length);
+    }
+
+    private async Task<FinishRestoreRequest> UploadAsync(
+        BeginRestoreResponse restore,
+        Memory<byte> block,
+        Stream rest,
+        IProgress<long>? progress,
+        CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var compressed = new MemoryStream();
+        using var gzip = new GZipStream(compressed, CompressionLevel.Optimal, leaveOpen: true);
+        var (parts, sentBytes) = (0, 0L);
+        while (!block.IsEmpty)
+        {
+            await gzip.WriteAsync(block, cancellationToken).ConfigureAwait(false);
+            sentBytes += block.Length;
+            block = await ReadBlockAsync(rest, cancellationToken).ConfigureAwait(false);
+            if (block.IsEmpty)
+            {
+                // This writes the remaining bytes and the trailer.
+                gzip.Close();
+            }
+
+            foreach (var part in compressed.ToArray().Chunk(restore.MostPartBytes))
+            {
+                hash.AppendData(part);
+                await AddRestorePartAsync(restore.RestoreId, parts++, part, cancellationToken).ConfigureAwait(false);
+            }
+
+            compressed.SetLength(0);
+            progress?.Report(sentBytes);
+        }
+
+        var sha256 = Convert.ToHexStringLower(hash.GetCurrentHash());
+        return new FinishRestoreRequest { RestoreId = restore.RestoreId, Parts = parts, Sha256 = sha256 };
     }
 
     private Task<PlacementAnswer<BeginRestoreResponse>> BeginRestoreAsync(
@@ -126,27 +124,14 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    private async Task UploadPartsAsync(
-        ulong restoreId, CompressingPartReader parts, IProgress<long>? progress, CancellationToken cancellationToken)
-    {
-        while (await parts.ReadNextPartAsync(cancellationToken).ConfigureAwait(false) is { } part)
-        {
-            // Parts are numbered from 0, and PartCount already includes this part.
-            var number = parts.PartCount - 1;
-            var request = new AddRestorePartRequest { RestoreId = restoreId, Number = number, Data = part };
-            await AddRestorePartAsync(request, cancellationToken).ConfigureAwait(false);
-            progress?.Report(parts.UncompressedBytesRead);
-        }
-    }
-
     // Uploading a part is idempotent, so the call uses CallKind.Report, which can always be retried.
     private Task<PlacementAnswer<AddRestorePartResponse>> AddRestorePartAsync(
-        AddRestorePartRequest request, CancellationToken cancellationToken) =>
+        ulong restoreId, int number, byte[] part, CancellationToken cancellationToken) =>
         runner.RunAsync(
             nameof(BackupService.BackupServiceClient.AddRestorePart),
             CallKind.Report,
             static (node, message, options) => node.Backups.AddRestorePartAsync(message, options),
-            request,
+            new AddRestorePartRequest { RestoreId = restoreId, Number = number, Data = ByteString.CopyFrom(part) },
             LongTimeoutOptions,
             cancellationToken);
 

@@ -8,4 +8,12 @@ internal sealed class FakeBackupService(FakeDriverNode.Handler handler) : Backup
 {
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context) =>
         (BeginRestoreResponse)await handler(request, context);
+
+    public override async Task<AddRestorePartResponse> AddRestorePart(
+        AddRestorePartRequest request, ServerCallContext context) =>
+        (AddRestorePartResponse)await handler(request, context);
+
+    public override async Task<FinishRestoreResponse> FinishRestore(
+        FinishRestoreRequest request, ServerCallContext context) =>
+        (FinishRestoreResponse)await handler(request, context);
 }
