@@ -4,19 +4,20 @@ namespace Vectron.PlacementDriver.Shared;
 internal sealed class LogThrottle(TimeSpan interval, TimeProvider time)
 {
     private readonly Lock sync = new();
-    private long? lastLineTimestamp;
+    private (long Timestamp, object? Subject)? lastLine;
 
     /// <summary>Returns whether the message may be logged now. If so, the next interval begins.</summary>
-    public bool TryReserveLine()
+    /// <param name="subject">What the line is about. A line about something else than the last passes at once.</param>
+    public bool TryReserveLine(object? subject = null)
     {
         lock (sync)
         {
-            if (lastLineTimestamp is { } last && time.GetElapsedTime(last) < interval)
+            if (lastLine is { } last && Equals(last.Subject, subject) && time.GetElapsedTime(last.Timestamp) < interval)
             {
                 return false;
             }
 
-            lastLineTimestamp = time.GetTimestamp();
+            lastLine = (time.GetTimestamp(), subject);
             return true;
         }
     }
@@ -26,7 +27,7 @@ internal sealed class LogThrottle(TimeSpan interval, TimeProvider time)
     {
         lock (sync)
         {
-            lastLineTimestamp = null;
+            lastLine = null;
         }
     }
 }

@@ -23,18 +23,17 @@ internal sealed class CallLogLimiter : ILogEventSink, IDisposable
     ];
 
     private const int MaxLinesPerKind = 5;
-    private const int MaxKinds = 100;
     private const string SummaryPrefix = "Suppressed more lines ({Suppressed}) in the last minute, such as: ";
 
     private readonly ILogEventSink output;
     private readonly TimeProvider time;
-    private readonly LogWindow<LineKind, (long Count, LogEvent Last)> window;
+    private readonly LogQuotas<LineKind, LogEvent> quotas;
 
     public CallLogLimiter(ILogEventSink output, TimeProvider time)
     {
         this.output = output;
         this.time = time;
-        window = new(time, (_, lines) => ReportSuppressed(lines.Count, lines.Last));
+        quotas = new(MaxLinesPerKind, time, (_, count, last) => output.Emit(CreateSummary(last, count)));
     }
 
     /// <inheritdoc/>
@@ -47,11 +46,7 @@ internal sealed class CallLogLimiter : ILogEventSink, IDisposable
     }
 
     /// <summary>Reports the lines that were suppressed in the unfinished minute.</summary>
-    public void Dispose()
-    {
-        window.End();
-        window.Dispose();
-    }
+    public void Dispose() => quotas.Dispose();
 
     private static bool IsLimited(LogEvent line)
     {
@@ -75,26 +70,9 @@ internal sealed class CallLogLimiter : ILogEventSink, IDisposable
         var subject = GetText(line, "Method") ?? GetText(line, "Reason");
         var kind = new LineKind(
             line.MessageTemplate.Text, subject, line.Exception?.GetType(), line.Exception?.StackTrace);
-        return window.TryReserveLine(linesByKind =>
-        {
-            if (linesByKind.Count >= MaxKinds && !linesByKind.ContainsKey(kind))
-            {
-                // A reason can quote the caller, so there can be any number of them.
-                kind = kind with { Subject = null };
-            }
 
-            var count = linesByKind.GetValueOrDefault(kind).Count + 1;
-            linesByKind[kind] = (count, line);
-            return count <= MaxLinesPerKind;
-        });
-    }
-
-    private void ReportSuppressed(long count, LogEvent last)
-    {
-        if (count > MaxLinesPerKind)
-        {
-            output.Emit(CreateSummary(last, count - MaxLinesPerKind));
-        }
+        // A reason can quote the caller, so there can be any number of them.
+        return quotas.TryReserveLine(kind, line, sharedKind: kind with { Subject = null });
     }
 
     // The summary keeps the example's level and properties, so that the same filters find it.

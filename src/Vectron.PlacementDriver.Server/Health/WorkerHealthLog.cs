@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Health;
 
@@ -23,7 +24,12 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
 
-    private readonly HealthLogLimiter limiter = new(MaxNamedWorkersPerMinute, time);
+    // Each change is a line of its own, even if a worker repeats it.
+    private readonly LogQuotas<string, object> quotas = new(
+        MaxNamedWorkersPerMinute,
+        time,
+        (status, count, _) =>
+            Log.MoreWorkers(logger, status == UpStatus ? LogLevel.Information : LogLevel.Warning, count, status));
 
     // Workers that became unhealthy or suspect, and have not recovered yet. Comparing two consecutive states is not
     // enough to detect a recovery, because a restarted worker passes through Joining on its way to Up.
@@ -56,11 +62,10 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         }
 
         previousState = state;
-        LogSummaryIfDue();
     }
 
     /// <inheritdoc/>
-    public void Dispose() => limiter.Dispose();
+    public void Dispose() => quotas.Dispose();
 
     private static IEnumerable<ulong> FindUnhealthyWorkerIds(PlacementSnapshot state) =>
         state.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id);
@@ -130,7 +135,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             return;
         }
 
-        if (limiter.TryReserveLine(UpStatus))
+        if (quotas.TryReserveLine(UpStatus, new object()))
         {
             Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
         }
@@ -154,26 +159,10 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private void Warn(Worker worker, string status, string reason)
     {
-        if (limiter.TryReserveLine(status))
+        if (quotas.TryReserveLine(status, new object()))
         {
             Log.WorkerTrouble(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress, status, reason);
         }
-    }
-
-    private void LogSummaryIfDue()
-    {
-        if (!limiter.IsSummaryDue)
-        {
-            return;
-        }
-
-        foreach (var (status, count) in limiter.SuppressedCounts)
-        {
-            var level = status == UpStatus ? LogLevel.Information : LogLevel.Warning;
-            Log.MoreWorkers(logger, level, count, status);
-        }
-
-        limiter.ClearSuppressedCounts();
     }
 
     private static partial class Log

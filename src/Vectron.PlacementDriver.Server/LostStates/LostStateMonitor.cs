@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
 
@@ -15,10 +16,9 @@ internal sealed partial class LostStateMonitor(
     : IScheduledTask
 {
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ErrorInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
-    private (long Timestamp, bool WasUnused)? lastLog;
+    private readonly LogThrottle errorThrottle = new(TimeSpan.FromMinutes(1), time);
+    private readonly LogThrottle warningThrottle = new(TimeSpan.FromHours(1), time);
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -61,16 +61,14 @@ internal sealed partial class LostStateMonitor(
         }
 
         var isError = loss.Severity == Severity.Error;
-        var interval = isError ? ErrorInterval : WarningInterval;
+        var throttle = isError ? errorThrottle : warningThrottle;
 
         // The steps change when the first worker registers, so they are then logged again at once.
-        var isUnused = RestoreRule.IsUnused(state);
-        if (lastLog is { } last && last.WasUnused == isUnused && time.GetElapsedTime(last.Timestamp) < interval)
+        if (!throttle.TryReserveLine(subject: RestoreRule.IsUnused(state)))
         {
             return;
         }
 
-        lastLog = (time.GetTimestamp(), isUnused);
         if (isError)
         {
             Log.OldWorkersRefused(logger, loss.Problem, loss.Advice);

@@ -15,7 +15,6 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
     private readonly LogThrottle expiryThrottle = new(WarningInterval, time);
-    private bool wasExpiredAtLastWarning;
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -69,18 +68,11 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
         }
 
         var isExpired = timeLeft < TimeSpan.Zero;
-        if (isExpired != wasExpiredAtLastWarning)
-        {
-            // The other of the two warnings is due, and it is logged at once.
-            expiryThrottle.Reset();
-        }
-
-        if (!expiryThrottle.TryReserveLine())
+        if (!expiryThrottle.TryReserveLine(subject: isExpired))
         {
             return;
         }
 
-        wasExpiredAtLastWarning = isExpired;
         if (isExpired)
         {
             Log.HasExpired(logger, expiry);

@@ -1,33 +1,35 @@
 using System.Net;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Logs refused connections and calls. Refused clients keep retrying, so <see cref="RefusalQuotas"/> allows each line
-/// only once a minute, and limits the number of lines for each client.
+/// Logs refused connections and calls. Refused clients keep retrying, so each line passes only once a minute, and each
+/// client has a quota of lines.
 /// </summary>
 internal sealed partial class RefusalLog : IDisposable
 {
     private const int MaxMethodLength = 256;
+    private const int MaxLinesPerSource = 20;
 
     private readonly ILogger<RefusalLog> logger;
 
     // Each source of lines has its own quota. Most sources are named after a client's address, as in "10.0.0.1". They
     // use TryReserveClientLine, which also limits their number. The few others, such as "node 2", use TryReserveLine.
-    private readonly RefusalQuotas quotas;
+    private readonly LogQuotas<string, string> quotas;
 
     public RefusalLog(TimeProvider time, ILogger<RefusalLog> logger)
     {
         this.logger = logger;
-        quotas = new RefusalQuotas(time, reportSuppressed: (source, count) => Log.LeftOut(logger, count, source));
+        quotas = new(MaxLinesPerSource, time, (source, count, _) => Log.LeftOut(logger, count, source));
     }
 
     /// <summary>Logs that a connection to the Raft listener was refused.</summary>
     public void IncomingPeerRefused(EndPoint? from, string reason)
     {
         var address = FormatAddress(from);
-        if (quotas.TryReserveClientLine(address, reason))
+        if (TryReserveClientLine(address, reason))
         {
             Log.PeerRefused(logger, address, reason);
         }
@@ -47,7 +49,7 @@ internal sealed partial class RefusalLog : IDisposable
     {
         var address = FormatAddress(from);
         var name = method.Length <= MaxMethodLength ? method : method[..MaxMethodLength] + "…";
-        if (quotas.TryReserveClientLine(address, $"{name} {reason}"))
+        if (TryReserveClientLine(address, $"{name} {reason}"))
         {
             Log.CallRefused(logger, name, address, reason);
         }
@@ -99,7 +101,7 @@ internal sealed partial class RefusalLog : IDisposable
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (quotas.TryReserveLine(source: "too many connections", lineKey: ""))
+        if (quotas.TryReserveLine(kind: "too many connections", line: ""))
         {
             Log.TooMany(logger, limit);
         }
@@ -121,7 +123,10 @@ internal sealed partial class RefusalLog : IDisposable
 
     // The source is "10.0.0.1 floods", for example, so the line does not use up the quota of "10.0.0.1".
     private bool TryReserveInOwnQuota(string address, string topic) =>
-        quotas.TryReserveClientLine(source: $"{address} {topic}", lineKey: "");
+        TryReserveClientLine(source: $"{address} {topic}", line: "");
+
+    private bool TryReserveClientLine(string source, string line) =>
+        quotas.TryReserveLine(source, $"{source} {line}", sharedKind: "other addresses");
 
     private static partial class Log
     {

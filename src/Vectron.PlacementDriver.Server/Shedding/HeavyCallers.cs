@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.InteropServices;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Shedding;
 
@@ -24,13 +25,13 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
     private static readonly TimeSpan LogCheckInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
+    private readonly LogThrottle throttle = new(RepeatInterval, time);
     private readonly Lock sync = new();
     private Dictionary<Source, Work> current = [];
     private Dictionary<Source, Work> previous = [];
     private long currentSince = time.GetTimestamp();
     private TimeSpan previousLength;
     private long nextCheckTimestamp = long.MinValue;
-    private (Source Heaviest, long Timestamp)? lastLogged;
 
     /// <summary>Counts a call, whether it was answered or refused.</summary>
     public void Count(HttpContext context)
@@ -70,17 +71,8 @@ internal sealed partial class HeavyCallers(TimeProvider time, ILogger<HeavyCalle
         lock (sync)
         {
             nextCheckTimestamp = now + (long)(LogCheckInterval.TotalSeconds * time.TimestampFrequency);
-            if (FindHeaviest() is not [var heaviest, ..] callers)
+            if (FindHeaviest() is [var heaviest, ..] callers && throttle.TryReserveLine(subject: heaviest.Source))
             {
-                return;
-            }
-
-            var isRepetition = lastLogged is { } last
-                && last.Heaviest == heaviest.Source
-                && time.GetElapsedTime(last.Timestamp) < RepeatInterval;
-            if (!isRepetition)
-            {
-                lastLogged = (heaviest.Source, now);
                 LogHeaviest(logger, symptom, string.Join("; ", callers.Select(caller => caller.Description)));
             }
         }

@@ -79,7 +79,7 @@ public sealed class CallLogLimiterTests : ILogEventSink, IDisposable
             Write(1, SlowCall, method: $"method {i}");
         }
 
-        lines.Should().HaveCount(105);
+        lines.Should().HaveCount(205);
     }
 
     [Fact]

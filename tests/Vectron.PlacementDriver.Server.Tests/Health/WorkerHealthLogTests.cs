@@ -75,9 +75,9 @@ public sealed class WorkerHealthLogTests
         var silent = CreateSnapshot([.. workers.Select(worker => worker with { Healthy = false })]);
 
         healthLog.Update(silent);
-        time.Advance(TimeSpan.FromSeconds(10));
+        time.Advance(TimeSpan.FromMinutes(1));
         healthLog.Update(silent);
-        healthLog.Update(silent);
+        time.Advance(TimeSpan.FromMinutes(1));
 
         logger.Lines.Should().HaveCount(WorkerHealthLog.MaxNamedWorkersPerMinute + 1)
             .And.EndWith((LogLevel.Warning, "More workers (4980) changed to silent: see 'vectron-pd workers'"));
