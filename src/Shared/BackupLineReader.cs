@@ -1,78 +1,154 @@
+using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Reads a backup's lines in their original form. Editors, shells and secret stores may add a byte-order mark,
-/// convert to UTF-16, change line endings, and add or drop white space around lines. This class reverses those changes.
-/// The backup's checksum later shows whether the original bytes were recovered.
+/// Reads a backup without loading its state. A backup has one JSON object per line: a header, the content, and a
+/// trailer named "end" with the number and the checksum of all earlier lines.
 /// </summary>
-internal static class BackupLineReader
+/// <param name="source">The backup, also as an editor or a shell has saved it. It is left open.</param>
+/// <param name="name">The backup's name, for error messages.</param>
+internal sealed class BackupLineReader(Stream source, string name)
 {
-    public const int MaxLineBytes = 64 * 1024 * 1024;
+    public const int DefaultMaxLineBytes = 64 * 1024 * 1024;
 
-    private const int BufferBytes = 1 << 16;
+    private const string FormatName = "vectron placement driver snapshot";
+    private const int BlockChars = 16 * 1024;
 
-    /// <summary>Returns the non-empty lines in UTF-8. Each line ends with one line feed.</summary>
-    /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
-    public static IEnumerable<byte[]> Read(Stream source, string name, int maxLineBytes = MaxLineBytes)
+    public int MaxLineBytes { get; init; } = DefaultMaxLineBytes;
+
+    /// <summary>The newest format that the caller understands.</summary>
+    public uint MaxVersion { get; init; } = int.MaxValue;
+
+    /// <summary>Receives the lines as they were first written, even if the backup turns out to be damaged.</summary>
+    public Stream? Copy { get; init; }
+
+    /// <summary>The format's version, once the header is read.</summary>
+    public int Version { get; private set; }
+
+    /// <summary>The original size of the lines that were read so far.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>The checksum, once the trailer has confirmed it.</summary>
+    public string Sha256 { get; private set; } = "";
+
+    /// <summary>Reads and checks the backup, up to its end or until the visitor stops.</summary>
+    /// <param name="visit">Gets the kind and the value of each line of content, and returns whether to go on.</param>
+    /// <exception cref="InvalidDataException">The input is damaged, truncated or not a backup.</exception>
+    public void Read(Func<JsonProperty, bool>? visit = null)
     {
-        // The first two bytes show whether the file is compressed or in UTF-16.
-        var buffer = new byte[BufferBytes];
-        var unread = buffer.AsMemory(0, source.ReadAtLeast(buffer.AsSpan(0, 2), 2, throwOnEndOfStream: false));
-        var utf16Encoding = unread.Span switch
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var number = 0L;
+        foreach (var line in ReadUnchecked())
         {
-            [0x1F, 0x8B] => throw new InvalidDataException($"{name} is compressed with gzip: decompress it first"),
-            [0xFF, 0xFE] => Encoding.Unicode,
-            [0xFE, 0xFF] => Encoding.BigEndianUnicode,
-            _ => null,
-        };
-        using var input = utf16Encoding is null
-            ? source
-            : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8);
-        if (utf16Encoding is not null)
-        {
-            // Skip the byte-order mark.
-            unread = buffer.AsMemory(0, input.Read(buffer));
+            Copy?.Write(line);
+            Bytes += line.Length;
+            try
+            {
+                if (!ReadLine(line, ++number, hash, visit))
+                {
+                    return;
+                }
+            }
+            catch (Exception failure)
+                when (failure is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
+            {
+                var problem = number == 1 ? "is damaged, or this is not a backup" : "is damaged";
+                throw new InvalidDataException($"{name}: line {number} {problem}: {failure.Message}", failure);
+            }
         }
 
-        using var line = new MemoryStream();
-        bool isAtEnd;
-        do
-        {
-            // JSON escapes the line breaks in its strings.
-            isAtEnd = unread.IsEmpty;
-            var lineBreak = unread.Span.IndexOfAny("\r\n"u8);
-            var length = lineBreak < 0 ? unread.Length : lineBreak + 1;
-            line.Write(unread.Span[..length]);
-            if (line.Length > maxLineBytes)
-            {
-                throw new InvalidDataException(
-                    $"{name}: a line is longer than {maxLineBytes} bytes: this is not a backup");
-            }
-
-            if ((lineBreak >= 0 || isAtEnd) && TakeNormalized(line) is { } normalizedLine)
-            {
-                yield return normalizedLine;
-            }
-
-            var needsMore = length == unread.Length && !isAtEnd;
-            unread = needsMore ? buffer.AsMemory(0, input.Read(buffer)) : unread[length..];
-        }
-        while (!isAtEnd);
+        Require(Sha256.Length > 0, "is truncated: its last line, with the checksum, is missing");
     }
 
-    // Returns the line without a byte-order mark and with one line feed at the end; null if the line is empty.
-    private static byte[]? TakeNormalized(MemoryStream line)
+    /// <summary>Returns the lines that are not empty as they were first written: in UTF-8, with a line feed.</summary>
+    /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
+    public IEnumerable<byte[]> ReadUnchecked() => SplitLines()
+        .Select(line => line.Trim())
+        .Where(line => line.Length > 0)
+        .Select(line => Encoding.UTF8.GetBytes(line + "\n"));
+
+    // StreamReader.ReadLine would read a line of any length into memory.
+    private IEnumerable<string> SplitLines()
     {
-        var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim(" \t\r\n"u8);
-        if (text.StartsWith(Encoding.UTF8.Preamble))
+        using var reader = new StreamReader(source, bufferSize: BlockChars, leaveOpen: true);
+        Require(reader.Peek() != 0x1F, "is compressed with gzip: decompress it first");
+        var block = new char[BlockChars];
+        var line = new StringBuilder();
+        var lineBytes = 0;
+        while (reader.Read(block) is > 0 and var length)
         {
-            text = text[Encoding.UTF8.Preamble.Length..];
+            foreach (var (index, piece) in new string(block, 0, length).Split('\r', '\n').Index())
+            {
+                if (index > 0)
+                {
+                    yield return line.ToString();
+                    line.Clear();
+                    lineBytes = 0;
+                }
+
+                line.Append(piece);
+                lineBytes += Encoding.UTF8.GetByteCount(piece);
+                if (lineBytes > MaxLineBytes)
+                {
+                    throw new InvalidDataException(
+                        $"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
+                }
+            }
         }
 
-        byte[]? normalized = text.IsEmpty ? null : [.. text, (byte)'\n'];
-        line.SetLength(0);
-        return normalized;
+        yield return line.ToString();
+    }
+
+    private bool ReadLine(byte[] line, long number, IncrementalHash hash, Func<JsonProperty, bool>? visit)
+    {
+        Require(Sha256.Length == 0, "is damaged: it has data after its checksum");
+        if (number == 1)
+        {
+            ReadHeader(JsonElement.Parse(line));
+        }
+        else if (line.AsSpan().StartsWith("{\"end\":"u8))
+        {
+            ReadTrailer(JsonElement.Parse(line).GetProperty("end"), lineCount: number - 1, hash.GetCurrentHash());
+        }
+        else if (visit is not null)
+        {
+            using var json = JsonDocument.Parse(line);
+            if (!visit(json.RootElement.EnumerateObject().Single()))
+            {
+                return false;
+            }
+        }
+
+        hash.AppendData(line);
+        return true;
+    }
+
+    private void ReadHeader(JsonElement header)
+    {
+        Require(header.TryGetProperty("format", out var format) && format.GetString() == FormatName, "is not a backup");
+        Version = header.TryGetProperty("version", out var version) ? version.GetInt32() : 0;
+        Require(
+            Version > 0 && Version <= MaxVersion,
+            $"has an unsupported format version (this program reads up to {MaxVersion}): "
+            + "use the release that wrote the backup, or a newer release");
+    }
+
+    private void ReadTrailer(JsonElement trailer, long lineCount, byte[] hash)
+    {
+        var expectedCount = trailer.GetProperty("lines").GetInt64();
+        Require(lineCount == expectedCount, $"is damaged: it should have {expectedCount} lines, but has {lineCount}");
+        Sha256 = Convert.ToHexStringLower(hash);
+        Require(trailer.GetProperty("sha256").GetString() == Sha256, "is damaged: its checksum does not match");
+    }
+
+    private void Require(bool condition, string problem)
+    {
+        if (!condition)
+        {
+            throw new InvalidDataException($"{name} {problem}");
+        }
     }
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Shared;
@@ -13,24 +12,15 @@ internal static class BackupContent
     public static bool IsIntact(string file)
     {
         using var input = File.OpenRead(file);
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] lastLine = [];
         try
         {
-            foreach (var line in BackupLineReader.Read(input, file))
-            {
-                hash.AppendData(lastLine);
-                lastLine = line;
-            }
+            new BackupLineReader(input, file).Read();
+            return true;
         }
         catch (InvalidDataException)
         {
             return false;
         }
-
-        // The last line ends with the quoted hash and two closing braces.
-        var quotedHash = $"\"{Convert.ToHexStringLower(hash.GetCurrentHash())}\"";
-        return Encoding.UTF8.GetString(lastLine).EndsWith(quotedHash + "}}\n", StringComparison.Ordinal);
     }
 
     /// <summary>Checks that the file holds exactly the given state.</summary>

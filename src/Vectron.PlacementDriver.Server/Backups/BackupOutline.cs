@@ -12,8 +12,6 @@ internal sealed class BackupOutline
     // These lines are much shorter, so a file with a longer one is not worth reading.
     private const int MaxTotalsBytes = 1 << 20;
 
-    private const string NotABackup = "it is damaged, or it is not a backup";
-
     private readonly HashSet<string> raftAddresses = new(StringComparer.OrdinalIgnoreCase);
 
     private BackupOutline(string file) => Path = file;
@@ -36,49 +34,45 @@ internal sealed class BackupOutline
     public string? Problem { get; private set; }
 
     /// <summary>Reads only the totals.</summary>
-    public static BackupOutline ReadTotals(string file) => Read(file, includesWorkers: false);
+    public static BackupOutline ReadTotals(string file) => Read(file, MaxTotalsBytes, lastKind: "totals");
 
-    /// <summary>Reads the totals and the workers.</summary>
-    public static BackupOutline ReadWorkers(string file) => Read(file, includesWorkers: true);
+    /// <summary>Reads the totals and the workers, which a backup lists before its shards.</summary>
+    public static BackupOutline ReadWorkers(string file) =>
+        Read(file, BackupLineReader.DefaultMaxLineBytes, lastKind: "shard");
 
     /// <summary>Whether the worker may have the cluster's vectors, even of deleted or moved shards.</summary>
     public bool MayHaveVectorsAt(string raftAddress) => NextShardId > 1 && raftAddresses.Contains(raftAddress);
 
-    private static BackupOutline Read(string file, bool includesWorkers)
+    private static BackupOutline Read(string file, int maxLineBytes, string lastKind)
     {
         var backup = new BackupOutline(file);
         try
         {
-            backup.Problem = backup.ReadLines(includesWorkers);
+            using var input = File.OpenRead(file);
+            new BackupLineReader(input, "the file") { MaxLineBytes = maxLineBytes }.Read(content =>
+            {
+                backup.Add(content);
+                return content.Name != lastKind;
+            });
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             backup.Problem = failure.Message;
         }
-        catch (Exception failure)
-            when (failure is JsonException or KeyNotFoundException or FormatException or InvalidOperationException)
-        {
-            backup.Problem = NotABackup;
-        }
 
         return backup;
     }
 
-    // Returns what is wrong with the file, or null.
-    private string? ReadLines(bool includesWorkers)
+    private void Add(JsonProperty content)
     {
-        using var input = File.OpenRead(Path);
-        var maxLineBytes = includesWorkers ? BackupLineReader.MaxLineBytes : MaxTotalsBytes;
-
-        // The first line names the format, and the second has the totals.
-        using var lines = BackupLineReader.Read(input, Path, maxLineBytes).Skip(1).GetEnumerator();
-        if (!lines.MoveNext())
+        if (content.Name == "totals")
         {
-            return NotABackup;
+            SetTotals(content.Value);
         }
-
-        SetTotals(JsonElement.Parse(lines.Current).GetProperty("totals"));
-        return includesWorkers ? ReadRaftAddresses(lines) : null;
+        else if (content.Name == "worker")
+        {
+            raftAddresses.Add(content.Value.GetProperty("raftAddress").ToString());
+        }
     }
 
     private void SetTotals(JsonElement totals)
@@ -91,26 +85,5 @@ internal sealed class BackupOutline
 
         // This comes last, so that a file with incomplete totals belongs to no cluster.
         ClusterUid = totals.GetProperty("identity").GetProperty("uid").ToString();
-    }
-
-    // A backup lists its workers before its shards.
-    private string? ReadRaftAddresses(IEnumerator<byte[]> lines)
-    {
-        while (lines.MoveNext())
-        {
-            using var document = JsonDocument.Parse(lines.Current);
-            var content = document.RootElement.EnumerateObject().First();
-            if (content.Name is "shard" or "end")
-            {
-                return null;
-            }
-
-            if (content.Name == "worker")
-            {
-                raftAddresses.Add(content.Value.GetProperty("raftAddress").ToString());
-            }
-        }
-
-        return "its end is missing";
     }
 }

@@ -26,19 +26,20 @@ internal sealed partial class BackupSchedule
         {
             if (folder is not null && IsClusterInitialized && !hasReviewedFolder && firstReview.IsCompleted)
             {
-                firstReview = Task.Run(() => ReviewInTurnAsync(folder));
+                firstReview = Task.Run(() => RunInTurnAsync(
+                    () => ReviewFolderIfDueAsync(folder, CancellationToken.None), CancellationToken.None));
             }
 
             return firstReview;
         }
     }
 
-    private async Task ReviewInTurnAsync(BackupFolder backups)
+    private async Task RunInTurnAsync(Func<Task> work, CancellationToken cancellationToken)
     {
-        await folderTurn.WaitAsync();
+        await folderTurn.WaitAsync(cancellationToken);
         try
         {
-            await ReviewFolderIfDueAsync(backups, CancellationToken.None);
+            await work();
         }
         finally
         {

@@ -99,17 +99,14 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        await folderTurn.WaitAsync(cancellationToken);
-        try
-        {
-            folderMonitor.CheckIfDue();
-            await ReviewFolderIfDueAsync(folder, cancellationToken);
-            await SaveIfDueAsync(folder, cancellationToken);
-        }
-        finally
-        {
-            folderTurn.Release();
-        }
+        await RunInTurnAsync(() => TickAsync(folder, cancellationToken), cancellationToken);
+    }
+
+    private async Task TickAsync(BackupFolder backups, CancellationToken cancellationToken)
+    {
+        folderMonitor.CheckIfDue();
+        await ReviewFolderIfDueAsync(backups, cancellationToken);
+        await SaveIfDueAsync(backups, cancellationToken);
     }
 
     private async Task SaveIfDueAsync(BackupFolder backups, CancellationToken cancellationToken)

@@ -75,21 +75,15 @@ internal static class OfflineCommands
         }
         catch (FormatException e)
         {
-            await error.WriteLineAsync($"{command}: {HideSecrets(e.Message, args)}");
+            await error.WriteLineAsync($"{command}: {SecretText.HidePasswords(e.Message)}");
             return ServerExitCode.WrongSettings;
         }
         catch (Exception e) when (e is DataDirectoryException or UnreadableStateException or InvalidDataException
             or IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"{command}: {HideSecrets(e.Message, args)}");
+            await error.WriteLineAsync($"{command}: {SecretText.HidePasswords(e.Message)}");
             return ServerExitCode.DataDirectoryRefused;
         }
-    }
-
-    private static string HideSecrets(string message, string[] args)
-    {
-        var position = Array.FindIndex(args, argument => SecretText.IsRevealedBy(message, argument));
-        return position > 0 ? $"argument {position} {SecretText.PathAdvice}" : SecretText.HidePasswords(message);
     }
 
     // A node takes its directory as a flag, so operators try the same here.
@@ -329,7 +323,7 @@ internal static class OfflineCommands
         }
 
         await using var file = File.OpenRead(path);
-        using var lines = BackupLineReader.Read(file, path).GetEnumerator();
+        using var lines = new BackupLineReader(file, path).ReadUnchecked().GetEnumerator();
         await using var content = new ConcatenatedStream(lines);
         var state = SnapshotCodec.Read(content);
         if (index is not null && index != state.AppliedIndex)

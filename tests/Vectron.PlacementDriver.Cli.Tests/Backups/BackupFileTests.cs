@@ -49,6 +49,23 @@ public sealed class BackupFileTests
     }
 
     [Fact]
+    public void Check_LinesLongerThanABlock_KeepTheirCharacters()
+    {
+        var zone = string.Concat(Enumerable.Repeat("ü\U0001F600", 40_000));
+
+        CheckLines(Header, $$$"""{"worker":{"id":1,"zone":"{{{zone}}}"}}""").Workers.Should().Be(1);
+    }
+
+    [Fact]
+    public void Check_LineBeyondTheLimit_IsRefused()
+    {
+        using var zeros = new MemoryStream(new byte[(64 * 1024 * 1024) + 1]);
+
+        FluentActions.Invoking(() => BackupFile.Check(zeros, "saved")).Should().Throw<InvalidDataException>()
+            .WithMessage("saved: a line is longer than 67108864 bytes*");
+    }
+
+    [Fact]
     public void Check_TwoBackupsInOneFile_ReportsTrailingData() =>
         FluentActions.Invoking(() => CheckText($"{JoinAndAppendEndLine(Header)}\n{JoinAndAppendEndLine(Header)}")).Should().Throw<InvalidDataException>().WithMessage("*has data after its checksum");
 

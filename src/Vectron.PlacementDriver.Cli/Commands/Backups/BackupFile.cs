@@ -1,21 +1,12 @@
-using System.Security.Cryptography;
-using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
-/// <summary>
-/// Verifies a backup's checksum and summarizes its content. A backup has one JSON object per line: a header, the
-/// content, and a trailer named "end" with the number and the checksum of all earlier lines.
-/// </summary>
+/// <summary>Checks a backup and summarizes its content.</summary>
 internal static class BackupFile
 {
-    private const string FormatName = "vectron placement driver snapshot";
-
-    private static readonly uint MaxFormatVersion = Client.PlacementDriverAdmin.NewestBackupVersion;
-
     /// <summary>The file name that means standard input or output.</summary>
     public const string StandardStreamName = "-";
 
@@ -61,108 +52,19 @@ internal static class BackupFile
     /// <exception cref="IOException">The input cannot be read, or the copy cannot be written.</exception>
     public static BackupSummary Check(Stream source, string name, Stream? copy = null)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var lines = BackupLineReader.Read(source, name).GetEnumerator();
+        var reader = new BackupLineReader(source, name)
+        {
+            MaxVersion = Client.PlacementDriverAdmin.NewestBackupVersion,
+            Copy = copy,
+        };
         var summary = new BackupSummary(name, Bytes: 0);
         var idValidator = new BackupIdValidator();
-        for (var lineNumber = 1L; lines.MoveNext(); lineNumber++)
+        reader.Read(content =>
         {
-            var line = lines.Current;
-            copy?.Write(line);
-            summary = summary with { Bytes = summary.Bytes + line.Length };
-            using var json = ParseLine(line, name, lineNumber);
-            try
-            {
-                var isHeader = lineNumber == 1;
-                if (isHeader)
-                {
-                    summary = summary with { Version = ReadFormatVersion(json.RootElement, name) };
-                }
-
-                if (json.RootElement.TryGetProperty("end", out var trailer))
-                {
-                    var sha256 = Convert.ToHexStringLower(hash.GetHashAndReset());
-                    ValidateTrailer(trailer, lineCount: lineNumber - 1, sha256, name);
-                    ThrowIfMoreLines(lines, name);
-                    return summary with { Sha256 = sha256 };
-                }
-
-                // This line is the header or content. The checksum covers both, but the summary counts only content.
-                hash.AppendData(line);
-                if (!isHeader)
-                {
-                    summary = summary.WithLine(json.RootElement);
-                }
-
-                idValidator.ValidateNextLine(json.RootElement);
-            }
-            catch (Exception exception)
-                when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
-            {
-                // The line is valid JSON, but has an unexpected structure or an id that the validator rejects.
-                throw new InvalidDataException($"{name}: line {lineNumber} cannot be read: {exception.Message}", exception);
-            }
-        }
-
-        throw new InvalidDataException($"{name} is truncated: its last line, with the checksum, is missing");
-    }
-
-    private static JsonDocument ParseLine(byte[] line, string name, long lineNumber)
-    {
-        try
-        {
-            return JsonDocument.Parse(line);
-        }
-        catch (JsonException exception)
-        {
-            throw new InvalidDataException($"{name}: line {lineNumber} is damaged: {exception.Message}", exception);
-        }
-    }
-
-    private static int ReadFormatVersion(JsonElement header, string name)
-    {
-        if (!IsBackupHeader(header))
-        {
-            throw new InvalidDataException($"{name} is not a backup");
-        }
-
-        const int missingVersion = 0;
-        var version = header.TryGetProperty("version", out var property) ? property.GetInt32() : missingVersion;
-        if (version <= 0 || version > MaxFormatVersion)
-        {
-            throw new InvalidDataException(
-                $"{name} has an unsupported format version (this program reads up to {MaxFormatVersion}): "
-                + "use the release that wrote the backup, or a newer release");
-        }
-
-        return version;
-    }
-
-    private static bool IsBackupHeader(JsonElement line) =>
-        line.ValueKind == JsonValueKind.Object
-        && line.TryGetProperty("format", out var format)
-        && format.GetString() == FormatName;
-
-    private static void ValidateTrailer(JsonElement trailer, long lineCount, string sha256, string name)
-    {
-        var expectedLineCount = trailer.GetProperty("lines").GetInt64();
-        if (lineCount != expectedLineCount)
-        {
-            throw new InvalidDataException(
-                $"{name} is damaged: it should have {expectedLineCount} lines, but has {lineCount}");
-        }
-
-        if (trailer.GetProperty("sha256").GetString() != sha256)
-        {
-            throw new InvalidDataException($"{name} is damaged: its checksum does not match");
-        }
-    }
-
-    private static void ThrowIfMoreLines(IEnumerator<byte[]> lines, string name)
-    {
-        if (lines.MoveNext())
-        {
-            throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
-        }
+            summary = summary.WithLine(content);
+            idValidator.ValidateNextLine(content);
+            return true;
+        });
+        return summary with { Version = reader.Version, Bytes = reader.Bytes, Sha256 = reader.Sha256 };
     }
 }

@@ -11,20 +11,20 @@ internal sealed class BackupIdValidator
 
     /// <summary>Checks the backup's next line against the earlier lines.</summary>
     /// <exception cref="FormatException">The line repeats an id, or refers to a missing shard.</exception>
-    public void ValidateNextLine(JsonElement line)
+    public void ValidateNextLine(JsonProperty content)
     {
-        RecordUniqueId(line, "worker");
-        RecordUniqueId(line, "shard");
-        ValidateShardsOfCollection(line);
+        if (content.Name is "worker" or "shard")
+        {
+            RecordUniqueId(content.Name, content.Value);
+        }
+        else if (content.Name == "collection")
+        {
+            ValidateShardsOf(content.Value);
+        }
     }
 
-    private void RecordUniqueId(JsonElement line, string kind)
+    private void RecordUniqueId(string kind, JsonElement item)
     {
-        if (!line.TryGetProperty(kind, out var item))
-        {
-            return;
-        }
-
         var id = item.GetProperty("id").GetUInt64();
         var isNew = seenIds.Add((kind, id));
         if (!isNew)
@@ -33,13 +33,8 @@ internal sealed class BackupIdValidator
         }
     }
 
-    private void ValidateShardsOfCollection(JsonElement line)
+    private void ValidateShardsOf(JsonElement collection)
     {
-        if (!line.TryGetProperty("collection", out var collection))
-        {
-            return;
-        }
-
         // A backup lists shards before their collection, so their ids must have been seen already.
         foreach (var shardId in collection.GetProperty("shardIds").EnumerateArray().Select(id => id.GetUInt64()))
         {

@@ -70,22 +70,18 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>Returns a copy of this summary, updated with the information in one line of the backup.</summary>
     /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
     /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
-    public BackupSummary WithLine(JsonElement line)
+    public BackupSummary WithLine(JsonProperty content) => content.Name switch
     {
-        var content = line.EnumerateObject().Single();
-        return content.Name switch
-        {
-            "worker" => this with { Workers = Workers + 1 },
-            "shard" => this with { Shards = Shards + 1 },
-            "collection" => this with { Collections = Collections + 1 },
-            "totals" => WithTotals(content.Value),
+        "worker" => this with { Workers = Workers + 1 },
+        "shard" => this with { Shards = Shards + 1 },
+        "collection" => this with { Collections = Collections + 1 },
+        "totals" => WithTotals(content.Value),
 
-            // These kinds are valid, but add nothing to the summary.
-            "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history"
-                or "restorePart" => this,
-            _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
-        };
-    }
+        // These kinds are valid, but add nothing to the summary.
+        "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history"
+            or "restorePart" => this,
+        _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
+    };
 
     private BackupSummary WithTotals(JsonElement totals)
     {
