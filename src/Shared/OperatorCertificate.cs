@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
@@ -10,7 +8,7 @@ namespace Vectron.PlacementDriver.Shared;
 /// </summary>
 internal static class OperatorCertificate
 {
-    /// <summary>Whether a PEM file's own certificate names an operator. Only a node checks its validity.</summary>
+    /// <summary>Whether a PEM file's own certificate has a role of vectron-pd. Only a node checks its validity.</summary>
     public static bool IsInFile(string? file)
     {
         if (string.IsNullOrEmpty(file))
@@ -20,13 +18,14 @@ internal static class OperatorCertificate
 
         try
         {
-            using var certificate = PemFile.ReadChain(file).FirstOrDefault();
+            using var certificate = PemFile.ReadChain(file)[0];
 
-            // An operator's URI has the form vectron://CLUSTER/operator/NAME.
-            return certificate is not null && SubjectAlternativeNames.GetUris(certificate)
-                .Any(uri => uri.Split('/') is ["vectron:", "", _, "operator", _]);
+            // The URI has the form vectron://CLUSTER/ROLE/NAME.
+            return SubjectAlternativeNames.GetUris(certificate)
+                .Any(uri => uri.Split('/')
+                    is ["vectron:", "", _, "viewer" or "scrubber" or "tenant-admin" or "operator", _]);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception failure) when (PemFile.IsFileFault(failure))
         {
             // The code that loads the file for a connection reports what is wrong with it.
             return false;

@@ -134,9 +134,8 @@ internal sealed class Authority : IDisposable
         using var issued = request.Create(certificate.SubjectName, signer, now - Backdating, expiry, serialNumber);
 
         // An intermediate authority follows the certificate, so that others need to know only the root.
-        var isRoot = certificate.SubjectName.RawData.SequenceEqual(certificate.IssuerName.RawData);
         var issuedPem = issued.ExportCertificatePem();
-        return isRoot ? issuedPem : $"{issuedPem}\n{certificate.ExportCertificatePem()}";
+        return PemFile.IsRoot(certificate) ? issuedPem : $"{issuedPem}\n{certificate.ExportCertificatePem()}";
     }
 
     /// <summary>Whether this authority signed a certificate, which may have expired.</summary>

@@ -35,7 +35,7 @@ internal sealed record CertificateFile(
     /// <exception cref="InvalidDataException">It is damaged, or holds neither a certificate nor a key.</exception>
     public static CertificateFile Read(string path)
     {
-        InputFile.ThrowIfMistaken(path);
+        InputFile.ThrowIfMistaken("<file>", path);
 
         // Opening a named pipe would wait for a writer. Pipes, sockets and devices all have a length of 0.
         var file = new FileInfo(path);
@@ -45,16 +45,7 @@ internal sealed record CertificateFile(
         }
 
         var text = PemFile.Read(path);
-        var certificates = new X509Certificate2Collection();
-        try
-        {
-            certificates.ImportFromPem(text);
-        }
-        catch (CryptographicException failure)
-        {
-            throw new InvalidDataException($"{path} has a damaged certificate: {failure.Message}", failure);
-        }
-
+        var certificates = PemFile.Parse(text, path);
         var hasKey = text.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
         var isKeyOnly = hasKey && !text.Contains("CERTIFICATE-----", StringComparison.Ordinal);
         if (certificates.Count == 0 && !isKeyOnly)
@@ -66,8 +57,6 @@ internal sealed record CertificateFile(
         {
             throw new InvalidDataException($"{path} is cut off inside a key or a certificate");
         }
-
-        certificates = PemFile.PutOwnFirst(certificates);
 
         // In a file of authorities, the key may belong to any of them.
         var candidates = certificates.Take(certificates.All(PemFile.IsAuthority) ? certificates.Count : 1);

@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Shared;
 
@@ -76,14 +75,11 @@ internal sealed class MetricsClient
     private static SslClientAuthenticationOptions CreateTlsOptions(ClientSecurity security)
     {
         var trust = TlsConnector.CreateOfflinePolicy();
-        trust.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
+        trust.CustomTrustStore.AddRange(PemFile.ReadAuthorities(security.CaFile));
         var options = new SslClientAuthenticationOptions { CertificateChainPolicy = trust };
         if (security is { CertificateFile: { } certificateFile, KeyFile: { } keyFile })
         {
-            var chain = PemFile.ReadChain(certificateFile);
-            var leaf = PemFile.ReadWithKey(chain, keyFile);
-            X509Certificate2Collection issuers = [.. chain, .. trust.CustomTrustStore];
-            options.ClientCertificateContext = SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+            options.ClientCertificateContext = PemFile.ReadContext(certificateFile, keyFile, trust.CustomTrustStore);
         }
 
         return options;

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
@@ -50,17 +49,10 @@ internal static class CertificateChecks
 
         try
         {
-            var chain = PemFile.ReadChain(file);
-            if (chain.Count == 0)
-            {
-                return null;
-            }
-
-            var (certificate, authority) = CertificateExpiry.FindFirstToExpire([.. chain]);
+            var (certificate, authority) = CertificateExpiry.FindFirstToExpire([.. PemFile.ReadChain(file)]);
             return new FirstToExpire(file, authority, certificate.NotBefore, certificate.NotAfter);
         }
-        catch (Exception exception)
-            when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception exception) when (PemFile.IsFileFault(exception))
         {
             return null;
         }

@@ -72,7 +72,7 @@ internal static class NodeCertificateCheck
         ProxyTarget target, string caFile, ConnectionProgress progress, CancellationToken cancellationToken)
     {
         var trust = TlsConnector.CreateOfflinePolicy();
-        trust.CustomTrustStore.ImportFromPem(PemFile.Read(caFile));
+        trust.CustomTrustStore.AddRange(PemFile.ReadAuthorities(caFile));
         var address = new DnsEndPoint(target.Host, target.GrpcPort);
         var connection = await Dialer.DialAsync(address, NameResolver.WithoutFallback, progress, cancellationToken);
         await using var stream = new SslStream(connection);

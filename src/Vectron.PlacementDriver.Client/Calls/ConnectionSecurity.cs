@@ -50,60 +50,31 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     /// <exception cref="ArgumentException">A file cannot be used. The message names the file.</exception>
     public void ValidateFiles()
     {
-        var keyFile = security.CertificateFile is null ? null : security.KeyFile;
-        var mistake = InputFile.FindMistake(nameof(security.CaFile), security.CaFile)
-            ?? InputFile.FindMistake(nameof(security.CertificateFile), security.CertificateFile)
-            ?? InputFile.FindMistake(nameof(security.KeyFile), keyFile)
-            ?? InputFile.FindMistake(nameof(security.TokenFile), security.TokenFile);
-        if (mistake is not null)
+        try
         {
-            throw new ArgumentException(mistake);
+            InputFile.ThrowIfMistaken(nameof(security.CaFile), security.CaFile);
+            InputFile.ThrowIfMistaken(nameof(security.CertificateFile), security.CertificateFile);
+            InputFile.ThrowIfMistaken(nameof(security.KeyFile), security.KeyFile);
+            InputFile.ThrowIfMistaken(nameof(security.TokenFile), security.TokenFile);
+            _ = PemFile.ReadAuthorities(security.CaFile);
+            _ = LoadCertificate();
+            if (security.TokenFile is not null)
+            {
+                _ = GetToken();
+            }
         }
-
-        using var chain = ReadOrThrow(CreateTrustChain, $"{security.CaFile} does not hold certificates in PEM form");
-        if (chain.ChainPolicy.CustomTrustStore.Count == 0)
+        catch (Exception exception) when (PemFile.IsFileFault(exception))
         {
-            throw new ArgumentException($"{security.CaFile} holds no certificate in PEM form");
-        }
-
-        if (!chain.ChainPolicy.CustomTrustStore.Any(IsSelfSigned))
-        {
-            throw new ArgumentException($"{security.CaFile} holds no self-signed certificate: add the root authority to it");
-        }
-
-        _ = ReadOrThrow(LoadCertificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
-        if (security.TokenFile is not null)
-        {
-            _ = ReadOrThrow(GetToken, $"{security.TokenFile} does not hold a valid token");
+            throw new ArgumentException(exception.Message, exception);
         }
     }
 
     private X509Chain CreateTrustChain()
     {
         var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
-        chain.ChainPolicy.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
+        chain.ChainPolicy.CustomTrustStore.AddRange(PemFile.ReadAuthorities(security.CaFile));
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthenticationOid));
         return chain;
-    }
-
-    private static bool IsSelfSigned(X509Certificate2 authority) =>
-        authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData);
-
-    // I/O errors already name the file. Parse errors do not, so add the file name to their message.
-    private static T ReadOrThrow<T>(Func<T> read, string parseErrorMessage)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new ArgumentException(exception.Message, exception);
-        }
-        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
-        {
-            throw new ArgumentException($"{parseErrorMessage}: {exception.Message}", exception);
-        }
     }
 
     private string GetToken()
@@ -122,7 +93,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private string ReadTokenFile()
     {
-        var content = InputFile.ReadText(security.TokenFile!).Trim();
+        var content = File.ReadAllText(security.TokenFile!).Trim();
         var isVisibleAscii = content.All(character => character is > ' ' and <= '~');
         if (content.Length == 0 || !isVisibleAscii)
         {
@@ -154,28 +125,17 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         {
             try
             {
-                lastGoodCertificate = ReadCertificateFiles(security.CertificateFile);
+                lastGoodCertificate = PemFile.ReadContext(
+                    security.CertificateFile, security.KeyFile!, PemFile.ReadAuthorities(security.CaFile));
             }
-            catch (Exception exception) when (lastGoodCertificate is not null && MayBeDueToFileReplacement(exception))
+            catch (Exception exception) when (lastGoodCertificate is not null && PemFile.IsFileFault(exception))
             {
-                // Keep the old certificate. The next connection reads the files again.
+                // The files may be in the middle of their replacement. The next connection reads them again.
             }
 
             return lastGoodCertificate;
         }
     }
-
-    private SslStreamCertificateContext ReadCertificateFiles(string certificateFile)
-    {
-        var chain = PemFile.ReadChain(certificateFile);
-        var leaf = PemFile.ReadWithKey(chain, security.KeyFile ?? certificateFile);
-        chain.ImportFromPem(PemFile.Read(security.CaFile));
-        return SslStreamCertificateContext.Create(leaf, chain, offline: true);
-    }
-
-    // While the certificate and its key are being replaced, a file may be missing or partial, or the two may not match.
-    private static bool MayBeDueToFileReplacement(Exception exception) =>
-        exception is IOException or CryptographicException or ArgumentException;
 
     // Throws instead of returning false, so that the failed call can report the reason.
     private bool AcceptDriverCertificateOrThrow(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)

@@ -62,9 +62,9 @@ internal sealed partial class TelemetryVariables(IEnumerable<KeyValuePair<string
             };
         }
 
-        if (HoldsPath(name) && SecretText.IsInPlaceOfCredentialFile(value))
+        if (HoldsPath(name) && value.Length > 0 && !Path.Exists(value))
         {
-            return new NodeRisk { Problem = $"{name} is ignored", Advice = $"it {SecretText.PathAdvice}" };
+            return new NodeRisk { Problem = $"{name} is ignored", Advice = $"it {InputFile.MissingProblem}" };
         }
 
         return null;

@@ -58,17 +58,10 @@ internal static class ClientTls
             return null;
         }
 
-        try
-        {
-            var token = File.ReadAllText(file).Trim();
-            return token.Length > 0
-                ? token
-                : throw new CredentialException($"{file} (-{NodeSettings.TokenFile.Flag}) is empty");
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new CredentialException($"{file} (-{NodeSettings.TokenFile.Flag}) cannot be read: {exception.Message}", exception);
-        }
+        var token = CredentialException.Guard(() => File.ReadAllText(file), (NodeSettings.TokenFile, file)).Trim();
+        return token.Length > 0
+            ? token
+            : throw new CredentialException($"{file} (-{NodeSettings.TokenFile.Flag}) is empty");
     }
 
     // An exception, unlike a result of false, tells the user why the certificate is refused.

@@ -162,14 +162,8 @@ internal sealed class Credentials
             return TokenList.Empty;
         }
 
-        try
-        {
-            return TokenList.Parse(tokenFile, InputFile.ReadText(tokenFile));
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new CredentialException($"{tokenFile} cannot be read: {exception.Message}", exception);
-        }
+        var text = CredentialException.Guard(() => File.ReadAllText(tokenFile), (NodeSettings.AuthTokens, tokenFile));
+        return TokenList.Parse(tokenFile, text);
     }
 
     // Hashes the contents instead of comparing modification times. This also detects a file that was replaced through a

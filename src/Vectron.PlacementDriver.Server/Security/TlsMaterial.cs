@@ -1,6 +1,6 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 using static Vectron.PlacementDriver.Shared.Health.CertificateExpiry;
 
@@ -48,15 +48,11 @@ internal sealed class TlsMaterial
     /// <exception cref="CredentialException">
     /// A file cannot be read, or the key does not match the certificate.
     /// </exception>
-    public static SslStreamCertificateContext ReadContext(string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
-    {
-        var chain = PemFile.PutOwnFirst([.. TrustedAuthorities.ReadCertificates(certificatePath)]);
-        X509Certificate2Collection issuers = [.. chain.Skip(1), .. otherIssuers];
-        var certificate = ReadCertificateWithKey(chain, certificatePath, keyPath);
-
-        // Build the chain offline, so that a URL in a certificate cannot trigger a download.
-        return SslStreamCertificateContext.Create(certificate, issuers, offline: true);
-    }
+    public static SslStreamCertificateContext ReadContext(
+        string certificatePath, string keyPath, X509Certificate2Collection otherIssuers) => CredentialException.Guard(
+        () => PemFile.ReadContext(certificatePath, keyPath, otherIssuers),
+        (NodeSettings.TlsCert, certificatePath),
+        (NodeSettings.TlsKey, keyPath));
 
     // Returns the certificate, followed by its issuers.
     private static List<X509Certificate2> FollowChain(X509Certificate2 certificate, X509Certificate2Collection issuers)
@@ -79,22 +75,5 @@ internal sealed class TlsMaterial
         return issuers
             .Where(issuer => issuer.SubjectName.RawData.SequenceEqual(issuerName))
             .MaxBy(issuer => issuer.NotAfter);
-    }
-
-    private static X509Certificate2 ReadCertificateWithKey(
-        X509Certificate2Collection chain, string certificatePath, string keyPath)
-    {
-        try
-        {
-            return PemFile.ReadWithKey(chain, keyPath);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new CredentialException($"{certificatePath} or {keyPath} cannot be read: {exception.Message}", exception);
-        }
-        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
-        {
-            throw new CredentialException($"{keyPath} does not hold the unencrypted private key of {certificatePath}: {exception.Message}", exception);
-        }
     }
 }

@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -23,39 +23,7 @@ internal sealed class TrustedAuthorities
     /// <exception cref="CredentialException">The file cannot be read or has no root certificate.</exception>
     public static TrustedAuthorities Load(string path)
     {
-        var all = ReadCertificates(path);
-        X509Certificate2Collection roots = [.. all.Where(IsSelfIssued)];
-        if (roots.Count == 0)
-        {
-            throw new CredentialException($"{path} holds no self-signed certificate: a root authority is required");
-        }
-
-        X509Certificate2Collection intermediates = [.. all.Where(authority => !IsSelfIssued(authority))];
-        return new TrustedAuthorities(roots, intermediates);
+        var all = CredentialException.Guard(() => PemFile.ReadAuthorities(path), (NodeSettings.TlsCa, path));
+        return new TrustedAuthorities([.. all.Where(PemFile.IsRoot)], [.. all.Where(other => !PemFile.IsRoot(other))]);
     }
-
-    /// <summary>Reads the certificates in a PEM file. The result is never empty.</summary>
-    /// <exception cref="CredentialException">The file cannot be read or has no certificate.</exception>
-    public static X509Certificate2Collection ReadCertificates(string path)
-    {
-        var certificates = new X509Certificate2Collection();
-        try
-        {
-            certificates.ImportFromPem(PemFile.Read(path));
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            throw new CredentialException($"{path} cannot be read: {exception.Message}", exception);
-        }
-
-        if (certificates.Count == 0)
-        {
-            throw new CredentialException($"{path} holds no certificate in PEM form");
-        }
-
-        return certificates;
-    }
-
-    private static bool IsSelfIssued(X509Certificate2 certificate) =>
-        certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 }

@@ -125,6 +125,5 @@ internal sealed class DoubtfulSettings(SettingValues values, SettingErrors error
         return $"-{value.Setting.Flag} = {SettingErrors.Quote(value)}{source}";
     }
 
-    private static string Locate(string path) =>
-        SecretText.IsInPlaceOfPath(path) ? SecretText.Placeholder : SettingErrors.Quote(Path.GetFullPath(path));
+    private static string Locate(string path) => SettingErrors.Quote(Path.GetFullPath(path));
 }

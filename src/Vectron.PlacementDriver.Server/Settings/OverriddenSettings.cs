@@ -42,11 +42,6 @@ internal static class OverriddenSettings
     /// <summary>Quotes the value that is in use, without anything that may be a secret.</summary>
     public static string Show(RawSettingValue value)
     {
-        if (value.Setting.Kind == SettingKind.File && value.Text.Length > 0 && !Path.Exists(value.Text))
-        {
-            return SecretText.Placeholder;
-        }
-
         // The rest of a URL may hold a token.
         if (value.Setting == NodeSettings.OtlpEndpoint && value.Text.Length > 0)
         {

@@ -52,20 +52,15 @@ internal sealed class SettingErrors
 
     /// <summary>
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or
-    /// a byte-order mark in the value, and a terminal would interpret control characters. Secrets are hidden.
+    /// a byte-order mark in the value, and a terminal would interpret control characters. Passwords are hidden.
     /// </summary>
     public static string Quote(string value)
     {
-        if (SecretText.IsKeyOrToken(value) && !Path.Exists(value))
-        {
-            return SecretText.Placeholder;
-        }
-
         var escaped = string.Concat(SecretText.HideAddressPassword(value).EnumerateRunes().Select(Escape));
         return $"\"{escaped}\"";
     }
 
-    /// <summary>Like <see cref="Quote(string)"/>, but also hides a URL's query, and a secret as a path.</summary>
+    /// <summary>Like <see cref="Quote(string)"/>, but also hides a URL's query, and a missing file's path.</summary>
     public static string Quote(RawSettingValue value)
     {
         if (value.Setting == NodeSettings.OtlpEndpoint && value.Text.Split('?', 2) is [var address, var query])
@@ -74,12 +69,8 @@ internal sealed class SettingErrors
             return query.Contains('@', StringComparison.Ordinal) ? SecretText.Placeholder : Quote($"{address}?***");
         }
 
-        return value.Setting.Kind switch
-        {
-            SettingKind.File when SecretText.IsInPlaceOfCredentialFile(value.Text) => SecretText.Placeholder,
-            SettingKind.Folder when SecretText.IsInPlaceOfPath(value.Text) => SecretText.Placeholder,
-            _ => Quote(value.Text),
-        };
+        var namesNoFile = value.Setting.Kind == SettingKind.File && value.Text.Length > 0 && !Path.Exists(value.Text);
+        return namesNoFile ? SecretText.Placeholder : Quote(value.Text);
     }
 
     private static string Escape(Rune rune) => rune.Value switch

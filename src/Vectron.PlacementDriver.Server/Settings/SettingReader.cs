@@ -185,10 +185,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         else if (path.Any(char.IsControl) && !System.IO.Path.Exists(path))
         {
             // Control characters are usually a mistake, so they are accepted only in a path that exists.
-            const string Rule = "must be a path without control characters; if the value comes from a file, "
-                + "check that file for Windows line endings";
-            var isSecret = setting.Kind == SettingKind.File && SecretText.IsInPlaceOfCredentialFile(path);
-            errors.Add(values[setting], isSecret ? SecretText.PathAdvice : Rule);
+            errors.Add(
+                values[setting],
+                "must be a path without control characters; if the value comes from a file, "
+                + "check that file for Windows line endings");
         }
 
         return path;
@@ -202,11 +202,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     {
         foreach (var value in settings.Select(setting => values[setting]).Where(errors.HasAccepted))
         {
-            if (SecretText.IsInPlaceOfCredentialFile(value.Text))
-            {
-                errors.Add(value, SecretText.PathAdvice);
-            }
-            else if (Directory.Exists(value.Text))
+            if (Directory.Exists(value.Text))
             {
                 errors.Add(value, InputFile.FolderProblem);
             }

@@ -114,7 +114,7 @@ public sealed class CreateCertificateTests : IDisposable
     [InlineData("create-gateway edge --days 0", "--days is 0")]
     [InlineData("create-gateway edge --cluster-id 0", "--cluster-id is 0")]
     [InlineData("create-gateway edge --ca other.pem", "certs takes --dir")]
-    [InlineData("create-gateway edge --ca-key missing.key", "missing.key does not exist")]
+    [InlineData("create-gateway edge --ca-key missing.key", "the authority's key does not exist")]
     public async Task Create_WithAMistake_NamesItAndWritesNothing(string line, string message)
     {
         await certs.PrepareAsync("create-ca");

@@ -13,7 +13,8 @@ public sealed class CredentialChoiceTests
     [InlineData("operator/anna", "--cert FILE --token-file given", "given")]
     [InlineData("operator/anna", "--token-file given", "given")]
     [InlineData("operator/anna", "", "inherited")]
-    [InlineData("operator/anna", "--cert missing.pem", "inherited")]
+    [InlineData("operator/anna", "--cert given", "inherited")]
+    [InlineData("viewer/anna", "--cert FILE", null)]
     [InlineData("peer/1", "--cert FILE", "inherited")]
     [InlineData("gateway/operator", "--cert FILE", "inherited")]
     public async Task InheritedToken_YieldsOnlyToAGivenTokenOrOperator(string identity, string options, string? token)
@@ -24,9 +25,11 @@ public sealed class CredentialChoiceTests
         environment.Set("VECTRON_PD_TLS_CA", authority.CertificatePath);
         environment.Set("VECTRON_PD_TLS_CERT", certificate);
         environment.Set("VECTRON_PD_TLS_KEY", key);
-        environment.Set("VECTRON_PD_TOKEN_FILE", "inherited");
-        var line = $"status {options}".Replace("FILE", $"\"{certificate}\"", StringComparison.Ordinal);
+        environment.Set("VECTRON_PD_TOKEN_FILE", authority.WriteFile("inherited", "a"));
+        var line = $"status {options}"
+            .Replace("given", $"\"{authority.WriteFile("given", "b")}\"", StringComparison.Ordinal)
+            .Replace("FILE", $"\"{certificate}\"", StringComparison.Ordinal);
 
-        GlobalOptions.GetSecurity(CommandTree.Build().Parse(line))!.TokenFile.Should().Be(token);
+        Path.GetFileName(GlobalOptions.GetSecurity(CommandTree.Build().Parse(line))!.TokenFile).Should().Be(token);
     }
 }

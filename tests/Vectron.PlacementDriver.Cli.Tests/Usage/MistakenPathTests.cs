@@ -9,34 +9,31 @@ public sealed class MistakenPathTests
     private const string Secret = "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg";
 
     private static readonly string[] SecretForms =
-        [$"-----BEGIN PRIVATE KEY-----\n{Secret}\n-----END PRIVATE KEY-----", Secret, $"{Secret}//{Secret}=="];
+        [$"-----BEGIN PRIVATE KEY-----\n{Secret}\n-----END PRIVATE KEY-----", Secret, "hunter2"];
+
+    private static readonly string SomeFile = typeof(MistakenPathTests).Assembly.Location;
 
     [Theory]
-    [InlineData("status --ca PATH")]
-    [InlineData("status --ca ca.pem --key k.pem --cert PATH")]
-    [InlineData("status --ca ca.pem --cert c.pem --key PATH")]
-    [InlineData("status --ca ca.pem --token-file PATH")]
-    [InlineData("certs create-operator anna --ca-key PATH")]
-    [InlineData("certs list --dir PATH")]
-    [InlineData("backup check PATH")]
-    [InlineData("backup list PATH")]
-    [InlineData("restore PATH")]
-    public async Task Secret_InPlaceOfAPath_IsNotShown(string command)
+    [InlineData("status --ca PATH", "--ca")]
+    [InlineData("status --ca FILE --key FILE --cert PATH", "--cert")]
+    [InlineData("status --ca FILE --cert FILE --key PATH", "--key")]
+    [InlineData("status --ca FILE --token-file PATH", "--token-file")]
+    public async Task Credential_ThatNamesNoFile_IsNotShown(string command, string option)
     {
         foreach (var secret in SecretForms)
         {
             var run = await RunAsync(command, secret);
 
-            run.ExitCode.Should().NotBe(0);
-            run.ToString().Should().NotContain(Secret).And.Contain("takes a file's path");
+            run.ExitCode.Should().Be((int)ExitCode.WrongUsage);
+            run.ToString().Should().NotContainAny(Secret, secret).And.Contain($"{option} takes a file's path");
         }
     }
 
     [Theory]
     [InlineData("status --ca PATH")]
-    [InlineData("status --ca ca.pem --key k.pem --cert PATH")]
-    [InlineData("status --ca ca.pem --cert c.pem --key PATH")]
-    [InlineData("status --ca ca.pem --token-file PATH")]
+    [InlineData("status --ca FILE --key FILE --cert PATH")]
+    [InlineData("status --ca FILE --cert FILE --key PATH")]
+    [InlineData("status --ca FILE --token-file PATH")]
     [InlineData("certs create-operator anna --ca-key PATH")]
     public async Task Folder_InPlaceOfAFile_IsCalledAFolder(string command)
     {
@@ -47,33 +44,24 @@ public sealed class MistakenPathTests
     }
 
     [Theory]
-    [InlineData("status --ca PATH", true)]
-    [InlineData("status --ca ca.pem --key k.pem --cert PATH", true)]
-    [InlineData("status --ca ca.pem --cert c.pem --key PATH", true)]
-    [InlineData("status --ca ca.pem --token-file PATH", true)]
-    [InlineData("certs create-operator anna --ca-key PATH", true)]
-    [InlineData("certs list --dir PATH", false)]
-    [InlineData("backup check PATH", false)]
-    [InlineData("backup list PATH", false)]
-    [InlineData("restore PATH", false)]
-    public async Task Passphrase_IsHiddenOnlyInPlaceOfAFileOfTlsOrTokens(string command, bool isHidden)
+    [InlineData("certs list --dir PATH")]
+    [InlineData("backup check PATH")]
+    [InlineData("backup list PATH")]
+    [InlineData("restore PATH")]
+    public async Task OtherPath_ThatNamesNoFile_IsShown(string command)
     {
-        const string Passphrase = "Unmasked-Retail7-Dislodge-Gizmo-Clock";
+        const string Name = "a8k3j2h1g9f8d7s6a5q4w3e2r1t0y9u8i7o6p5l4";
 
-        var run = await RunAsync(command, Passphrase);
+        var run = await RunAsync(command, Name);
 
         run.ExitCode.Should().NotBe(0);
-        run.ToString().Contains(Passphrase, StringComparison.Ordinal).Should().Be(!isHidden);
+        run.Errors.Should().Contain(Name);
     }
 
     [Fact]
     public async Task Secret_InAnUnknownOption_IsNotShown() =>
         (await RunAsync($"status --token={Secret}", "")).Errors
             .Should().Contain("unknown option '--token'").And.NotContain(Secret);
-
-    [Fact]
-    public async Task Secret_AsAStrayArgument_IsNotShown() =>
-        (await RunAsync("status PATH", Secret)).Errors.Should().Contain("unexpected argument '(hidden)'");
 
     [Theory]
     [InlineData("http://anna:hunter2@127.0.0.1:{0}")]
@@ -102,6 +90,9 @@ public sealed class MistakenPathTests
     public async Task StandardOutput_ByItsPath_SuggestsTheDash(string command) =>
         (await RunAsync(command, "/dev/stdout")).Errors.Should().Contain("give '-' in place of /dev/stdout");
 
-    private static Task<CliRun> RunAsync(string command, string path) => InProcessCli.RunAsync(
-        [.. command.Split(' ').Select(word => word == "PATH" ? path : word), "-a", $"127.0.0.1:{FreePorts.Take()}"]);
+    private static Task<CliRun> RunAsync(string command, string path)
+    {
+        var words = command.Split(' ').Select(word => word switch { "PATH" => path, "FILE" => SomeFile, _ => word });
+        return InProcessCli.RunAsync([.. words, "-a", $"127.0.0.1:{FreePorts.Take()}"]);
+    }
 }

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
@@ -58,11 +59,11 @@ public sealed class CertificateChainTests : IAsyncLifetime
     public async Task Chain_JoinedFromFilesWithByteOrderMarks_IsAccepted()
     {
         var (certificate, key) = await root.IssueChainFilesAsync("anna", "vectron://1/operator/anna");
-        var parts = TrustedAuthorities.ReadCertificates(certificate).Select(part => $"\uFEFF{part.ExportCertificatePem()}\r\n").ToArray();
+        var parts = PemFile.ReadChain(certificate).Select(part => $"\uFEFF{part.ExportCertificatePem()}\r\n").ToArray();
         var joined = root.WriteFile("joined.pem", string.Concat(parts));
         await using var client = CreateClient((joined, key));
 
-        TrustedAuthorities.ReadCertificates(joined).Should().HaveSameCount(parts);
+        PemFile.ReadChain(joined).Should().HaveSameCount(parts);
         (await client.ListCollectionsAsync(new ListCollectionsRequest())).Value.Collections.Should().BeEmpty();
     }
 
@@ -70,7 +71,7 @@ public sealed class CertificateChainTests : IAsyncLifetime
     public async Task Client_WithoutItsIntermediate_IsToldWhatIsMissing()
     {
         var (certificate, key) = await root.IssueChainFilesAsync("anna", "vectron://1/operator/anna");
-        await using var client = CreateClient((root.WriteFile("leaf.pem", TrustedAuthorities.ReadCertificates(certificate)[0].ExportCertificatePem()), key));
+        await using var client = CreateClient((root.WriteFile("leaf.pem", PemFile.ReadChain(certificate)[0].ExportCertificatePem()), key));
 
         await FluentActions.Awaiting(() => client.ListCollectionsAsync(new ListCollectionsRequest()))
             .Should().ThrowAsync<PlacementDriverException>().WithMessage("*intermediate authority, append its certificate*");

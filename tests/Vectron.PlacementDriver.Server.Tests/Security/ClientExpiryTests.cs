@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
@@ -69,7 +70,7 @@ public sealed class ClientExpiryTests(SecureServer server) : IClassFixture<Secur
     public async Task Certificate_WithAnExpiredIntermediate_EndsWithThatIntermediate()
     {
         var files = await server.Authority.IssueChainFilesAsync("chain", "vectron://1/gateway/chain", Yesterday);
-        var chain = TrustedAuthorities.ReadCertificates(files.Certificate);
+        var chain = PemFile.ReadChain(files.Certificate);
         var trusted = TrustedAuthorities.Load(server.Authority.CertificatePath);
 
         var result = CertificateValidator.Validate(

@@ -44,7 +44,7 @@ public sealed class ClientFileTests : IAsyncLifetime
     [InlineData("certificate")]
     [InlineData("key")]
     [InlineData("token")]
-    public void Constructor_MissingFile_ThrowsWithTheFileNameButNoClassName(string fileKind)
+    public void Constructor_MissingFile_NamesTheOptionButNeitherThePathNorTheClass(string fileKind)
     {
         var (certificate, key) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
         var missingFile = Path.Combine(authority.Directory, "gone");
@@ -55,7 +55,8 @@ public sealed class ClientFileTests : IAsyncLifetime
             CertificateFile = fileKind == "certificate" ? missingFile : certificate,
             KeyFile = fileKind == "key" ? missingFile : key,
             TokenFile = fileKind == "token" ? missingFile : null,
-        }).Should().Throw<ArgumentException>().Which.Message.Should().Contain(missingFile).And.NotContain(nameof(ClientSecurity));
+        }).Should().Throw<ArgumentException>().WithMessage($"{fileKind}File *no such file*")
+            .Which.Message.Should().NotContainAny(missingFile, nameof(ClientSecurity));
     }
 
     private static Func<PlacementDriverClient> CreateClientAction(ClientSecurity security) =>

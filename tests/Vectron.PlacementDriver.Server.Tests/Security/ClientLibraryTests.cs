@@ -116,10 +116,10 @@ public sealed class ClientLibraryTests(SecureServer server) : IClassFixture<Secu
     }
 
     [Theory]
-    [InlineData("ca", "missing.pem", "missing.pem")]
-    [InlineData("token", "missing.token", "missing.token")]
+    [InlineData("ca", "missing.pem", "CaFile takes a file's path, but no such file")]
+    [InlineData("token", "missing.token", "TokenFile takes a file's path, but no such file")]
     [InlineData("certificate", "missing.pem", "CertificateFile and KeyFile must be set together")]
-    public void Constructor_WithAMissingFile_ThrowsAndNamesTheFileOrOption(string fileKind, string path, string expected)
+    public void Constructor_WithAMissingFile_ThrowsAndNamesTheOption(string fileKind, string path, string expected)
     {
         var security = new ClientSecurity
         {

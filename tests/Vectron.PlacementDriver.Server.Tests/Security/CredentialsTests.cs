@@ -131,13 +131,31 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     [Fact]
+    public void Files_ThatDoNotExist_AreNamedOnlyByTheirSettings()
+    {
+        const string Secret = "Unmasked-Retail7";
+        var (certificate, key) = authority.IssueCertificateFiles("anna", "vectron://1/operator/anna");
+        var readers = new Dictionary<string, Action>(StringComparer.Ordinal)
+        {
+            ["-tls-cert"] = () => TlsMaterial.ReadContext(Secret, key, []),
+            ["-tls-key"] = () => TlsMaterial.ReadContext(certificate, Secret, []),
+            ["-tls-ca"] = () => TrustedAuthorities.Load(Secret),
+            ["-token-file"] = () => ClientTls.ReadToken(Secret),
+        };
+
+        readers.Should().AllSatisfy(reader => reader.Value.Should().Throw<CredentialException>()
+            .WithMessage($"{reader.Key} *no such file*").Which.ToString().Should().NotContain(Secret));
+    }
+
+    [Fact]
     public void Refresh_MissingFile_KeepsTheOldCredentials()
     {
         var credentials = OpenCredentials();
         var before = credentials.Current;
         File.Delete(Path.Combine(authority.Directory, "ca.pem"));
 
-        credentials.Invoking(current => current.Refresh()).Should().Throw<CredentialException>().WithMessage("*ca.pem cannot be read*");
+        credentials.Invoking(current => current.Refresh()).Should().Throw<CredentialException>()
+            .WithMessage("-tls-ca *no such file*");
 
         credentials.Current.Should().BeSameAs(before);
     }

@@ -74,18 +74,6 @@ public sealed class DoubtfulSettingsTests
     public void Password_AfterAnOddUserOrWithALeadingSlash_IsHidden(string url) =>
         SecretText.HidePasswords(url).Should().Contain(":***@").And.NotContain("hunter2");
 
-    [Theory]
-    [InlineData("0123456789abcdef0123456789abcdef # tom")]
-    [InlineData("Bearer 0123456789abcdef0123456789abcdef")]
-    public void Token_BesideOtherWords_IsASecret(string value) => SecretText.IsInPlaceOfPath(value).Should().BeTrue();
-
-    [Theory]
-    [InlineData("/etc/vectron/certificates/production/nodekey")]
-    [InlineData("certificates/production-cluster/node-1.pem")]
-    [InlineData("backup-of-the-production-cluster-2026-01-31")]
-    [InlineData("node.pem\r\n")]
-    public void OrdinaryPath_IsNoSecret(string path) => SecretText.IsInPlaceOfPath(path).Should().BeFalse();
-
     private static List<string> ReadWarnings(string flags)
     {
         var errors = new SettingErrors();

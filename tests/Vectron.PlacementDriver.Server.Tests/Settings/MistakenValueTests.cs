@@ -29,8 +29,6 @@ public sealed class MistakenValueTests
     private static readonly string[] RemoteForms =
         ["s3://bucket/pd", "s3://bucket/pd/", "nas:/export/pd", "anna@nas:pd", "smb://anna:hunter2@nas/pd"];
 
-    public static TheoryData<string, string> EverySettingWithSecrets => Combine(NodeSettings.All, SecretForms);
-
     public static TheoryData<string, string> FilesWithSecrets => Combine(
         OfKind(SettingKind.File),
         [.. SecretForms, "Unmasked-Retail7-Dislodge-Gizmo-Clock", "GravelOrbitMuffinLanternTundra2027"]);
@@ -62,22 +60,16 @@ public sealed class MistakenValueTests
         undeclared.Should().BeEmpty();
     }
 
-    [Fact]
-    public void Secret_InAnySetting_IsNeverShown()
-    {
-        foreach (var row in EverySettingWithSecrets)
-        {
-            var errors = Read((string)row[0], (string)row[1]).Errors;
-
-            string.Concat([errors.ToString(), .. errors.Warnings]).Should().NotContain(Secret);
-        }
-    }
-
     [Theory]
     [MemberData(nameof(FilesWithSecrets))]
-    public void Secret_InPlaceOfAFile_IsExplainedOnce(string flag, string value) =>
-        ReadFileErrors(flag, value).Should().ContainSingle()
-            .Which.Should().StartWith($"{NodeSettings.Find(flag)!.Variable} = (hidden): takes a file's path");
+    public void Secret_InPlaceOfAFile_IsNotShown(string flag, string value)
+    {
+        var (_, errors) = Read(flag, value);
+
+        string.Concat([.. ReadFileErrors(flag, value), .. errors.Warnings])
+            .Should().NotContainAny(Secret, value);
+        SettingErrors.Quote(Merge(flag, value)[NodeSettings.Find(flag)!]).Should().Be("(hidden)");
+    }
 
     [Theory]
     [MemberData(nameof(FilesThatAreFolders))]
@@ -86,9 +78,9 @@ public sealed class MistakenValueTests
 
     [Theory]
     [MemberData(nameof(FilesForAShell))]
-    public void MissingFile_WrittenForAShell_IsShownAndExplained(string flag, string value) =>
+    public void MissingFile_WrittenForAShell_IsExplainedButNotShown(string flag, string value) =>
         ReadFileErrors(flag, value).Should().ContainSingle()
-            .Which.Should().ContainAll(SettingErrors.Quote(value), "is taken as written");
+            .Which.Should().ContainAll("= (hidden): ", "is taken as written");
 
     [Theory]
     [MemberData(nameof(FoldersForAShell))]
@@ -176,11 +168,15 @@ public sealed class MistakenValueTests
 
     private static (PlacementDriverOptions Options, SettingErrors Errors) Read(string flag, string value)
     {
+        var errors = new SettingErrors();
+        return (OptionsReader.Read(Merge(flag, value), errors), errors);
+    }
+
+    private static SettingValues Merge(string flag, string value)
+    {
         var section = new ConfigurationBuilder().Build().GetSection(NodeSettings.Section);
         var variables = CreateVariables(flag, value);
-        var values = SettingValues.Merge(CommandLine.Parse([]).Values, variables.GetValueOrDefault, section);
-        var errors = new SettingErrors();
-        return (OptionsReader.Read(values, errors), errors);
+        return SettingValues.Merge(CommandLine.Parse([]).Values, variables.GetValueOrDefault, section);
     }
 
     // The other variables are those that some setting needs beside it.

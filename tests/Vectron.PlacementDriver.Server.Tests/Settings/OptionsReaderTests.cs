@@ -171,7 +171,7 @@ public sealed class OptionsReaderTests
     [InlineData("-raft-addr 10.0.0.1:7001", "-raft-addr = \"10.0.0.1:7001\": accepts plain text from other machines")]
     [InlineData("-http-addr :8001", "-http-addr = \":8001\": accepts plain text from other machines")]
     [InlineData("-tls-cert c.pem -tls-key c.key", "-tls-ca = \"\": must also be set: TLS needs -tls-cert, -tls-key, -tls-ca")]
-    [InlineData("-auth-tokens t", "-auth-tokens = \"t\": needs -tls-cert, -tls-key and -tls-ca")]
+    [InlineData("-auth-tokens t", "-auth-tokens = (hidden): needs -tls-cert, -tls-key and -tls-ca")]
     [InlineData("-unhealthy-after 30s -down-after 20s", "-down-after = \"20s\": must be at least -unhealthy-after = \"30s\"")]
     [InlineData("-max-streams 9", "must be a whole number from 10 to 100000")]
     [InlineData("-max-connections 9", "must be a whole number from 10 to 1000000")]
