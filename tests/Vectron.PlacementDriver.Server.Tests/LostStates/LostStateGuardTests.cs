@@ -137,7 +137,7 @@ public sealed class LostStateGuardTests : IDisposable
 
         (await RegisterAsync(server, "w1")).Should().BeGreaterThan(SkippedIds);
         Warnings.Should().HaveCount(2)
-            .And.ContainMatch("*cut.jsonl*its end is missing*").And.ContainMatch("*garbage.jsonl*not a backup*");
+            .And.ContainMatch("*cut.jsonl*is truncated*").And.ContainMatch("*garbage.jsonl*not a backup*");
     }
 
     [Fact]
