@@ -9,7 +9,7 @@ public sealed class CodeBlockTests
         [
             ("README.md", "docker compose --profile demo up"),
             ("getting-started.md", "docker compose --profile demo up"),
-            ("upgrading.md", "docker compose build"),
+            ("operations.md", "docker compose build"),
         ],
         ["needs Docker; is run by .ci/restore-twice.sh"] =
         [
@@ -51,7 +51,7 @@ public sealed class CodeBlockTests
         [
             ("installation.md", "sudo tar"),
             ("secure-cluster.md", "sudo tar -xzf"),
-            ("upgrading.md", "sudo systemctl stop"),
+            ("operations.md", "sudo systemctl stop"),
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =
         [
