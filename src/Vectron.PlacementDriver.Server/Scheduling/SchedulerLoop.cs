@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -168,8 +169,7 @@ internal sealed partial class SchedulerLoop(
         public void StartOrDoubleBackoff(TimeProvider clock)
         {
             failureTimestamp = clock.GetTimestamp();
-            var doubledTicks = backoff.Ticks * 2;
-            backoff = TimeSpan.FromTicks(Math.Clamp(doubledTicks, MinBackoff.Ticks, MaxBackoff.Ticks));
+            backoff = backoff == TimeSpan.Zero ? MinBackoff : Backoff.GetDelay(backoff, doublings: 1, MaxBackoff);
         }
     }
 
