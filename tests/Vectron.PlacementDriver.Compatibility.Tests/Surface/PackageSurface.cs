@@ -95,8 +95,9 @@ internal static class PackageSurface
     // Parameter names and defaults are part of the API: callers may use named arguments, and default values are
     // compiled into the caller's code.
     private static string FormatParameterNames(MethodBase method) => string.Join(", ", method.GetParameters()
-        .Select(parameter =>
-            parameter.HasDefaultValue ? $"{parameter.Name} = {FormatValue(parameter.RawDefaultValue)}" : parameter.Name));
+        .Select(parameter => parameter.HasDefaultValue
+            ? $"{parameter.Name} = {FormatValue(parameter.RawDefaultValue)}"
+            : parameter.Name));
 
     private static string FormatRequiredMembers(Type type, ConstructorInfo constructor) => constructor.IsDefined(typeof(System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute))
         ? ""
