@@ -20,7 +20,7 @@ public sealed class MemberChangeRouterTests
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.WaitUntilInSyncAsync();
         cluster.Leader.Raft.PeerHandlers.ChangeMembers = (_, _) => throw new RpcException(new Status(status, "failed by the test"));
-        var router = new MemberChangeRouter(cluster.Followers.First().Raft, administration: null!);
+        var router = new MemberChangeRouter(cluster.Followers.First().Raft, administration: null!, recorder: null!);
 
         var result = await router.ChangeAsync(Request, CancellationToken.None);
 
@@ -34,7 +34,7 @@ public sealed class MemberChangeRouterTests
         await using var cluster = await TestCluster.StartSteadyAsync(3);
         await cluster.WaitUntilInSyncAsync();
         cluster.Leader.Raft.PeerHandlers.ChangeMembers = (_, _) => Task.FromResult(new ChangeMembersResponse { Outcome = nameof(MemberChangeOutcome.Done) });
-        var router = new MemberChangeRouter(cluster.Followers.First().Raft, administration: null!);
+        var router = new MemberChangeRouter(cluster.Followers.First().Raft, administration: null!, recorder: null!);
 
         (await router.HandleForwardedAsync(Request, CancellationToken.None)).Outcome.Should().Be(nameof(MemberChangeOutcome.NotLeader));
     }
