@@ -263,6 +263,8 @@ public sealed class ReturnTests
         HealthReport.Of(Cluster.Current).Findings.Should().NotContain(finding => finding.CheckName == "no-spare");
         ShardExplainer.Explain(Cluster.Current, Shard).Sentences.Should().Contain("It used to be on worker 1.");
         Warn(new DrainWorker(1));
+        HealthReport.Of(Cluster.Current).Findings.Single(finding => finding.CheckName == "worker-drained")
+            .Advice.Should().EndWith("run 'vectron-pd worker undrain 1'");
         Warn(new UndrainWorker(1)).Should().BeEmpty();
     }
 

@@ -97,7 +97,8 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
 
         foreach (var formerHost in shard.FormerHosts)
         {
-            if (formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) && !CanReturn(formerHost.WorkerId))
+            var isPlainIdUsedUp = formerHost.WasMember || shard.HasOwnNodeId(formerHost.WorkerId);
+            if (isPlainIdUsedUp && !shard.IsHost(formerHost.WorkerId) && !CanReturn(formerHost.WorkerId))
             {
                 SubtractIfEligible(formerHost.WorkerId);
             }

@@ -10,7 +10,7 @@ public sealed partial record Shard
     public bool HasHostWithOwnNodeId => Nodes is not null && Hosts.Any(HasOwnNodeId);
 
     /// <summary>Whether a worker's replica, or its last one, has another id than the worker's.</summary>
-    internal bool HasOwnNodeId(ulong workerId) => FindNode(workerId) is not null;
+    public bool HasOwnNodeId(ulong workerId) => FindNode(workerId) is not null;
 
     /// <summary>The node id of a worker's replica, or of its last one. The id 0 stays 0.</summary>
     internal ulong GetNodeId(ulong workerId) => FindNode(workerId)?.Id ?? workerId;

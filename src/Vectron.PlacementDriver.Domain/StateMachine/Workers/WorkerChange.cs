@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <item>
 /// The <em>hold</em> lasts for <c>down_after_ms</c>. Planners delay the moves that the change causes until it ends. The
 /// hold gives an operator time to correct a mistake, such as a restart with a missing environment variable, because a
-/// replica can never move back to a worker that it has left.
+/// replica may be unable to move back to a worker that it has left.
 /// </item>
 /// <item>The change is <em>recent</em> until a day after the hold has ended.</item>
 /// </list>

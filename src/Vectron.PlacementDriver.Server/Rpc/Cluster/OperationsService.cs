@@ -141,8 +141,11 @@ internal sealed class OperationsService(
             return new CancelMoveResponse();
         }
 
-        var warning = $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. "
-            + "Once removed, it can never hold that shard again";
+        var canReturn = committed.Snapshot.FindShard(request.ShardId)?.HasOwnNodeId(joinedWorkerId) == true;
+        var effect = canReturn
+            ? "Its new copy will be deleted"
+            : "Once removed, it can never hold that shard again without the capability 'rejoin' (change 16)";
+        var warning = $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. {effect}";
         return new CancelMoveResponse { Warning = warning };
     }
 

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
@@ -19,12 +20,17 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
         var problem = $"{DescribeWorker(worker)} is drained and holds no replicas";
         var keepDisk = AdviseToKeepDisk(context, worker);
-        return CreateViolation(Severity.Warning, problem, worker, id => keepDisk ?? AdviseToRemoveOrReuse(id));
+        var canReturn = worker.SupportsRejoin && context.Snapshot.FeatureLevel >= FeatureLevels.Rejoins;
+        return CreateViolation(
+            Severity.Warning, problem, worker, id => keepDisk ?? AdviseToRemove(id) + AdviseToReuse(id, canReturn));
     }
 
-    private static AdviceText AdviseToRemoveOrReuse(string id) =>
+    private static AdviceText AdviseToRemove(string id) =>
         "stop it and run " + ShellCommand.Of("worker remove", id) + ". "
-        + DeletedDiskAdvice.ScrubFirst + ". " + DeletedDiskAdvice.For(id) + ". "
-        + "If you want to reuse the worker instead, stop it, empty its data directory, "
-        + "run " + ShellCommand.Of("worker disk-lost", id) + ", and start it";
+        + DeletedDiskAdvice.ScrubFirst + ". " + DeletedDiskAdvice.For(id) + ". ";
+
+    private static AdviceText AdviseToReuse(string id, bool canReturn) => canReturn
+        ? "If you want to reuse the worker instead, run " + ShellCommand.Of("worker undrain", id)
+        : "If you want to reuse the worker instead, stop it, empty its data directory, "
+            + "run " + ShellCommand.Of("worker disk-lost", id) + ", and start it";
 }

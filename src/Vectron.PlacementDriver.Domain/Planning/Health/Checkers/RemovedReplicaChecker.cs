@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports the <see cref="RemovedReplicas"/>, which can never rejoin their groups.</summary>
+/// <summary>Reports the <see cref="RemovedReplicas"/>, which their groups never take back.</summary>
 internal sealed class RemovedReplicaChecker : ShardChecker
 {
     public override CheckDefinition Definition => Checks.ReplicasRemoved;
