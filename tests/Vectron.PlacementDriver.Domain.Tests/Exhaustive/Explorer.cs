@@ -21,8 +21,8 @@ internal sealed class Explorer(int depth, int interruptions)
     private readonly Queue<Node> queue = [];
 
     /// <summary>Chooses the events to try. The default omits those that are about one special subject.</summary>
-    public Func<WorldEvent, bool> Filter { get; init; } =
-        next => next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false, IsAboutReturns: false };
+    public Func<WorldEvent, bool> Filter { get; init; } = next =>
+        next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false, IsAboutReturns: false };
 
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;

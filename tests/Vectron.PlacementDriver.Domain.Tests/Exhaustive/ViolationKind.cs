@@ -30,7 +30,7 @@ internal enum ViolationKind
     /// <summary>A worker erased a member's copy, a newer copy, or the last complete one.</summary>
     NeededCopyErased,
 
-    /// <summary>A replica is listed under a removed node id, or under another id than its group or worker has.</summary>
+    /// <summary>A replica is listed under a removed node id, or under another id than it has.</summary>
     WrongNodeId,
 
     /// <summary>A returned replica counts as proven, although it has received nothing.</summary>

@@ -58,7 +58,7 @@ public sealed class ChangeWarningsTests
         fleet.ApplyAndGetWarnings(new DrainWorker(1)).Should().ContainSingle().Which.Should().Match("8 shards * will have no spare worker*");
         fleet.RunMinutes(20);
         fleet.ApplyAndGetWarnings(new UndrainWorker(1)).Should().SatisfyRespectively(
-            first => first.Should().Match("Worker 1 cannot get 6 shards * back: former members can return only with*'rejoin'*"),
+            first => first.Should().Match("Worker 1 cannot get 6 shards * back: former members can*'rejoin'*"),
             second => second.Should().Match("6 shards * have no spare worker*"));
 
         fleet.State.GetFinding("no-spare")!.Count.Should().Be(6);

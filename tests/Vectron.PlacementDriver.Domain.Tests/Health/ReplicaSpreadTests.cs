@@ -27,7 +27,8 @@ public sealed class ReplicaSpreadTests
 
         var finding = fleet.State.GetFinding("zone-spread")!;
         finding.Problem.Should().Be("8 shards (1, 2, 3, 4, 5 and 3 more) have too many replicas in one zone and would stop if that zone failed");
-        finding.Outlook.Should().Be("Shard 1 is waiting. No eligible worker: 3 already hold it, 1 is a former member without 'rejoin' (change 16), 1 is too close to other replicas.");
+        finding.Outlook.Should().Be("Shard 1 is waiting. No eligible worker: 3 already hold it, "
+            + "1 is a former member without 'rejoin' (change 16), 1 is too close to other replicas.");
 
         fleet.AddWorkers("c").RunMinutes(20);
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Assignments;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -38,6 +39,21 @@ public sealed class ReturnTests
         Cluster.GetAssignmentsJson(3).Should().NotContain("node_id")
             .And.Contain($"\"replicas\":[3,{(1UL << 32) | 4},{nodeId}],\"leader_id\":3,\"preferred_leader\":{nodeId}");
         Cluster.GetAssignmentsJson(searcherId).Should().NotContain("node_id").And.Contain("\"replicas\":[3,4,1]");
+    }
+
+    [Fact]
+    public void ListSize_WithTheLongestNodeIds_StaysWithinItsEstimate()
+    {
+        Cluster.SetShard(Shard with
+        {
+            Epoch = uint.MaxValue,
+            PreferredLeaderId = 3,
+            Nodes = [.. Shard.Replicas.Select(id => new ReplicaNode(NodeId.Create(uint.MaxValue, id)))],
+        });
+
+        var estimate = AssignmentListSize.EstimateEntry(Cluster.Current, Shard);
+
+        estimate.Should().BeGreaterThanOrEqualTo(Cluster.GetAssignmentsJson(2).Length);
     }
 
     [Fact]
@@ -278,5 +294,28 @@ public sealed class ReturnTests
         workers.RunFor(600_000);
 
         cluster.GetReplicaCountRange().Should().Be((6, 6));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Balancing_OfLoadsThatKeepChanging_BringsNoReplicaBackWithinAnHour()
+    {
+        var (cluster, workers) = MoveTestCluster.CreateWithRejoin(workerCount: 4);
+        var absencesMs = new List<long>();
+        cluster.OnApplied = before => absencesMs.AddRange(
+            from id in cluster.Current.MovingShards.Except(before.MovingShards)
+            from host in before.Shards[id].FormerHosts
+            where host.WorkerId == cluster.Shard(id).Move!.TargetId
+            select cluster.UnixMs - host.UnixMs);
+
+        for (var round = 0UL; round < 16; round++)
+        {
+            // The shards that one worker lacks are the small ones.
+            var largeIds = cluster.Worker(1 + (round % 4)).Shards;
+            workers.ShardLoadProvider = (_, id) => new(id, largeIds.Contains(id) ? 100_000_000 : 1_000, 0);
+            workers.RunFor(600_000);
+        }
+
+        absencesMs.Should().NotBeEmpty().And.OnlyContain(absenceMs => absenceMs >= MoveLimits.BalancingCooldownMs);
     }
 }

@@ -39,7 +39,8 @@ public static class SteadyHeartbeat
 
         // A member list that the translation has dropped may still show a later state.
         var hasAllMemberLists = translated.Memberships.Length == heartbeat.Memberships.Length;
-        if (!hasAllMemberLists || SteadyHeartbeatShortcut.TryEvaluate(state, translated, before, unixMs) is not { } after)
+        if (!hasAllMemberLists
+            || SteadyHeartbeatShortcut.TryEvaluate(state, translated, before, unixMs) is not { } after)
         {
             return EvaluateOnDraft(state, heartbeat, before, unixMs);
         }
