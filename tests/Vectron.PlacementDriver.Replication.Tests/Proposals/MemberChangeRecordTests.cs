@@ -23,8 +23,7 @@ public sealed class MemberChangeRecordTests
             var leader = nodes.Single(node => node.Host.Status.Role == RaftRole.Leader);
             var (successor, asked) = (nodes.First(node => node != leader), nodes.Last(node => node != leader));
             using var timeout = new CancellationTokenSource(TestWait.Timeout);
-            await leader.Host.ProposeAsync(
-                new RaiseFeatureLevel(FeatureLevels.Newest), key: null, DateTime.MaxValue, timeout.Token);
+            await TestWait.UntilAsync(() => nodes.All(node => node.Host.Current.FeatureLevel == FeatureLevels.Newest));
 
             var transfer = await ChangeAsync(asked, MemberChangeKind.TransferLeadership, successor, timeout.Token);
             var repeat = await ChangeAsync(asked, MemberChangeKind.TransferLeadership, successor, timeout.Token);
