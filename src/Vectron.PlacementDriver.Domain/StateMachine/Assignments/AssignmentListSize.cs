@@ -155,11 +155,12 @@ public static partial class AssignmentListSize
     // The room that an entry needs once moves have given all its replicas node ids of their own.
     private static long EstimateNodeIds(IPlacementState state, int replicaCount)
     {
-        // A node id has up to 10 digits more than a worker id. Each replica appears twice, and two may be leaders.
-        const int ExtraDigits = 10;
-        const int NodeIdFieldBytes = 31;
-        var idCount = (2 * replicaCount) + 2;
-        return state.FeatureLevel >= FeatureLevels.Rejoins ? NodeIdFieldBytes + (ExtraDigits * idCount) : 0;
+        // A node id has up to 10 digits more than a worker id. Each replica appears twice.
+        const int BytesPerReplica = 2 * 10;
+
+        // This covers the fields node_id, leader_id and preferred_leader, and a long epoch.
+        const int FieldBytes = 128;
+        return state.FeatureLevel >= FeatureLevels.Rejoins ? FieldBytes + (BytesPerReplica * replicaCount) : 0;
     }
 
     private static int CountJsonBytes(string name) =>
