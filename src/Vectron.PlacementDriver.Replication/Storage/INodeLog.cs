@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// A node's Raft log, which DotNext uses as <see cref="IPersistentState"/>. A follower's acknowledged entries are on
 /// disk, the whole log is verified before any entry is applied, and terms never decrease within the log.
 /// </summary>
-/// <remarks>Use the log only through this interface. Its class also inherits the members of DotNext's own log.</remarks>
+/// <remarks>Use the log only through this interface. Its class also inherits DotNext's own log.</remarks>
 internal interface INodeLog : IPersistentState, IAsyncDisposable
 {
     /// <summary>

@@ -138,6 +138,6 @@ internal sealed partial class FeatureLevelKeeper(
     private static partial void LogLevelReached(ILogger logger, int level);
 
     [LoggerMessage(2224, LogLevel.Warning,
-        "No majority supports feature level {Level}, so this node cannot serve, and passes leadership to node {NodeId}")]
+        "No majority supports feature level {Level}, so this node passes leadership to node {NodeId}")]
     private static partial void LogHandsOver(ILogger logger, int level, ulong nodeId);
 }

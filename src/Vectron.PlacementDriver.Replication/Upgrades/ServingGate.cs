@@ -33,7 +33,7 @@ internal sealed class ServingGate(ReadBarrier barrier, LeaderMonitor leaderMonit
             + "A majority of them raises the level";
     }
 
-    /// <summary>Makes a linearizable read, and waits for the founding of a new cluster as long as for a leader.</summary>
+    /// <summary>Makes a linearizable read, and waits for a new cluster's founding as long as for a leader.</summary>
     /// <exception cref="ReplicationException">The read has failed, or the gate is closed.</exception>
     public async ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {

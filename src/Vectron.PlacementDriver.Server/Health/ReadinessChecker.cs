@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
 
@@ -51,7 +52,12 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
         var isServing = status.WaitingFor.Length == 0;
         if (!isServing)
         {
-            return new ReadinessFailure(status.WaitingFor, PublicReason: "this node is not serving");
+            var isLevelTooLow =
+                replication.Current is { Identity: not null, FeatureLevel: < FeatureLevels.OldestServed };
+            var publicReason = isLevelTooLow
+                ? $"this node serves only from level {FeatureLevels.OldestServed} on, and the cluster is below it"
+                : "this node is not serving";
+            return new ReadinessFailure(status.WaitingFor, publicReason);
         }
 
         return status.LeaderNodeId == 0 ? new ReadinessFailure("no leader is known") : null;

@@ -32,7 +32,9 @@ public sealed class LogSealTests : IDisposable
     public void ReadNewest_ReturnsTheRecordWithTheHigherSequence(long first, long second, long lastIndex)
     {
         LegacyDirectory.WriteSeal(
-            SealPath, Empty with { Sequence = first, LastIndex = 10 }, Empty with { Sequence = second, LastIndex = 11 });
+            SealPath,
+            Empty with { Sequence = first, LastIndex = 10 },
+            Empty with { Sequence = second, LastIndex = 11 });
 
         LogSealRecord.ReadNewest(SealPath).LastIndex.Should().Be(lastIndex);
     }

@@ -15,7 +15,8 @@ public sealed class UnappliedMemberListTests
     [InlineData(2, 4)]
     [InlineData(3, 5)]
     [Trait("Category", "Long")]
-    public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewestList(int unappliedListCount, int expectedMemberCount)
+    public async Task Start_WithUnappliedMemberLists_UsesTheSecondNewestList(
+        int unappliedListCount, int expectedMemberCount)
     {
         await using var follower = await StandaloneFollower.StartAsync();
         var initialMembers = MemberConfiguration.Decode(follower.EncodeMemberList(), "the list").SortedMembers.ToImmutableArray();

@@ -153,7 +153,8 @@ public sealed class FeatureLevelKeeperTests : IAsyncLifetime
     private async Task StartOlderClusterAsync()
     {
         nodes = HostNode.CreateThree(folder);
-        olderNodes = [.. nodes.Select(node => new OlderNode(node.Options with { Timings = TestCluster.SteadyTimings }))];
+        var timings = TestCluster.SteadyTimings;
+        olderNodes = [.. nodes.Select(node => new OlderNode(node.Options with { Timings = timings }))];
         await Task.WhenAll(olderNodes.Select(node => node.StartAsync()));
         var leader = olderNodes[0];
         await TestWait.UntilAsync(() => leader.Raft.IsLeader);

@@ -63,7 +63,7 @@ public sealed class BackupFormatCallsTests
     [Fact]
     public async Task TakeBackup_InFormat11_NamesWhatItDrops()
     {
-        var change = new Domain.Settings.UpdateSettings([new("max_workers", 7)], "ann");
+        var change = new Domain.Freezing.DeclareRestore("");
         _ = await cluster.ProposeAsync(change, key: null, by: "ann", DateTime.MaxValue, CancellationToken.None);
 
         (await TakeBackupAsync(WayBack)).Description.Omissions.Should().Equal("the callers' names in the history");

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 /// <summary>Says what is lost when a state is saved in the format of a lower level that is still served.</summary>
 public static class BackupOmissions
 {
-    /// <summary>Explains what a backup in the given format must not leave out; null if there is no such thing.</summary>
+    /// <summary>Explains what a backup in the given format must not leave out; null if nothing.</summary>
     public static string? FindObstacle(PlacementSnapshot state, int formatLevel)
     {
         if (formatLevel < FeatureLevels.Revocations && state.Revocations is { } revocations)
