@@ -53,9 +53,10 @@ internal sealed partial record ChangeCommand
     public Func<Session, CancellationToken, Task<Result?>>? FindDoneResult { get; init; }
 
     /// <summary>
-    /// Returns why the driver would refuse the change for now, or null. <c>--wait</c> waits for null before the change.
+    /// Creates a function that says why the driver would refuse the change for now. With <c>--wait</c>, the change is
+    /// made once that function returns null.
     /// </summary>
-    public Func<Session, CancellationToken, Task<string?>>? FindPassingObstacle { get; init; }
+    public Func<Session, Func<CancellationToken, Task<string?>>>? CreateObstacleFinder { get; init; }
 
     /// <summary>Describes the value that the change overwrites, as "name: old -> new"; null for none.</summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeReplacedValue { get; init; }
@@ -241,13 +242,13 @@ internal sealed partial record ChangeCommand
 
     private async Task<string?> WaitForObstaclesAsync(Session session, CancellationToken cancellationToken)
     {
-        if (FindPassingObstacle is not { } findObstacle || !session.Get(ChangeWaiter.WaitOption))
+        if (CreateObstacleFinder is null || !session.Get(ChangeWaiter.WaitOption))
         {
             return null;
         }
 
         var limit = session.GetDuration(ChangeWaiter.TimeoutOption);
-        return await ObstacleWait.RunAsync(() => findObstacle(session, cancellationToken), limit, cancellationToken);
+        return await ObstacleWait.RunAsync(CreateObstacleFinder(session), limit, cancellationToken);
     }
 
     private static ExitCode Show(Session session, ExitCode code, Report report)

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Cli.Output;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>A report that consists of a single message.</summary>
-internal record MessageReport(string Message) : Report
+internal record MessageReport([property: JsonPropertyOrder(-1)] string Message) : Report
 {
     /// <summary>A second line, such as the value that a change has replaced; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

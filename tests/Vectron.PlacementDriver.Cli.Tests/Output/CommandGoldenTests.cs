@@ -20,7 +20,9 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         "status", "members", "leader", "workers", "collections", "shards", "route", "explain", "can-stop", "plan", "moves", "history", "scheduling",
         "watch", "backup", "backup-check", "backup-list", "doctor", "verify", "placement-show", "settings-get", "settings-history", "completion", "haproxy-config",
         "certs-create-ca", "certs-create-node", "certs-create-worker", "certs-create-gateway", "certs-create-operator",
-        "certs-list", "certs-renew", "debug",
+        "certs-list", "certs-renew", "debug", "collections-show",
+        "certs-create-viewer", "certs-create-scrubber", "certs-create-tenant-admin", "access-create-token",
+        "access-revocations",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.
@@ -107,6 +109,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckTableAndJsonAsync("rebalance");
         await CheckTableAsync("rebalance-wait", "rebalance", "--wait");
         await CheckJsonAsync("collections");
+        await CheckTableAndJsonAsync("collections-show", "collections", "show", "docs");
         await CheckJsonAsync("shards", "shards", "docs");
         await CheckJsonAsync("route", "route", "docs", "hello");
         await CheckJsonAsync("doctor");

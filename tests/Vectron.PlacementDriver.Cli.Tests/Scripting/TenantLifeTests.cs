@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Grpc.Net.Client;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scripting;
@@ -15,9 +17,10 @@ public sealed class TenantLifeTests
         await using var tls = new ClusterTls();
         await using var cluster = await ProcessCluster.StartAsync(
             1, tls, "-unhealthy-after", "1h", "-replication-factor", "1");
-        await cluster.EnrollWorkerAsync();
+        var address = cluster.Nodes[0].Addresses.Grpc;
+        await EnrollWorkerAsync(address, tls);
         var pem = tls.WritePem("tenant-admin/ci");
-        string[] login = ["--address", cluster.Nodes[0].Addresses.Grpc, "--ca", tls.CaFile, "--cert", pem, "--key", pem];
+        string[] login = ["--address", address, "--ca", tls.CaFile, "--cert", pem, "--key", pem];
         await RunAsync("collections create acme-trial --dimension 4 --protect");
 
         var first = await RunScriptAsync(login);
@@ -49,6 +52,16 @@ public sealed class TenantLifeTests
             run.ExitCode.Should().Be(0, run.ToString());
             return JsonNode.Parse(run.Output)!;
         }
+    }
+
+    private static async Task EnrollWorkerAsync(string address, ClusterTls tls)
+    {
+        using var channel = GrpcChannel.ForAddress(
+            $"https://{address}", new() { HttpHandler = tls.CreateHandler("worker/w1"), DisposeHttpClient = true });
+        var client = new PlacementService.PlacementServiceClient(channel);
+        var worker = await client.RegisterWorkerAsync(
+            new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });
+        await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = worker.WorkerId });
     }
 
     private static async Task<string[]> RunScriptAsync(string[] login)

@@ -12,7 +12,8 @@ public sealed class ObstacleWaitTests
     public async Task FreezeLeave_WaitsForTheLeadersReports_AndNeverForces()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
-        await Task.WhenAll(fixture.Workers.All.Select(worker => worker.StopSilentlyAsync()));
+        fixture.Workers.All.ToList().ForEach(worker => worker.SetIsolated(true));
+        await fixture.Workers.SendHeartbeatsAsync();
         await fixture.RunAsync("freeze", "declare");
 
         var unconfirmed = await fixture.RunAsync("freeze", "leave", "--wait");
@@ -24,10 +25,7 @@ public sealed class ObstacleWaitTests
 
         var (run, isWaiting) = Start(fixture, "freeze leave --wait --yes");
         await isWaiting;
-        foreach (var worker in fixture.Workers.All)
-        {
-            await worker.StartAsync();
-        }
+        fixture.Workers.All.ToList().ForEach(worker => worker.SetIsolated(false));
 
         (await run).Output.Should().Be("the cluster is no longer frozen\n");
         fixture.Replication.Current.Freeze.Should().BeNull();

@@ -70,7 +70,7 @@ internal static class FreezeCommand
                 await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
                 return new ChangeCommand.Result("the cluster is no longer frozen") { Changed = true };
             },
-            FindPassingObstacle = FindObstaclesAsync,
+            CreateObstacleFinder = session => token => FindObstaclesAsync(session, token),
             IsLongRunning = true,
         }.AttachTo(command);
     }

@@ -1,10 +1,8 @@
 using System.CommandLine;
-using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -13,10 +11,6 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 /// <summary><c>moves</c>: lists the moves in progress, and starts or cancels a move manually.</summary>
 internal static class MovesCommand
 {
-    // The driver's refusals have no code of their own. These two end with a leader's first report.
-    private static readonly string[] MissingReportTexts =
-        ["has never had a leader", "has yet to report its applied index"];
-
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() =>
         new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left")
@@ -55,26 +49,12 @@ internal static class MovesCommand
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeRisk = (session, cancellationToken) =>
                 DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
-            FindPassingObstacle = (session, token) => FindMissingReportAsync(session, BuildRequest(session), token),
+            CreateObstacleFinder = session =>
+                new FirstReportWait(session, BuildRequest(session), TimeProvider.System).FindObstacleAsync,
             Execute = (session, change, cancellationToken) =>
                 StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,
         }.AttachTo(command);
-    }
-
-    private static async Task<string?> FindMissingReportAsync(
-        Session session, DryRunRequest move, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await ChangeCommand.DryRunAsync(session, new DryRunRequest(move) { SkipPlan = true }, cancellationToken);
-            return null;
-        }
-        catch (PlacementDriverException refusal) when (refusal.StatusCode == StatusCode.FailedPrecondition
-            && MissingReportTexts.Any(text => refusal.Detail.Contains(text, StringComparison.Ordinal)))
-        {
-            return refusal.Detail;
-        }
     }
 
     private static async Task<ChangeCommand.Result> StartAsync(

@@ -10,11 +10,11 @@ internal static class ObstacleWait
 
     /// <summary>Returns null once no obstacle is left, or the last obstacle when the time is up.</summary>
     public static async Task<string?> RunAsync(
-        Func<Task<string?>> findObstacle, TimeSpan limit, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<string?>> findObstacle, TimeSpan limit, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
         string? shown = null;
-        while (await FindAsync(findObstacle) is { } obstacle)
+        while (await FindAsync(findObstacle, cancellationToken) is { } obstacle)
         {
             if (TimeProvider.System.GetElapsedTime(start) >= limit)
             {
@@ -33,11 +33,12 @@ internal static class ObstacleWait
         return null;
     }
 
-    private static async Task<string?> FindAsync(Func<Task<string?>> findObstacle)
+    private static async Task<string?> FindAsync(
+        Func<CancellationToken, Task<string?>> findObstacle, CancellationToken cancellationToken)
     {
         try
         {
-            return await findObstacle();
+            return await findObstacle(cancellationToken);
         }
         catch (PlacementDriverException failure) when (StatusReader.IsOutage(failure))
         {
