@@ -48,7 +48,7 @@ internal static class Synonyms
         (@"collections (?:get|describe|info) (\S+)", "shards $1"),
         (@"workers? (?:get|show|describe|info) (\S+)", "shards --worker $1"),
         ($"workers? {Show}", "workers"),
-        ("collections (?:get|list|ls|describe|show$)", "collections"),
+        ("collections (?:get|list|ls|describe)", "collections"),
 
         // Translate the other verbs.
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|disk-sound|confirm)", "worker $1"),

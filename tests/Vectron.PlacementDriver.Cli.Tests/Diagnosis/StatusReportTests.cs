@@ -63,14 +63,12 @@ public sealed class StatusReportTests
     public void Report_WithDeadWorkers_PutsTheCauseFirstAndKeepsTheReleasedStatus(
         string status, int fullShards, bool servesNoShard, string order)
     {
-        static HealthFinding Error(string check) => new() { Check = check, Severity = "error", Degrades = true };
-
         var report = CreateReport(new ClusterHealth
         {
             Status = status,
             Shards = { new HealthCount { Status = "full", Count = fullShards }, new HealthCount { Status = "none", Count = 8 } },
-            NodeFindings = { Error("node-down"), Error("advertised") },
-            Findings = { Error("shards-no-majority"), Error("worker-down") },
+            NodeFindings = { FindingNotation.Parse("node-down#3"), FindingNotation.Parse("advertised@2") },
+            Findings = { FindingNotation.Parse("shards-no-majority$1~1"), FindingNotation.Parse("worker-down@1") },
         });
 
         (report.Health, report.ServesNoShard).Should().Be((status, servesNoShard));

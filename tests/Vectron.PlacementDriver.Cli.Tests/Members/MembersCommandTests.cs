@@ -30,11 +30,11 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
             var run = await cluster.RunAsync("leader", "transfer", $"{node.NodeId}");
             await cluster.WaitUntilAllMembersServeAsync();
 
-            run.Output.Trim().Should().Be($"node {node.NodeId} leads", run.Errors);
+            run.Output.Should().StartWith($"node {node.NodeId} leads\n", run.Errors);
             (await cluster.RunAsync("leader")).Output.Trim().Should().Be(node.Addresses.Grpc);
         }
 
-        (await cluster.RunAsync("leader", "transfer", "3")).Output.Trim().Should().Be("node 3 leads");
+        (await cluster.RunAsync("leader", "transfer", "3")).Output.Should().Be("node 3 leads\nnothing changed\n");
         (await cluster.RunAsync("leader", "transfer", "2", "--dry-run")).Output.Should().StartWith("node 2 is up to date and can lead");
         (await cluster.RunAsync("leader", "transfer", "9")).ExitCode.Should().Be((int)ExitCode.NotFound);
     }

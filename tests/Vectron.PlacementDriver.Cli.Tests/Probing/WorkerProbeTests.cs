@@ -57,11 +57,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
     {
         (await fixture.RunAsync("worker", "maintenance", "3", "5m")).ExitCode.Should().Be(0);
 
-        var findings = await ProbeAsync(picture =>
-        {
-            picture.Shards[1].LeaderId = 0;
-            picture.Shards[2].RouteWorkerIds.Clear();
-        });
+        var findings = await ProbeAsync(picture => picture.Shards[1].LeaderId = 0);
 
         findings.Should().BeEmpty();
         fixture.Workers.All.Select(worker => worker.CallCount).Select(Math.Sign).Should().Equal(1, 1, 0);

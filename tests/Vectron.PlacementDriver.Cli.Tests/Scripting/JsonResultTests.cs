@@ -78,6 +78,9 @@ public sealed class JsonResultTests : IAsyncLifetime
     [InlineData("settings set max_moves=7", "dryRun", "false")]
     public async Task Change_MadeTwice_SaysThatTheSecondChangedNothing(string line, string field, string value)
     {
+        await RunAsync("scheduling pause drain");
+        await fixture.Workers.AddAsync(1);
+
         var first = await RunAsync(line);
         var second = await RunAsync(line);
         var text = await fixture.RunAsync(line.Split(' '));

@@ -21,7 +21,6 @@ public sealed class SynonymsTests
     [InlineData("shard ls docs", "shards docs")]
     [InlineData("describe shard 3", "explain 3")]
     [InlineData("show collection docs", "collections show docs")]
-    [InlineData("collections show", "collections")]
     [InlineData("describe collection docs_2", "shards docs_2")]
     [InlineData("collections get list", "shards list")]
     [InlineData("describe worker w1:9090", "shards --worker w1:9090")]

@@ -55,11 +55,12 @@ public sealed class WaitTests
         where ending != Ending.Cancelled || scenario.Value.Cancellation.Length > 0
         select new object[] { scenario.Key, ending };
 
+    // "freeze leave" waits before its change, and not after it: see ObstacleWaitTests.
     [Fact]
     public void EveryCommandThatWaits_HasAScenario() => CommandPaths.All
         .Where(entry => entry.Value.Options.Any(option => option.Name == "--wait"))
         .Select(entry => entry.Key)
-        .Should().BeEquivalentTo(Scenarios.Keys);
+        .Should().BeEquivalentTo(Scenarios.Keys.Append("freeze leave"));
 
     [Theory]
     [MemberData(nameof(Runs))]

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -22,19 +23,29 @@ internal static class CollectionsCommand
         BuildDelete(),
         BuildProtect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
         BuildProtect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
-    }.WithReport(
-        async (session, cancellationToken) =>
-            CollectionsReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken)));
+    }.WithReport(ListAsync);
+
+    private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken) =>
+        CollectionsReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken));
 
     private static Command BuildShow()
     {
-        var name = new Argument<string>("name") { Description = "Name of the collection" };
-        var command = new Command("show", "Shows one collection with all its fields and rules") { name };
+        var argument = new Argument<string?>("name")
+        {
+            Description = "Name of the collection (default: list all)",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("show", "Shows one collection with all its fields and rules") { argument };
         return command.WithReport(async (session, cancellationToken) =>
         {
+            if (session.Get(argument) is not { } name)
+            {
+                return await ListAsync(session, cancellationToken);
+            }
+
             await VersionGuard.CheckClusterAsync(session, cancellationToken);
-            return await CollectionReader.FindAsync(session, session.GetRequired(name), cancellationToken)
-                ?? throw new NotFoundException($"collection '{session.GetRequired(name)}' does not exist");
+            return await CollectionReader.FindAsync(session, name, cancellationToken)
+                ?? throw new NotFoundException($"collection '{name}' does not exist");
         });
     }
 
