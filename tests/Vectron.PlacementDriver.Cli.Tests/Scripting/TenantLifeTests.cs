@@ -56,8 +56,8 @@ public sealed class TenantLifeTests
 
     private static async Task EnrollWorkerAsync(string address, ClusterTls tls)
     {
-        using var channel = GrpcChannel.ForAddress(
-            $"https://{address}", new() { HttpHandler = tls.CreateHandler("worker/w1"), DisposeHttpClient = true });
+        using var handler = tls.CreateHandler("worker/127.0.0.1:7201");
+        using var channel = GrpcChannel.ForAddress($"https://{address}", new() { HttpHandler = handler });
         var client = new PlacementService.PlacementServiceClient(channel);
         var worker = await client.RegisterWorkerAsync(
             new RegisterWorkerRequest { GrpcAddress = "127.0.0.1:6201", RaftAddress = "127.0.0.1:7201" });

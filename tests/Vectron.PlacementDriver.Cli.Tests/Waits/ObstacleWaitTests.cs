@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Waits;
 
@@ -35,12 +36,12 @@ public sealed class ObstacleWaitTests
     [Trait("Category", "Long")]
     public async Task MovesStart_WaitsForTheLeadersFirstReport()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
         await fixture.RunAsync("scheduling", "pause", "all");
         var replicas = fixture.Workers.All.ToArray();
         await Task.WhenAll(replicas.Select(worker => worker.StopSilentlyAsync()));
         await fixture.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "new", Dimension = 4 });
-        await fixture.Workers.AddAsync(1);
+        await fixture.Workers.AddAsync(1, WorkerKind.FullSnapshots);
         var shardId = fixture.Replication.Current.Shards.Keys.Max();
         var line = $"moves start {shardId} --from 1 --to 4 --yes";
 
