@@ -49,7 +49,8 @@ internal sealed partial class ObservedCluster
         }
     }
 
-    private void ForgetWhatTheBackupLacks()
+    /// <summary>Records that the driver knows no worker or replica that came after the backup.</summary>
+    public void ForgetWhatTheBackupLacks()
     {
         forgottenWorkerIds.UnionWith(Workers.Keys.Except(workerIdsInBackup));
         forgottenReplicas.UnionWith(EverAssignedReplicas.Except(replicasInBackup));

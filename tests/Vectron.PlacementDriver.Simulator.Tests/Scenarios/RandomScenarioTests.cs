@@ -46,6 +46,18 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     public void Play_ManyIncidents_AnOperatorWhoFollowsTheAdviceEndsEveryWait(WorkerKind kind) =>
         PlayMany($"incidents, {kind}", fixedSeedCount: 10, seed => RandomIncident.Of(seed, kind), PlayWithOperator);
 
+    [Theory]
+    [InlineData(WorkerKind.FullSnapshots, 10)]
+    [InlineData(WorkerKind.ForgetsIndex, 4)]
+    [Trait("Category", "Long")]
+    public void Play_ManyReturnsUnderFaults_InvariantsHoldAndClusterRecovers(WorkerKind kind, int seedCount) =>
+        PlayMany($"returns, {kind}", seedCount, seed => RandomReturns.UnderFaults(seed, kind), PlayReturns);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyReturnsAcrossARestore_AnOperatorWhoFollowsTheAdviceEndsEveryWait() =>
+        PlayMany("returns across a restore", fixedSeedCount: 10, RandomReturns.AcrossRestore, PlayReturnsAndRestore);
+
     [Fact]
     [Trait("Category", "Long")]
     public void Play_ManyDamagedCopies_ScrubsAndTheirAdviceDoNoHarm() =>
@@ -180,7 +192,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         int firstSeed, int lastSeed, Func<int, Scenario> createScenario, Func<Scenario, ScenarioVerdict>? play = null)
     {
         var failureMessages = new List<string>();
-        var verdicts = new List<(IReadOnlySet<Exemption> Exemptions, int RefillCount)>();
+        var verdicts = new List<(IReadOnlySet<Exemption> Exemptions, int RefillCount, int Returns)>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
             var scenario = createScenario(seed);
@@ -191,13 +203,14 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         }
 
         output.WriteLine($"refills: {verdicts.Sum(verdict => verdict.RefillCount)}");
+        output.WriteLine($"returns: {string.Join(", ", verdicts.Select(verdict => verdict.Returns))}");
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
         return [.. verdicts.Select(verdict => verdict.Exemptions)];
 
         ScenarioVerdict PlayAndCount(Scenario scenario)
         {
             var verdict = (play ?? Play)(scenario);
-            verdicts.Add((verdict.Exemptions, verdict.RefillCount));
+            verdicts.Add((verdict.Exemptions, verdict.RefillCount, verdict.Report.Tally.Returns));
             return verdict;
         }
     }
@@ -252,6 +265,31 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     private static ScenarioVerdict PlayWithOperator(Scenario scenario) =>
         ScenarioVerdict.Play(scenario, hasOperator: true);
+
+    // A run without a return would prove nothing.
+    private static ScenarioVerdict PlayReturns(Scenario scenario)
+    {
+        var verdict = PlayWithScrubsIfRequested(scenario);
+        return verdict.Require(verdict.Report.Tally.Returns > 0, "no replica returned");
+    }
+
+    private static ScenarioVerdict PlayReturnsAndRestore(Scenario scenario)
+    {
+        var returnsAtFreeze = 0;
+        var verdict = ScenarioVerdict.Play(scenario, hasOperator: true, prepare: run => run.Applied += (_, after) =>
+        {
+            if (after.Freeze is not null)
+            {
+                returnsAtFreeze = run.Cluster.Tally.Returns;
+
+                // The restore may come while a later move's target runs a shard. That worker then needs a restart.
+                run.Cluster.Inspector.Cluster.ForgetWhatTheBackupLacks();
+            }
+        });
+        return verdict
+            .Require(returnsAtFreeze > 0, "no replica returned before the restore")
+            .Require(verdict.Report.Tally.Returns > returnsAtFreeze, "no replica returned after the restore");
+    }
 
     // Early scrubs stop most damage from spreading, so most operators come late.
     private static ScenarioVerdict PlayWithRepairs(Scenario scenario) => ScenarioVerdict.PlayWithRepairs(

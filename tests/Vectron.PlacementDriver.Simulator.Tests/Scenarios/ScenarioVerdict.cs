@@ -56,7 +56,10 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         && HealthReport.Of(State).Findings.Any(finding => finding.CheckName == "moves-need-scrub");
 
     public static ScenarioVerdict Play(
-        Scenario scenario, bool hasOperator = false, int featureLevel = FeatureLevels.Newest)
+        Scenario scenario,
+        bool hasOperator = false,
+        int featureLevel = FeatureLevels.Newest,
+        Action<VirtualScenario>? prepare = null)
     {
         var mustReachEnd = scenario.Kind is WorkerKind.FullSnapshots or WorkerKind.ForgetsIndex;
         var end = mustReachEnd ? scenario.End : scenario.End with { Within = TimeLimit };
@@ -70,6 +73,7 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         void Prepare(VirtualScenario newRun)
         {
             run = newRun;
+            prepare?.Invoke(run);
             if (FalseAlarmCheck.AppliesTo(scenario))
             {
                 FalseAlarmCheck.Attach(run);
@@ -95,6 +99,10 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         var failures = report.MissedGoals.IsEmpty ? FindWrongCopies(run) : report.MissedGoals;
         return Create(run, report, failures, Exemption.SearchOfDamagedCopy);
     }
+
+    /// <summary>Adds a failure unless a condition holds.</summary>
+    public ScenarioVerdict Require(bool holds, string failure) =>
+        holds ? this : this with { Failures = [.. Failures, failure] };
 
     private static ScenarioVerdict Create(
         VirtualScenario run, ScenarioReport report, IEnumerable<string> failures, Exemption? exemptionForSearches)
