@@ -114,7 +114,6 @@ services:
     <<: *node
     entrypoint: [vectron-pd]
     command: [scrub, --all, --follow]
-    # The manual runs other commands through this service too, so the addresses are in a variable.
     environment:
       VECTRON_PD_ADDRESS: pd1:6001,pd2:6001,pd3:6001
     # pd1 builds the image. The scrub waits for the nodes by itself.
@@ -123,6 +122,18 @@ services:
       disable: true
     mem_limit: 512m
     cpus: 0.5
+
+  # Runs an operator's commands, also while pd1 is down: docker compose run --rm -T cli status
+  cli:
+    <<: *node
+    profiles: [cli]
+    restart: "no"
+    entrypoint: [vectron-pd]
+    command: [status]
+    environment:
+      VECTRON_PD_ADDRESS: pd1:6001,pd2:6001,pd3:6001
+    healthcheck:
+      disable: true
 
   # Simulates twelve workers that start shards and elect leaders, and gateways that look up vectors, for one day. The workers
   # send a heartbeat every second, five times as often as real ones, so that changes are quick enough to watch.

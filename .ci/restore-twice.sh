@@ -44,6 +44,7 @@ follow() { # PAGE TEXT
   eval "$commands" </dev/null
 }
 in_container() { $docker exec "vectron-check_$1_1" vectron-pd "${@:2}" --timeout 1m; } # SERVICE ARGUMENT...
+as_operator() { pd "$@" --timeout 1m </dev/null; }
 metrics=(localhost:8001/metrics)
 has_full_shards() {
   curl --noproxy '*' --silent --max-time 3 "${metrics[@]}" |
@@ -62,11 +63,12 @@ turn_tls_on() {
   say "TLS is turned on"
   follow installation.md 'docker run'
   follow getting-started.md 'pd localhost'
-  follow secure-cluster.md '>> tls/tokens'
+  follow secure-cluster.md 'create-token'
   follow getting-started.md 'tls/scrub'
   follow getting-started.md 'compose-tls.yml'
-  vectron-pd certs create-worker worker-1.seed-1.simulated:7201 prometheus:9090
-  metrics=(--cacert tls/ca.pem --cert tls/worker-prometheus_9090.pem https://localhost:8001/metrics)
+  vectron-pd certs create-worker worker-1.seed-1.simulated:7201
+  vectron-pd certs create-viewer prometheus
+  metrics=(--cacert tls/ca.pem --cert tls/viewer-prometheus.pem https://localhost:8001/metrics)
 
   install -m 644 tls/worker-worker-1.*.pem proxy/proxy.pem
   install -m 644 tls/ca.pem proxy
@@ -79,14 +81,13 @@ turn_tls_on() {
   start_container tls-prometheus --volume "$PWD/tls:/tls:ro" --publish 127.0.0.1:9090:9090 \
     "$(image_of prom/prometheus)" --config.file=/tls/prometheus.yml
 
-  rm tls/tokens
-  follow secure-cluster.md '>> tls/tokens'
+  vectron-pd access create-token viewer tom --overwrite
   follow getting-started.md 'tls/scrub'
   for port in 8001 8002 8003; do
     until_true 60 "a new token opens the web page on port $port" curl --silent --fail --max-time 3 \
-      --cacert tls/ca.pem --user "tom:$(<tls/tom.token)" "https://localhost:$port/ui/"
+      --cacert tls/ca.pem --user "tom:$(<tls/viewer-tom.token)" "https://localhost:$port/ui/"
   done
-  until_true 60 "the scrubber has the new token" in_container scrub workers
+  until_true 60 "the scrubber has its certificate" in_container scrub workers
   until_true 60 "the shared proxy passes TLS through" in_container pd1 workers --address pd:6001
   until_true 60 "Prometheus scrapes three nodes with the manual's job" scraped
 
@@ -111,12 +112,12 @@ until_true 120 "the worker runs a collection" has_full_shards 1
 unset nodes
 page=container-recovery.md
 eval "$(grep -o 'nodes="[^`]*' docs/$page | sed 's/vectron_/vectron-check_/g')"
-follow $page '--no-deps scrub'
+follow $page '--no-deps cli'
 
 for round in 1 2; do
   [ $round = 1 ] || turn_tls_on
   until_true 60 "the worker is up" worker_is_up
-  in_container pd1 collections create "before-$round" --dimension 4 --shards 1
+  as_operator collections create "before-$round" --dimension 4 --shards 1
   until_true 60 "the worker runs the new collection" has_full_shards $((1 + round))
   last_cluster=$(in_container pd1 status | sed -n 's/^cluster .*(\(.*\))$/\1/p')
 
@@ -133,11 +134,11 @@ for round in 1 2; do
   follow $page 'docker volume rm'
   follow $page 'pd restore'
   $docker unpause worker >/dev/null
-  until_true 60 "the worker has reported" in_container pd1 freeze leave --dry-run
+  until_true 60 "the worker has reported" as_operator freeze leave --dry-run
   follow $page 'pd freeze leave'
   until_true 60 "restore $round has brought back every collection" has_full_shards $((1 + round))
 done
 
-in_container pd1 collections create after --dimension 4 --shards 1
+as_operator collections create after --dimension 4 --shards 1
 until_true 60 "the worker still follows its list" has_full_shards 4
 $docker rm --force worker worker-proxy >/dev/null

@@ -5,8 +5,8 @@ x-tls: &tls
   VECTRON_PD_TLS_KEY: /tls/node.pem
   VECTRON_PD_TLS_CA: /tls/ca.pem
   VECTRON_PD_AUTH_TOKENS: /tls/tokens
-  # A node's certificate has no operator's rights, so vectron-pd in its container needs the token.
-  VECTRON_PD_TOKEN_FILE: /tls/tom.token
+  # A node's certificate may not read the status, so vectron-pd in its container gets a viewer's token.
+  VECTRON_PD_TOKEN_FILE: /tls/viewer-tom.token
 
 # Mount directories, because a container does not see when a mounted file is replaced.
 services:
@@ -22,5 +22,14 @@ services:
   pd:
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
   scrub:
-    environment: {VECTRON_PD_TLS_CA: /tls/ca.pem, VECTRON_PD_TOKEN_FILE: /tls/tom.token}
+    environment:
+      VECTRON_PD_TLS_CERT: /tls/scrubber-main.pem
+      VECTRON_PD_TLS_KEY: /tls/scrubber-main.pem
+      VECTRON_PD_TLS_CA: /tls/ca.pem
     volumes: ["./tls/scrub:/tls:ro"]
+  cli:
+    environment:
+      VECTRON_PD_TLS_CERT: /tls/operator-anna.pem
+      VECTRON_PD_TLS_KEY: /tls/operator-anna.pem
+      VECTRON_PD_TLS_CA: /tls/ca.pem
+    volumes: ["./tls/cli:/tls:ro"]

@@ -181,8 +181,8 @@ spec:
           env:
             - name: VECTRON_PD_ADDRESS
               value: "vectron-pd-1.vectron-pd:6001,vectron-pd-2.vectron-pd:6001,vectron-pd-3.vectron-pd:6001"
-            - {name: VECTRON_PD_TLS_CERT, value: "/tls/operator-scrubber.pem"}
-            - {name: VECTRON_PD_TLS_KEY, value: "/tls/operator-scrubber.pem"}
+            - {name: VECTRON_PD_TLS_CERT, value: "/tls/scrubber-main.pem"}
+            - {name: VECTRON_PD_TLS_KEY, value: "/tls/scrubber-main.pem"}
             - {name: VECTRON_PD_TLS_CA, value: "/tls/ca.pem"}
           resources:
             requests: {cpu: 100m, memory: 128Mi}
@@ -194,4 +194,4 @@ spec:
           volumeMounts:
             - {name: tls, mountPath: /tls}
       volumes:
-        - {name: tls, secret: {secretName: vectron-pd-operator-scrubber}}
+        - {name: tls, secret: {secretName: vectron-pd-scrubber}}

@@ -14,3 +14,9 @@ services:
       VECTRON_PD_TLS_CERT: ""
       VECTRON_PD_TLS_KEY: ""
       VECTRON_PD_TLS_CA: ""
+
+  cli:
+    environment:
+      VECTRON_PD_TLS_CERT: ""
+      VECTRON_PD_TLS_KEY: ""
+      VECTRON_PD_TLS_CA: ""

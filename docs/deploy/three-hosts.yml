@@ -47,13 +47,11 @@ services:
     network_mode: host
     entrypoint: [vectron-pd]
     command: [scrub, --all, --follow]
-    # The manual runs other commands through this service too, so the addresses are in a variable.
     environment:
       VECTRON_PD_ADDRESS: "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"
-      VECTRON_PD_TLS_CERT: "/etc/vectron-scrub/operator-scrubber.pem"
-      VECTRON_PD_TLS_KEY: "/etc/vectron-scrub/operator-scrubber.pem"
+      VECTRON_PD_TLS_CERT: "/etc/vectron-scrub/scrubber-main.pem"
+      VECTRON_PD_TLS_KEY: "/etc/vectron-scrub/scrubber-main.pem"
       VECTRON_PD_TLS_CA: "/etc/vectron-scrub/ca.pem"
-    # The scrubber is an operator, so its key is kept from the node.
     volumes:
       - /etc/vectron-scrub:/etc/vectron-scrub:ro
     healthcheck: {disable: true}
@@ -61,6 +59,27 @@ services:
       driver: json-file
       options: {max-size: 10m, max-file: "5"}
     mem_limit: 512m
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+
+  # Runs an operator's commands, as for a restore. Install the operator's key only for as long as it is needed.
+  cli:
+    image: registry.example.com/vectron-placementdriver:2.0.0
+    profiles: [cli]
+    network_mode: host
+    entrypoint: [vectron-pd]
+    command: [status]
+    environment:
+      VECTRON_PD_ADDRESS: "pd1.example.com:6001,pd2.example.com:6001,pd3.example.com:6001"
+      VECTRON_PD_TLS_CERT: "/etc/vectron-cli/operator.pem"
+      VECTRON_PD_TLS_KEY: "/etc/vectron-cli/operator.pem"
+      VECTRON_PD_TLS_CA: "/etc/vectron-cli/ca.pem"
+    volumes:
+      - /etc/vectron-cli:/etc/vectron-cli:ro
+    tmpfs:
+      - /tmp:size=256m
+    healthcheck: {disable: true}
     read_only: true
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]

@@ -9,6 +9,7 @@ public sealed partial class KubernetesTests
     [Theory]
     [InlineData("deploy/kubernetes.yml", "kind: StatefulSet", 10001)]
     [InlineData("deploy/kubernetes.yml", "kind: Deployment", 10001)]
+    [InlineData("deploy/cli.yml", "kind: Pod", 10001)]
     [InlineData("deploy/rescue.yml", "kind: Pod", 10001)]
     [InlineData("hosts.md", "initContainers:", 99)]
     public void Pod_HasTheSettingsOfTheRestrictedSecurityLevel(string file, string marker, int user) =>
@@ -26,11 +27,17 @@ public sealed partial class KubernetesTests
             .Select(match => match.Groups["file"].Value)
             .Should().NotBeEmpty().And.AllBe("-");
 
-    // With TLS, only the scrubber's container has an operator's certificate.
+    // With TLS, a node's container has no operator's certificate.
     [Fact]
     public void Commands_AvoidTheContainersOfNodes() =>
         Repository.GetFiles("docs", "*.md").SelectMany(File.ReadLines)
             .Should().NotContain(line => CommandInNodeRegex().IsMatch(line));
+
+    // The scrubber's role allows no other change than its own.
+    [Fact]
+    public void Commands_AvoidTheContainerOfTheScrubber() =>
+        Repository.GetFiles("docs", "*.md").SelectMany(File.ReadLines)
+            .Should().NotContain(line => CommandInScrubberRegex().IsMatch(line));
 
     private static string Read(string file) =>
         File.ReadAllText(Path.Combine(Repository.Root, "docs", file)).ReplaceLineEndings("\n");
@@ -45,4 +52,7 @@ public sealed partial class KubernetesTests
 
     [GeneratedRegex(@" exec (?:-\w )?(?:vectron-pd-\d --|pd|\$node) vectron-pd ")]
     private static partial Regex CommandInNodeRegex();
+
+    [GeneratedRegex(@"(?:compose (?:run|exec)|kubectl exec) (?:-\S+ )*(?:deploy/vectron-pd-)?scrub\b")]
+    private static partial Regex CommandInScrubberRegex();
 }

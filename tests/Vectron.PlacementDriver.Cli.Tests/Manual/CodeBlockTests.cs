@@ -18,7 +18,7 @@ public sealed class CodeBlockTests
             ("container-recovery.md", "docker volume rm"),
             ("container-recovery.md", "healthcheck"),
             ("container-recovery.md", "pd verify"),
-            ("container-recovery.md", "--no-deps scrub"),
+            ("container-recovery.md", "--no-deps cli"),
             ("installation.md", "docker run"),
             ("secure-cluster.md", "scrape_configs"),
         ],
@@ -28,7 +28,8 @@ public sealed class CodeBlockTests
             ("README.md", "kubectl create secret"),
             ("README.md", "kubectl patch statefulset"),
             ("hosts.md", "docker push"),
-            ("hosts.md", "scrub members"),
+            ("hosts.md", "localhost:8001/readyz"),
+            ("hosts.md", "cli.yml"),
             ("hosts.md", "kubectl apply"),
             ("hosts.md", "/eviction"),
             ("hosts.md", "spec.nodeName"),
@@ -36,7 +37,6 @@ public sealed class CodeBlockTests
             ("hosts.md", "scrape_configs"),
             ("container-recovery.md", "rescue.yml"),
             ("container-recovery.md", "kubectl delete pvc"),
-            ("container-recovery.md", "deploy/vectron-pd-scrub"),
         ],
         ["needs Vectron's own programs"] =
         [

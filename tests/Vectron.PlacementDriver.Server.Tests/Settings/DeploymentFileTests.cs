@@ -37,6 +37,7 @@ public sealed partial class DeploymentFileTests
     [Theory]
     [InlineData("docs/deploy/three-hosts.yml")]
     [InlineData("docs/deploy/kubernetes.yml")]
+    [InlineData("docs/deploy/cli.yml")]
     [InlineData("docs/deploy/rescue.yml")]
     [InlineData("docs/hosts.md")]
     public void Images_HaveThisVersion(string path) =>

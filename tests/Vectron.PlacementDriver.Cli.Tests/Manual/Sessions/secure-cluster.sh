@@ -1,6 +1,6 @@
 # The guide from empty machines to a secure cluster, with real proxies. Then faults, a renewal, a new authority, the way
 # back and forth, and Compose. Each host is a directory that stands for its root, and has its own loopback address.
-needs haproxy openssl pgrep ss
+needs haproxy pgrep ss
 nodes=(pd1 pd2 pd3) workers=(w1 w2 w3) clients=(w1 w2 w3 edge)
 for n in 1 2 3; do echo "127.0.1.$n pd$n.example.com"; echo "127.0.2.$n w$n"; done >>"$SESSION/hosts"
 echo '127.0.2.4 edge' >>"$SESSION/hosts"
@@ -99,7 +99,7 @@ docker() {
   disown
 }
 
-run_scrub_service() { env "${without_operator[@]}" $(service_settings scrub) vectron-pd "$@"; }
+run_service() { env "${without_operator[@]}" $(service_settings "$1") vectron-pd "${@:2}"; }
 
 # Runs the host's HAProxy as its service does. On a busy machine, a healthy node may need seconds to answer a check.
 reload_proxy() {
@@ -128,7 +128,7 @@ install_node_files() {
 }
 
 install_scrubber_files() {
-  cp tls/operator-scrubber.pem pd1/tls
+  cp tls/scrubber-main.pem pd1/tls
   on pd1 example secure-cluster.md 'force vectron-scrub'
 }
 
@@ -200,7 +200,7 @@ http_status() {
 
 step 'the guide'
 create_certificates
-example secure-cluster.md '>> tls/tokens'
+example secure-cluster.md 'create-token'
 write_settings >/dev/null
 install_node_files
 for host in "${nodes[@]}"; do on "$host" example secure-cluster.md 'enable --now vectron-placementdriver'; done
@@ -223,15 +223,16 @@ example secure-cluster.md 'route trial'
 
 install_scrubber_files
 on pd1 example secure-cluster.md 'enable --now vectron-pd-scrub'
-as_scrubber backup - >/dev/null
+as_scrubber members >/dev/null
+prints 'that needs the role operator' as_scrubber backup -
 
 for host in "${nodes[@]}"; do await prints "node-${host#pd}-index.*jsonl$" ls "$host/var/lib/vectron-backups"; done
 example secure-cluster.md 'backup list'
 for n in 1 2 3; do vectron-pd backup check "$(ls backups/*-node-$n-*.jsonl | head -n 1)"; done
 
-prints 200 http_status /ui/ --user "any:$(cat tls/tom.token)"
+prints 200 http_status /ui/ --user "any:$(cat tls/viewer-tom.token)"
 prints 401 http_status /ui/ --user any:wrong
-prints 200 http_status /metrics --cert tls/worker-prometheus_9090.pem
+prints 200 http_status /metrics --cert tls/viewer-prometheus.pem
 
 await scrubber_has_called
 
@@ -240,8 +241,12 @@ start_client impostor worker w1:6000 w2.example.com
 await_answers '^failed PermissionDenied worker/w1.example.com:9191 may not act' impostor
 stop impostor KILL
 
-step 'a renewal of every certificate fails no call'
+step 'a revocation and a renewal of every certificate fail no call of the others'
 for client in "${clients[@]}"; do : >"$client.log"; done
+await_newest_level
+example tls-and-access.md 'access revoke'
+for host in "${nodes[@]}"; do await prints 401 http_status /ui/ --user "any:$(cat tls/viewer-tom.token)"; done
+vectron-pd access create-token viewer tom --overwrite
 cp -r tls old-tls
 example tls-and-access.md 'certs renew' >/dev/null
 for file in tls/*-*.pem; do [ "$(cat "$file")" != "$(cat "old-$file")" ]; done
@@ -314,12 +319,15 @@ test -f "pd2/$(host=pd2 unit_value vectron-placementdriver User).user"
 step 'a node moves to Compose'
 stop pd3
 rm -r pd3/etc/vectron
-copy_files pd3 tls/{tokens,node-3.pem,operator-scrubber.pem}
+copy_files pd3 tls/{tokens,node-3.pem,operator-anna.pem,scrubber-main.pem}
 on pd3 example hosts.md '/etc/vectron/node.pem'
 on pd3 docker compose up --detach
 await_nodes
-host=pd3 prints 200 http_status /ui/ --user "tom:$(cat tls/tom.token)"
-on pd3 run_scrub_service members
+host=pd3 prints 200 http_status /ui/ --user "tom:$(cat tls/viewer-tom.token)"
+on pd3 example hosts.md 'COMPOSE_PROFILES'
+on pd3 run_service scrub members
+on pd3 example hosts.md '/etc/vectron-cli'
+on pd3 run_service cli backup - >/dev/null
 
 # Silence makes a worker suspect only after 200 s here, which is longer than any wait. So the route changes only if the
 # node sees the worker's connection close, through the proxy.

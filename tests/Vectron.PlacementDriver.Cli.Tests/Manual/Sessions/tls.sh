@@ -1,5 +1,5 @@
 # Certificates, tokens and the audit log.
-needs openssl haproxy
+needs haproxy
 ln -s "$REPOSITORY/docs" docs
 
 # The session has only one user, who may also run the nodes.
@@ -12,7 +12,7 @@ test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/deploy/sidecar-tls.yml | sed '
 rm -r tls
 
 example getting-started.md 'pd localhost'
-example secure-cluster.md '>> tls/tokens'
+example secure-cluster.md 'create-token'
 
 # The service's settings for plain text. The node waits for the others.
 (
@@ -25,9 +25,9 @@ stop service KILL
 
 example getting-started.md 'tls/scrub'
 example getting-started.md 'compose-tls.yml'
-await prints '"stateHash"' curl --silent --cacert tls/ca.pem --user "tom:$(cat tls/tom.token)" \
+await prints '"stateHash"' curl --silent --cacert tls/ca.pem --cert tls/operator-anna.pem \
   https://localhost:8001/debug/state
-await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/tom.token
+await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/viewer-tom.token
 
 # Each of the proxy's checks costs a handshake, which can starve the nodes on a busy machine.
 stop pd
@@ -38,10 +38,10 @@ call() {
   printf "$2" | curl --silent --http2 --cacert tls/ca.pem --header content-type:application/grpc --data-binary @- "${@:3}" \
     "https://pd1:6001/vectron.placementdriver.v1.PlacementService/$1"
 }
-call DeleteCollection '\0\0\0\0\6\n\4docs' --header "authorization: Bearer $(cat tls/tom.token)"
+call DeleteCollection '\0\0\0\0\6\n\4docs' --cert tls/operator-anna.pem
 await grep 'Audit: .*DeleteCollection' pd1.log
 vectron-pd certs create-gateway edge
 # A node may deny the call before its body arrives, and then resets the stream. curl reports that with exit code 92.
 call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/gateway-edge.pem || [ $? = 92 ]
 await grep 'Audit: gateway/edge .* was denied access to .*DrainWorker' pd1.log
-grep -o 'Audit: operator.*' pd1.log | shows tls-and-access.md 'Audit: operator/tom'
+grep -o 'Audit: operator.*' pd1.log | shows tls-and-access.md 'Audit: operator/anna'
