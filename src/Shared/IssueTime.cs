@@ -42,7 +42,7 @@ internal static class IssueTime
             : new DateTimeOffset(certificate.NotBefore).ToUnixTimeMilliseconds();
     }
 
-    /// <summary>The time in a token, in Unix milliseconds. It is 0 without one, which every revocation covers.</summary>
+    /// <summary>The time in a token, in Unix milliseconds; 0 without one, which every revocation covers.</summary>
     public static long Of(string token) =>
         token.Split('_') is [TokenPrefix, var time, _]
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var unixMs)

@@ -14,7 +14,7 @@ internal sealed record RevocationReport(string Name, long IssuedUpToUnixMs, Immu
     public override void Render(IAnsiConsole console)
     {
         var time = Display.FormatTime(IssuedUpToUnixMs);
-        console.WriteLine($"Revoked every certificate and token of exactly the name '{Name}' from up to {time}.");
+        console.WriteLine($"Revoked every certificate and token that was issued to '{Name}' up to {time}.");
         foreach (var warning in Warnings)
         {
             console.WriteLine($"warning: {warning}");

@@ -41,6 +41,7 @@ internal static class RetainedMemory
             SettingsHistory = empty.SettingsHistory,
             Idempotency = empty.Idempotency,
             IncomingBackup = null,
+            Revocations = null,
             AbsentWorkers = empty.AbsentWorkers,
             WorkerIdsByRaftAddress = empty.WorkerIdsByRaftAddress,
             Rerankers = empty.Rerankers,

@@ -30,6 +30,8 @@ public sealed partial class BackupScheduleTests
             () => ChangeDocs(docs => docs with { Placement = new([], [], AvoidZones: ["f"]) }),
             () => ChangeDocs(docs => docs with { IsDeleteProtected = true }),
             () => ChangeDocs(docs => docs with { IsDeleteProtected = false }),
+            () => replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 1)),
+            () => replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 2)),
             () => replication.Apply(new DeleteCollection("docs")).IsAccepted.Should().BeTrue(),
         ];
         foreach (var change in changes)
@@ -128,6 +130,19 @@ public sealed partial class BackupScheduleTests
         using var restarted = await StartScheduleAsync();
 
         BackupFiles.Should().HaveCount(3).And.Contain(onlyRecord);
+    }
+
+    [Fact]
+    public async Task Extra_ForARevocation_IsNotCancelledByARestart()
+    {
+        await TakeBackupsAsync(replication, count: 1);
+        time.Advance(TimeSpan.FromSeconds(1));
+        replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 1));
+
+        using var restarted = await StartScheduleAsync();
+        await RunForAsync(restarted, seconds: 30);
+
+        ExtraFiles.Should().ContainSingle();
     }
 
     [Fact]

@@ -1,15 +1,21 @@
+using System.Net;
 using System.Reflection;
 using FluentAssertions.Execution;
 using Google.Protobuf.Reflection;
+using Grpc.AspNetCore.Server;
 using Grpc.Core;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
+using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>
-/// Calls every method of every service with each kind of caller identity. The <see cref="AllowedRoles"/> table
-/// deliberately duplicates the access policy, as an independent check.
+/// Calls every method of every service, and every HTTP path, with each kind of caller identity. The tables
+/// deliberately duplicate the access policy, as an independent check.
 /// </summary>
 public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<SecureServer>
 {
@@ -17,68 +23,72 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
     private const string PeerPrefix = "/vectron.placementdriver.peer.v1.PeerService/";
     private const string AdminPrefix = "/vectron.placementdriver.admin.v1.";
 
-    // w: worker, g: gateway, o: operator, p: peer, *: anyone, even without credentials.
+    // w: worker, g: gateway, v: viewer, s: scrubber, t: tenant-admin, o: operator, p: peer,
+    // *: anyone, even without credentials.
     private static readonly Dictionary<string, string> AllowedRoles = new(StringComparer.Ordinal)
     {
-        [PlacementPrefix + "GetWorker"] = "wgo",
+        [PlacementPrefix + "GetWorker"] = "wgvsto",
         [PlacementPrefix + "RegisterWorker"] = "w",
         [PlacementPrefix + "Heartbeat"] = "w",
-        [PlacementPrefix + "ListWorkers"] = "wgo",
+        [PlacementPrefix + "ListWorkers"] = "wgvsto",
         [PlacementPrefix + "Rebalance"] = "o",
-        [PlacementPrefix + "CreateCollection"] = "go",
-        [PlacementPrefix + "ListCollections"] = "wgo",
-        [PlacementPrefix + "DeleteCollection"] = "go",
-        [PlacementPrefix + "GetCollectionStatus"] = "wgo",
-        [PlacementPrefix + "GetLeader"] = "wgo",
+        [PlacementPrefix + "CreateCollection"] = "gto",
+        [PlacementPrefix + "ListCollections"] = "wgvsto",
+        [PlacementPrefix + "DeleteCollection"] = "gto",
+        [PlacementPrefix + "GetCollectionStatus"] = "wgvsto",
+        [PlacementPrefix + "GetLeader"] = "wgvsto",
         [PlacementPrefix + "RegisterReranker"] = "w",
         [PlacementPrefix + "RerankerHeartbeat"] = "w",
-        [PlacementPrefix + "ListRerankers"] = "wgo",
-        [PlacementPrefix + "GetReranker"] = "wgo",
-        [PlacementPrefix + "ListWorkersForCollection"] = "wgo",
+        [PlacementPrefix + "ListRerankers"] = "wgvsto",
+        [PlacementPrefix + "GetReranker"] = "wgvsto",
+        [PlacementPrefix + "ListWorkersForCollection"] = "wgvsto",
         [PlacementPrefix + "DrainWorker"] = "o",
         [PlacementPrefix + "RemoveWorker"] = "o",
         [AdminPrefix + "MemberService/ReadmitMember"] = "o",
         [AdminPrefix + "MemberService/AddMember"] = "o",
         [AdminPrefix + "MemberService/RemoveMember"] = "o",
         [AdminPrefix + "MemberService/TransferLeadership"] = "o",
-        [AdminPrefix + "WatchService/Watch"] = "wgo",
+        [AdminPrefix + "WatchService/Watch"] = "wgvsto",
         [AdminPrefix + "BackupService/TakeBackup"] = "o",
         [AdminPrefix + "BackupService/BeginRestore"] = "o",
         [AdminPrefix + "ImportService/ImportCluster"] = "o",
         [AdminPrefix + "BackupService/AddRestorePart"] = "o",
         [AdminPrefix + "BackupService/FinishRestore"] = "o",
         [AdminPrefix + "BackupService/AbandonRestore"] = "o",
-        [AdminPrefix + "ClusterService/GetClusterStatus"] = "o",
-        [AdminPrefix + "ClusterService/GetSettings"] = "o",
+        [AdminPrefix + "ClusterService/GetClusterStatus"] = "vsto",
+        [AdminPrefix + "ClusterService/GetSettings"] = "vsto",
         [AdminPrefix + "ClusterService/UpdateSettings"] = "o",
-        [AdminPrefix + "ClusterService/GetSettingsHistory"] = "o",
+        [AdminPrefix + "ClusterService/GetSettingsHistory"] = "vsto",
         [AdminPrefix + "WorkerService/UndrainWorker"] = "o",
         [AdminPrefix + "WorkerService/SetMaintenance"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskLost"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskSound"] = "o",
-        [AdminPrefix + "WorkerService/DescribeWorkers"] = "o",
-        [AdminPrefix + "WorkerService/DescribeCopies"] = "o",
-        [AdminPrefix + "WorkerService/MarkCopies"] = "o",
-        [AdminPrefix + "WorkerService/RecordScrub"] = "o",
+        [AdminPrefix + "WorkerService/DescribeWorkers"] = "vsto",
+        [AdminPrefix + "WorkerService/DescribeCopies"] = "vsto",
+        [AdminPrefix + "WorkerService/MarkCopies"] = "so",
+        [AdminPrefix + "WorkerService/RecordScrub"] = "so",
         [AdminPrefix + "WorkerService/ConfirmCopies"] = "o",
-        [AdminPrefix + "CollectionService/CreateCustomCollection"] = "o",
-        [AdminPrefix + "CollectionService/SetDeleteProtection"] = "o",
+        [AdminPrefix + "CollectionService/CreateCustomCollection"] = "to",
+        [AdminPrefix + "CollectionService/SetDeleteProtection"] = "to",
         [AdminPrefix + "OperationsService/MoveReplica"] = "o",
         [AdminPrefix + "OperationsService/CancelMove"] = "o",
-        [AdminPrefix + "OperationsService/ExplainShard"] = "o",
-        [AdminPrefix + "OperationsService/PlanMoves"] = "o",
+        [AdminPrefix + "OperationsService/ExplainShard"] = "vsto",
+        [AdminPrefix + "OperationsService/PlanMoves"] = "vsto",
         [AdminPrefix + "OperationsService/ApplyPlan"] = "o",
-        [AdminPrefix + "OperationsService/CanStop"] = "o",
-        [AdminPrefix + "OperationsService/GetProgress"] = "o",
-        [AdminPrefix + "OperationsService/GetHistory"] = "o",
+        [AdminPrefix + "OperationsService/CanStop"] = "vsto",
+        [AdminPrefix + "OperationsService/GetProgress"] = "vsto",
+        [AdminPrefix + "OperationsService/GetHistory"] = "vsto",
         [AdminPrefix + "OperationsService/PauseScheduling"] = "o",
         [AdminPrefix + "OperationsService/ResumeScheduling"] = "o",
-        [AdminPrefix + "OperationsService/GetScheduling"] = "o",
+        [AdminPrefix + "OperationsService/GetScheduling"] = "vsto",
         [AdminPrefix + "OperationsService/DeclareRestore"] = "o",
         [AdminPrefix + "OperationsService/LeaveFreeze"] = "o",
-        [AdminPrefix + "DryRunService/DryRun"] = "o",
-        [AdminPrefix + "CollectionService/GetPlacement"] = "o",
-        [AdminPrefix + "CollectionService/SetPlacement"] = "o",
+        [AdminPrefix + "DryRunService/DryRun"] = "to",
+        [AdminPrefix + "CollectionService/GetPlacement"] = "vsto",
+        [AdminPrefix + "CollectionService/SetPlacement"] = "to",
+        [AdminPrefix + "AccessService/DescribeCaller"] = "wgvsto",
+        [AdminPrefix + "AccessService/RevokeName"] = "o",
+        [AdminPrefix + "AccessService/ListRevocations"] = "vsto",
         [PeerPrefix + "Hello"] = "p",
         [PeerPrefix + "PreVote"] = "p",
         [PeerPrefix + "Vote"] = "p",
@@ -96,14 +106,29 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [PeerPrefix + "AskTerm"] = "p",
         ["/grpc.health.v1.Health/Check"] = "*",
         ["/grpc.health.v1.Health/Watch"] = "*",
-        ["/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"] = "wgo",
-        ["/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"] = "wgo",
+        ["/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"] = "wgvsto",
+        ["/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo"] = "wgvsto",
+    };
+
+    private static readonly Dictionary<string, string> AllowedRolesByPath = new(StringComparer.Ordinal)
+    {
+        ["/"] = "*",
+        ["/healthz"] = "*",
+        ["/readyz"] = "*",
+        ["/metrics"] = "wgvsto",
+        ["/debug/state"] = "o",
+        ["/ui/{**file}"] = "vsto",
+        ["/ui/api/feed"] = "vsto",
+        ["/ui/api/shards/{id}"] = "vsto",
+        ["/ui/api/progress"] = "vsto",
     };
 
     private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)
         .ToDictionary(method => $"/{method.Service.FullName}/{method.Name}", GetMethodType);
 
     public static TheoryData<string> Calls => [.. MethodTypesByPath.Keys.Where(call => !IsSlow(call))];
+
+    public static TheoryData<string> Paths => [.. AllowedRolesByPath.Keys];
 
     public static TheoryData<string> SlowCalls => [.. MethodTypesByPath.Keys.Where(IsSlow)];
 
@@ -113,6 +138,61 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         MethodTypesByPath.Keys.Where(call => AccessPolicy.FindMethodRule(call) is null).Should().BeEmpty(
             "with TLS, a call without a rule is refused for all callers: add it to AccessPolicy and to this table");
         MethodTypesByPath.Keys.Should().BeEquivalentTo(AllowedRoles.Keys, "the table in this test must list every call");
+    }
+
+    [Fact]
+    public void Tables_ListEveryHttpPathAndEveryRole()
+    {
+        // The gRPC library adds endpoints that answer unknown services and methods.
+        var paths = server.Server.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
+            .Where(endpoint => endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is null)
+            .Select(endpoint => endpoint.RoutePattern.RawText!)
+            .Where(path => !path.Contains("{unimplementedMethod", StringComparison.Ordinal));
+
+        paths.Should().BeEquivalentTo(AllowedRolesByPath.Keys, "the table in this test must list every path");
+        Enum.GetValues<Role>().Except([Role.None, Role.Anyone]).Select(Identity.FormatRoles)
+            .Should().BeEquivalentTo(SecureServer.Roles);
+    }
+
+    [Theory]
+    [MemberData(nameof(Paths))]
+    [Trait("Category", "Long")]
+    public async Task Path_ByEachCaller_IsAllowedOnlyForTheListedRoles(string path)
+    {
+        var url = new Uri(server.Server.Http, path.Replace("{id}", "1", StringComparison.Ordinal).Split('{')[0]);
+        foreach (var caller in SecureServer.AllCallers)
+        {
+            using var client = server.CreateHttpClient(caller);
+
+            using var response = await client.GetAsync(url, HttpCompletionOption.ResponseHeadersRead);
+
+            var refusal = HasRole(caller) ? HttpStatusCode.Forbidden : HttpStatusCode.Unauthorized;
+            if (IsAllowed(AllowedRolesByPath[path], caller))
+            {
+                ((int)response.StatusCode).Should().BeOneOf([200, 301, 302, 404, 503], caller);
+            }
+            else
+            {
+                response.StatusCode.Should().Be(refusal, caller);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task DryRun_ByATenantAdmin_IsAllowedOnlyForTheCallsThatItMayMake()
+    {
+        var client = new Admin.DryRunService.DryRunServiceClient(server.GetChannel("tenant-admin", server.Server.Grpc));
+        foreach (var field in Admin.DryRunRequest.Descriptor.Oneofs.Single().Fields)
+        {
+            var request = new Admin.DryRunRequest();
+            field.Accessor.SetValue(request, field.MessageType.Parser.ParseFrom([]));
+            var roles = AllowedRoles.Single(call => call.Key.Split('/')[^1] == field.PropertyName).Value;
+
+            var failure = await Record.ExceptionAsync(() => client.DryRunAsync(request).ResponseAsync);
+
+            var isDenied = failure is RpcException { StatusCode: StatusCode.PermissionDenied };
+            isDenied.Should().Be(!IsAllowed(roles, "tenant-admin"), field.Name);
+        }
     }
 
     [Theory]
@@ -146,7 +226,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         foreach (var (call, roles) in AllowedRoles.Where(entry => caller == "peer" || !entry.Key.StartsWith(PeerPrefix, StringComparison.Ordinal)))
         {
             var listener = call.StartsWith(PeerPrefix, StringComparison.Ordinal) ? server.Server.Raft : server.Server.Grpc;
-            var isAllowed = roles == "*" || (caller != "none" && roles.Contains(caller[0], StringComparison.Ordinal));
+            var isAllowed = IsAllowed(roles, caller);
             foreach (var (spelling, rewrite) in RawPathCall.UnusualSpellings)
             {
                 var status = await RawPathCall.SendAsync(client, listener, rewrite(call));
@@ -160,6 +240,11 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
 
         violations.Should().BeEmpty();
     }
+
+    private static bool HasRole(string caller) => SecureServer.Roles.Contains(caller.Split(' ')[0]);
+
+    private static bool IsAllowed(string roles, string caller) =>
+        roles == "*" || (HasRole(caller) && roles.Contains(caller[0], StringComparison.Ordinal));
 
     // Each refused caller costs a peer call a new TLS handshake. So the short run makes only one kind of them.
     private static bool IsSlow(string call) =>
@@ -183,8 +268,8 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
 
     private async Task ShouldFollowTheTableAsync(string call, string caller)
     {
-        var roleLetter = caller.Split(' ')[0] is "worker" or "gateway" or "operator" or "peer" ? caller[..1] : "";
-        var isAllowed = AllowedRoles[call] is var roles && (roles == "*" || (roleLetter.Length > 0 && roles.Contains(roleLetter, StringComparison.Ordinal)));
+        var isAllowed = IsAllowed(AllowedRoles[call], caller);
+
         // The Raft listener does not accept tokens. Peers must authenticate with a certificate in the handshake.
         var isPeerCall = call.StartsWith(PeerPrefix, StringComparison.Ordinal);
 
@@ -202,7 +287,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         }
         else
         {
-            status.StatusCode.Should().Be(roleLetter.Length > 0 ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
+            status.StatusCode.Should().Be(HasRole(caller) ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
         }
     }
 }

@@ -17,14 +17,18 @@ public sealed class SecureServer : IAsyncLifetime
     /// <summary>The Raft address that identifies the test worker, whether it uses a certificate or a token.</summary>
     public const string WorkerRaftAddress = "w1.test:9191";
 
+    /// <summary>The names of all roles. Each is also a caller, which has a certificate.</summary>
+    public static readonly string[] Roles =
+        ["worker", "gateway", "viewer", "scrubber", "tenant-admin", "operator", "peer"];
+
+    private static readonly string[] RolesWithTokens = Roles[..^1];
+
     /// <summary>All caller names that <see cref="GetChannel(string, Uri)"/> accepts.</summary>
     public static readonly string[] AllCallers =
     [
         "none", "wrong authority", "expired", "server only", "no name", "two names", "wrong cluster", "unknown token",
-        "worker", "gateway", "operator", "peer", "worker token", "gateway token", "operator token",
+        .. Roles, .. RolesWithTokens.Select(role => $"{role} token"),
     ];
-
-    private static readonly string[] RolesWithTokens = ["worker", "gateway", "operator"];
 
     private TestAuthority otherAuthority = null!;
     private readonly Dictionary<string, GrpcChannel> channels = [];
@@ -106,6 +110,20 @@ public sealed class SecureServer : IAsyncLifetime
     /// <summary>Creates an HTTP handler that presents the caller's certificate, if the caller has one.</summary>
     public HttpMessageHandler CreateHandler(string caller) => Authority.CreateHttpHandler(CreateCertificate(caller));
 
+    /// <summary>Creates an HTTP client that presents the caller's certificate or token.</summary>
+    public HttpClient CreateHttpClient(string caller)
+    {
+        var handler = Authority.CreateHttpHandler(CreateCertificate(caller));
+        handler.AllowAutoRedirect = false;
+        var client = new HttpClient(handler);
+        if (caller.EndsWith("token", StringComparison.Ordinal))
+        {
+            client.DefaultRequestHeaders.Authorization = new("Bearer", GetToken(caller.Split(' ')[0]));
+        }
+
+        return client;
+    }
+
     private X509Certificate2? CreateCertificate(string caller) => caller switch
     {
         "wrong authority" => otherAuthority.IssueCertificate("vectron://1/operator/anna"),
@@ -116,7 +134,8 @@ public sealed class SecureServer : IAsyncLifetime
         "wrong cluster" => Authority.IssueCertificate("vectron://2/operator/anna"),
         "worker" => Authority.IssueCertificate($"vectron://1/worker/{WorkerRaftAddress}"),
         "gateway" => Authority.IssueCertificate("vectron://1/gateway/edge"),
-        "operator" => Authority.IssueCertificate("vectron://1/operator/anna"),
+        "viewer" or "scrubber" or "tenant-admin" or "operator" =>
+            Authority.IssueCertificate($"vectron://1/{caller}/anna"),
         "peer" => Authority.IssueCertificate("vectron://1/peer/2"),
         _ => null,
     };

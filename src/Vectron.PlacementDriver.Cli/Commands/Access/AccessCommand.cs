@@ -23,21 +23,35 @@ internal static class AccessCommand
         CreateTokenCommand.Build(),
         new Command("revoke", "Revokes every certificate and token that a name has now, on all nodes; new ones work")
         {
-            Name, Force, new Option<bool>(Confirmation.Yes.Name, [.. Confirmation.Yes.Aliases]) { Hidden = true },
+            Name, Force, ChangeCommand.DryRun,
         }.WithReport(RevokeAsync),
         new Command("revocations", "Lists the revoked names").WithReport(ListAsync),
     };
 
     private static async Task<Report> RevokeAsync(Session session, CancellationToken cancellationToken)
     {
-        var time = TimeProvider.System;
         var request = new RevokeNameRequest
         {
             Name = session.GetRequired(Name),
             Force = session.Get(Force),
-            CallerUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            CallerUnixMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
         };
-        var response = (await session.Admin.RevokeNameAsync(request, call: null, cancellationToken)).Value;
+        if (session.Get(ChangeCommand.DryRun))
+        {
+            // A node before 2.0.0 would take the dry run for an empty one. This call fails there with the real reason.
+            await session.Admin.DescribeCallerAsync(call: null, cancellationToken);
+            var dryRun = new DryRunRequest { RevokeName = request, SkipPlan = true };
+            return DryRunReport.Of([await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken)], dangers: []);
+        }
+
+        var response = await session.Admin.RevokeNameAsync(request, call: null, cancellationToken);
+        return await AwaitOwnClockAsync(response.Value, TimeProvider.System, cancellationToken);
+    }
+
+    /// <summary>Waits until a credential that this machine makes is newer than the revocation, or warns.</summary>
+    internal static async Task<RevocationReport> AwaitOwnClockAsync(
+        RevokeNameResponse response, TimeProvider time, CancellationToken cancellationToken)
+    {
         var issuedUpTo = response.Revocation.IssuedUpToUnixMs;
         List<string> warnings = [];
         if (!response.Enforced)
@@ -45,7 +59,6 @@ internal static class AccessCommand
             warnings.Add("the node runs without TLS, so it lets everybody in");
         }
 
-        // A credential that this machine makes next must be newer than the revocation.
         var lag = DateTimeOffset.FromUnixTimeMilliseconds(issuedUpTo + 1) - time.GetUtcNow();
         if (lag > MaxClockWait)
         {

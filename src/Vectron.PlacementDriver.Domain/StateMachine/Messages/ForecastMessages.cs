@@ -42,6 +42,8 @@ internal static class ForecastMessages
         (MessageCode.SchedulingPausedBecause, "{0} would be paused: {1}"),
         (MessageCode.SchedulingResumed, "{0} would be resumed"),
 
+        (MessageCode.NameRevoked, "the certificates and tokens of {0} would be revoked"),
+
         // Freezes.
         (MessageCode.ClusterFrozen, "the cluster would be frozen: {0}"),
         (MessageCode.ClusterThawed, "the freeze would end after {0} s: " + FreezeOutcome),

@@ -20,6 +20,7 @@ internal sealed class DryRunService(
     WorkerService workers,
     CollectionService collections,
     OperationsService operations,
+    AccessService access,
     MemberService members) : Protocol.Admin.V1.DryRunService.DryRunServiceBase
 {
     /// <inheritdoc/>
@@ -73,6 +74,7 @@ internal sealed class DryRunService(
         Change.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
         Change.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
         Change.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
+        Change.RevokeName => access.RevokeName(request.RevokeName, context),
         Change.ReadmitMember => members.ReadmitMember(request.ReadmitMember, context),
         Change.AddMember => members.AddMember(request.AddMember, context),
         Change.RemoveMember => members.RemoveMember(request.RemoveMember, context),

@@ -1,0 +1,147 @@
+using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Cli.Certificates;
+using Vectron.PlacementDriver.Cli.Commands.Access;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Testing;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Access;
+
+/// <summary>Tests <c>access</c>, and which of the command line's credentials a revocation covers.</summary>
+public sealed class AccessCommandTests : IAsyncLifetime
+{
+    private const string Anna = "operator-anna.pem";
+
+    private readonly SecureCli cli = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await cli.DisposeAsync();
+
+    [Theory]
+    [InlineData("table", "")]
+    [InlineData("json", "-json")]
+    [Trait("Category", "Long")]
+    public async Task Commands_MatchTheirGoldenFiles(string format, string suffix)
+    {
+        await StartAsync();
+        foreach (var role in new[] { "viewer", "scrubber", "tenant-admin" })
+        {
+            Check($"certs-create-{role}{suffix}", await cli.Certs.RunAsync($"create-{role} eve -o {format}"));
+        }
+
+        Check($"access-create-token{suffix}", await cli.CreateTokenAsync("tenant-admin", "ci", "-o", format));
+        Check("access-revoke-dry-run", await cli.RunAsync(Anna, "access revoke eve --dry-run"));
+        await cli.ShouldExitAsync(ExitCode.Done, "viewer-eve.pem", "leader");
+        Check($"access-revoke{suffix}", await cli.RunAsync(Anna, $"access revoke eve -o {format}"));
+        Check($"access-revocations{suffix}", await cli.RunAsync("viewer-tom.token", $"access revocations -o {format}"));
+
+        void Check(string name, CliRun run) => GoldenOutput.ShouldEqual(
+            name,
+            run with { Output = run.Output.Replace(cli.Certs.FullName, "tls", StringComparison.Ordinal) },
+            cluster: null);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Revoke_CoversEveryEarlierCredential_AndNoneMadeRightAfterIt()
+    {
+        await StartAsync();
+        await cli.Certs.PrepareAsync("create-operator tom");
+        File.Copy(cli.Certs["operator-tom.pem"], cli.Certs["before-renewal"]);
+        await cli.Certs.PrepareAsync("renew " + cli.Certs["operator-tom.pem"]);
+        File.Copy(cli.Certs["operator-tom.pem"], cli.Certs["after-renewal"]);
+        await cli.ShouldExitAsync(ExitCode.Done, "before-renewal", "leader");
+
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke tom");
+        await cli.Certs.PrepareAsync("create-operator tom --overwrite");
+        await cli.CreateTokenAsync("operator", "tom");
+
+        await cli.ShouldExitAsync(ExitCode.Done, "operator-tom.pem", "leader");
+        await Eventually.ResultAsync(() => cli.RunAsync("operator-tom.token", "leader"), run => run.ExitCode == 0);
+        foreach (var file in new[] { "before-renewal", "after-renewal", "viewer-tom.token" })
+        {
+            (await cli.ShouldExitAsync(ExitCode.Forbidden, file, "leader")).Errors.Should().Contain("was revoked");
+        }
+
+        (await cli.RunAsync(Anna, "history")).Output.Should().Match("*operator/anna*tokens of tom were revoked*");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Renew_ARevokedCertificateWhoseKeyStays_LeavesItRevoked()
+    {
+        await StartAsync();
+        using var authority = Authority.Load(cli.Certs["ca.pem"], cli.Certs["ca.key"], TimeProvider.System);
+        using var key = CertificateRequests.CreateKey();
+        var holder = CertificateHolder.ForClient(clusterId: 1, "operator", "eve");
+        var path = cli.Certs["eve.crt"];
+        await File.WriteAllTextAsync(path, authority.Issue(holder, new PublicKey(key), TimeSpan.FromDays(30)));
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke eve");
+
+        await cli.Certs.PrepareAsync($"renew {path}");
+
+        await File.AppendAllTextAsync(path, key.ExportPkcs8PrivateKeyPem());
+        (await cli.ShouldExitAsync(ExitCode.Forbidden, "eve.crt", "leader")).Errors.Should().Contain("was revoked");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Revoke_TheOwnName_NeedsForce()
+    {
+        await StartAsync();
+
+        await cli.ShouldExitAsync(ExitCode.Refused, Anna, "access revoke anna");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke anna --force");
+        await cli.ShouldExitAsync(ExitCode.Forbidden, Anna, "leader");
+    }
+
+    [Fact]
+    public async Task Revoke_WithoutTlsAndWithAClockFarBehind_WarnsOfBoth()
+    {
+        var later = DateTimeOffset.UtcNow.AddMinutes(30).ToUnixTimeMilliseconds();
+        var response = new RevokeNameResponse { Revocation = new() { Name = "tom", IssuedUpToUnixMs = later } };
+
+        var report = await AccessCommand.AwaitOwnClockAsync(response, TimeProvider.System, CancellationToken.None);
+
+        string.Join('\n', report.Warnings).Should().Match("*without TLS*clock is behind*");
+    }
+
+    [Fact]
+    public async Task CreateToken_WithOverwrite_ReplacesOnlyTheLinesOfItsHolder()
+    {
+        string[] kept = ["# Zoë's list", $"operator tom {new string('a', 64)}"];
+        await File.WriteAllTextAsync(cli.Certs["tokens"], string.Join('\n', kept));
+        var first = await cli.CreateTokenAsync("viewer", "tom");
+        var oldLines = await File.ReadAllLinesAsync(cli.Certs["tokens"]);
+        var oldToken = (await File.ReadAllTextAsync(cli.Certs["viewer-tom.token"])).Trim();
+
+        (await cli.CreateTokenAsync("viewer", "tom")).ExitCode.Should().Be((int)ExitCode.Refused);
+        (await cli.CreateTokenAsync("viewer", "tom", "--overwrite")).ExitCode.Should().Be(0);
+
+        var lines = await File.ReadAllLinesAsync(cli.Certs["tokens"]);
+        lines.Should().HaveCount(3).And.StartWith(kept).And.NotContain(oldLines[2]);
+        $"{first} {string.Concat(oldLines)}".Should().NotContain(oldToken);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.GetUnixFileMode(cli.Certs["viewer-tom.token"])
+                .Should().Be(UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    [Theory]
+    [InlineData("peer", "1", "the role 'peer' must be worker, gateway, viewer, scrubber, tenant-admin or operator")]
+    [InlineData("viewer", "tom smith", "ASCII letters")]
+    [InlineData("viewer", "../tom", "ASCII letters")]
+    [InlineData("worker", "w1", "must be host:port")]
+    public async Task CreateToken_ThatANodeWouldRefuse_WritesNothing(string role, string name, string reason)
+    {
+        var run = await cli.CreateTokenAsync(role, name);
+
+        run.ExitCode.Should().Be((int)ExitCode.WrongUsage);
+        run.Errors.Should().Contain(reason);
+        Directory.GetFiles(cli.Certs.FullName).Should().BeEmpty();
+    }
+
+    private Task StartAsync() => cli.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
+}

@@ -1,0 +1,178 @@
+using System.Net;
+using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain.Access;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Testing;
+using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Server.Tests.Security;
+
+/// <summary>Tests whom a node refuses after a revocation, and what it ends. Every token has the same name.</summary>
+public sealed class RevocationTests : IAsyncLifetime
+{
+    private const string TokenName = "tokened";
+
+    private readonly SecureServer server = new();
+
+    public Task InitializeAsync() => server.InitializeAsync();
+
+    public Task DisposeAsync() => server.DisposeAsync();
+
+    [Theory]
+    [InlineData(TokenName, "operator token", "viewer token")]
+    [InlineData("anna", "operator", "viewer")]
+    public async Task Revoke_AName_RefusesItInEveryRoleOnBothPorts(string name, string first, string second)
+    {
+        await RevokeAsync(name, force: true);
+
+        foreach (var caller in new[] { first, second })
+        {
+            var status = await ListCollectionsAsync(caller);
+            status.StatusCode.Should().Be(StatusCode.Unauthenticated);
+            status.Detail.Should().Contain($"/{name} was revoked at ");
+            using var http = server.CreateHttpClient(caller);
+            using var response = await http.GetAsync(new Uri(server.Server.Http, "/metrics"));
+            response.StatusCode.Should().Be(HttpStatusCode.Unauthorized);
+        }
+
+        (await ListCollectionsAsync("gateway")).StatusCode.Should().Be(StatusCode.OK);
+    }
+
+    [Fact]
+    public async Task Revoke_ANameInOneRole_SparesItsOtherRoles()
+    {
+        await RevokeAsync("viewer/anna");
+
+        (await ListCollectionsAsync("viewer")).StatusCode.Should().Be(StatusCode.Unauthenticated);
+        (await ListCollectionsAsync("scrubber")).StatusCode.Should().Be(StatusCode.OK);
+    }
+
+    [Theory]
+    [InlineData("anna", StatusCode.FailedPrecondition, "add --force")]
+    [InlineData("operator/anna", StatusCode.FailedPrecondition, "add --force")]
+    [InlineData("peer/2", StatusCode.InvalidArgument, "A node cannot be revoked")]
+    [InlineData("admin/tom", StatusCode.InvalidArgument, "must be NAME or ROLE/NAME")]
+    [InlineData("tom smith", StatusCode.InvalidArgument, "must be NAME or ROLE/NAME")]
+    [InlineData("", StatusCode.InvalidArgument, "must be NAME or ROLE/NAME")]
+    public async Task Revoke_TheOwnNameOrAnImpossibleOne_IsRefused(string name, StatusCode code, string reason)
+    {
+        var failure = await Assert.ThrowsAsync<RpcException>(() => RevokeAsync(name));
+
+        failure.StatusCode.Should().Be(code);
+        failure.Status.Detail.Should().Contain(reason);
+        server.Replication.Current.Revocations.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(-600, 0)]
+    [InlineData(10, 10)]
+    [InlineData(600, 60)]
+    public async Task Revoke_ByACallerWithAnotherClock_TakesTheLaterTimeWithinAnHour(int minutes, int expectedMinutes)
+    {
+        var now = DateTimeOffset.UtcNow;
+
+        var response = await RevokeAsync("tom", callerUnixMs: now.AddMinutes(minutes).ToUnixTimeMilliseconds());
+
+        DateTimeOffset.FromUnixTimeMilliseconds(response.Revocation.IssuedUpToUnixMs)
+            .Should().BeCloseTo(now.AddMinutes(expectedMinutes), Eventually.Limit);
+    }
+
+    [Theory]
+    [InlineData("operator", long.MinValue, true)]
+    [InlineData("operator", 1_000, true)]
+    [InlineData("operator", 1_001, false)]
+    [InlineData("peer", 0, false)]
+    public void Credential_IsRevokedUpToTheMillisecond_UnlessItIsANodes(string role, long issuedUnixMs, bool isRevoked)
+    {
+        Identity.TryParseRoleAndName(role, "2", out var holder).Should().BeTrue();
+        var credential = new Credential(holder!, issuedUnixMs);
+
+        (credential.DescribeRevocation([new("2", 1_000, 0)]) is not null).Should().Be(isRevoked);
+        credential.DescribeRevocation([new("3", 1_000, 0)]).Should().BeNull();
+    }
+
+    [Fact]
+    public async Task Calls_AdmittedBeforeTheNodeKnewOfTheRevocation_AreRefused()
+    {
+        var channel = server.GetChannel("operator token", server.Server.Grpc);
+        server.Replication.Pause();
+        var waitingReads = server.Replication.PendingReadCount;
+        var change = new Admin.OperationsService.OperationsServiceClient(channel)
+            .PauseSchedulingAsync(new() { Kind = "repair" }).ResponseAsync;
+        var read = ListCollectionsAsync("operator token");
+        await Eventually.TrueAsync(() => server.Replication.PendingReadCount >= waitingReads + 2);
+
+        server.Replication.Apply(new RevokeName(TokenName, IssuedUpToUnixMs: 1));
+        server.Replication.Resume();
+
+        (await Assert.ThrowsAsync<RpcException>(() => change)).StatusCode.Should().Be(StatusCode.Unauthenticated);
+        (await read).StatusCode.Should().Be(StatusCode.Unauthenticated);
+        server.Replication.Current.Pauses.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Revoke_OneOfTwoTokensOnAConnection_EndsOnlyItsWatch()
+    {
+        var client = new Admin.WatchService.WatchServiceClient(server.GetChannel("none", server.Server.Grpc));
+        using var revoked = client.Watch(new(), CreateHeaders("viewer"));
+        using var other = client.Watch(new(), CreateHeaders("scrubber"));
+        await revoked.ResponseStream.MoveNext();
+        await other.ResponseStream.MoveNext();
+
+        await RevokeAsync($"viewer/{TokenName}");
+
+        await Assert.ThrowsAsync<RpcException>(() => ReadToEndAsync(revoked.ResponseStream));
+        server.Replication.Apply(new Domain.Settings.UpdateSettings([new("max_workers", 500)]));
+        (await other.ResponseStream.MoveNext()).Should().BeTrue();
+
+        static Metadata CreateHeaders(string role) =>
+            new() { { "authorization", $"Bearer {SecureServer.GetToken(role)}" } };
+    }
+
+    [Theory]
+    [InlineData("viewer", "viewer/anna")]
+    [InlineData("viewer token", TokenName)]
+    public async Task Revoke_AViewerOfThePage_EndsItsFeed(string caller, string name)
+    {
+        using var http = server.CreateHttpClient(caller);
+        await using var feed = await http.GetStreamAsync(new Uri(server.Server.Http, "/ui/api/feed"));
+
+        await RevokeAsync(name);
+
+        await Assert.ThrowsAnyAsync<IOException>(() => feed.CopyToAsync(Stream.Null).WaitAsync(Eventually.Limit));
+    }
+
+    [Fact]
+    public async Task Revoke_AClientThatKeepsItsConnectionBusy_ClosesItWithinAMinute()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var replication = new InMemoryReplicationHost(time);
+        await using var node = await SecureServer.StartAsync(server.Authority, replication, options => options, time);
+
+        // Anybody may make this call, so only the connection's end stops it.
+        using var watch = new Grpc.Health.V1.Health.HealthClient(server.GetChannel("gateway", node.Grpc)).Watch(new());
+        await watch.ResponseStream.MoveNext();
+        var reading = ReadToEndAsync(watch.ResponseStream);
+        replication.Apply(new RevokeName("edge", time.GetUtcNow().ToUnixTimeMilliseconds()));
+
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return reading.IsCompleted;
+        });
+
+        (await Assert.ThrowsAsync<RpcException>(() => reading)).StatusCode.Should().Be(StatusCode.Unavailable);
+    }
+
+    private static async Task ReadToEndAsync<T>(IAsyncStreamReader<T> stream) =>
+        await stream.ReadAllAsync().CountAsync().AsTask().WaitAsync(Eventually.Limit);
+
+    private Task<Status> ListCollectionsAsync(string caller) =>
+        server.CallAsync(caller, $"/{PlacementService.Descriptor.FullName}/ListCollections", MethodType.Unary);
+
+    private Task<Admin.RevokeNameResponse> RevokeAsync(string name, bool force = false, long callerUnixMs = 0) =>
+        new Admin.AccessService.AccessServiceClient(server.GetChannel("operator", server.Server.Grpc))
+            .RevokeNameAsync(new() { Name = name, Force = force, CallerUnixMs = callerUnixMs }).ResponseAsync;
+}
