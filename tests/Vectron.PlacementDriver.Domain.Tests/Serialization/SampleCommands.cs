@@ -75,6 +75,7 @@ internal static class SampleCommands
         ["DeclareDiskLost"] = new DeclareDiskLost(3),
         ["DeclareDiskLostByForce"] = new DeclareDiskLost(3) { Force = true },
         ["DeclareDiskSound"] = new DeclareDiskSound(3),
+        ["RevokeName"] = new Domain.Access.RevokeName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
         ["RegisterReranker"] = new RegisterReranker(
             "10.0.1.1:9190", ["gpu"], new WorkerResources(8, 1_024, 2_048), new WorkerLocation("rack-1", "zone-1", "region-1")),
         ["RecordRerankerHeartbeat"] = new RecordRerankerHeartbeat(2, new WorkerLoad(0, 0, 1, 2, 3, 4, 0)),

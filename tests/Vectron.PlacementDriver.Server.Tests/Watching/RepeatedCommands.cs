@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
@@ -56,6 +57,7 @@ internal static class RepeatedCommands
         new(ReplaceReranker, typeof(RegisterReranker), typeof(RecordRerankerHeartbeat), typeof(MarkRerankersSilent)),
         new(Freeze, typeof(DeclareRestore), typeof(LeaveFreeze)),
         new(Pause, typeof(PauseScheduling), typeof(ResumeScheduling)),
+        new(Revoke, typeof(RevokeName)),
         new(MoveByHand, typeof(MoveReplica), typeof(CancelMove)),
         new(FailMove, typeof(StartMoves), typeof(ReviewMoves)),
         new(PreferLeader, typeof(PreferLeaders)),
@@ -208,6 +210,9 @@ internal static class RepeatedCommands
             cluster.Apply(new PauseScheduling(kind, cluster.Text()));
         }
     }
+
+    private static void Revoke(RepeatingCluster cluster) =>
+        cluster.Apply(new RevokeName($"operator-{cluster.Round % 500}", IssuedUpToUnixMs: cluster.Round));
 
     private static void MoveByHand(RepeatingCluster cluster)
     {

@@ -32,7 +32,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     private static readonly string[] LeftOut =
     [
         "History", "SettingsHistory", "Idempotency", "IncomingBackup", "AbsentWorkers", "WorkerIdsByRaftAddress",
-        "Rerankers", "RerankerIdsByGrpcAddress",
+        "Rerankers", "RerankerIdsByGrpcAddress", "Revocations",
     ];
 
     public static TheoryData<string> Rounds => [.. RepeatedCommands.ByName.Keys];
