@@ -287,7 +287,8 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         }
         else
         {
-            status.StatusCode.Should().Be(HasRole(caller) ? StatusCode.PermissionDenied : StatusCode.Unauthenticated, status.Detail);
+            var refusal = HasRole(caller) ? StatusCode.PermissionDenied : StatusCode.Unauthenticated;
+            status.StatusCode.Should().Be(refusal, status.Detail);
         }
     }
 }
