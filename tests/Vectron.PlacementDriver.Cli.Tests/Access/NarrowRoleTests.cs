@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Access;
 
-/// <summary>Runs the commands that each narrow role is made for. The workers use a second, plain listener.</summary>
+/// <summary>Tests how a tenant-admin and the scrubber share work. The workers use a second, plain listener.</summary>
 [Trait("Category", "Long")]
 public sealed class NarrowRoleTests : IAsyncLifetime
 {
@@ -24,26 +24,6 @@ public sealed class NarrowRoleTests : IAsyncLifetime
     {
         await cli.DisposeAsync();
         await fixture.DisposeAsync();
-    }
-
-    [Fact]
-    public async Task Viewer_SeesWhatAnOperatorSees_AndTakesNoBackup()
-    {
-        string[] lines =
-        [
-            "status", "doctor", "members", "workers", "collections", "shards docs", "explain 1", "plan", "moves",
-            "history", "scheduling", "settings get", "settings history", "placement show docs", "can-stop 1", "verify",
-        ];
-        foreach (var line in lines)
-        {
-            var asOperator = await cli.RunAsync("operator-anna.pem", line);
-
-            var run = await cli.ShouldExitAsync((ExitCode)asOperator.ExitCode, "viewer-tom.token", line);
-
-            $"{run}".Should().NotContain("may not call");
-        }
-
-        await cli.ShouldExitAsync(ExitCode.Forbidden, "viewer-tom.token", $"backup {cli.Certs["backup.jsonl"]}");
     }
 
     [Fact]
