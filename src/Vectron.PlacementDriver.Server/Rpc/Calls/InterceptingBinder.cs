@@ -17,8 +17,6 @@ internal sealed class InterceptingBinder(
     WorkerIdentityInterceptor? workerIdentity = null, RevocationInterceptor? revocations = null)
     : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
 {
-    private const string HeartbeatMethodName = "/vectron.placementdriver.v1.PlacementService/Heartbeat";
-
     private static readonly object[] Metadata = [new HttpMethodMetadata([HttpMethods.Post], acceptCorsPreflight: true)];
 
     private ServiceMethodProviderContext<InterceptingBinder>? methods;
@@ -46,14 +44,8 @@ internal sealed class InterceptingBinder(
         call = revocations?.Intercept(method, call) ?? call;
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);
-        methods!.AddUnaryMethod(
-            WithRequestChecks(method, ChooseParser(method)), Metadata, (_, request, context) => call(request, context));
+        methods!.AddUnaryMethod(WithRequestChecks(method), Metadata, (_, request, context) => call(request, context));
     }
-
-    private static Func<DeserializationContext, object> ChooseParser(Method<object, object> method) =>
-        method.FullName == HeartbeatMethodName
-            ? payload => HeartbeatParser.Parse(payload.PayloadAsReadOnlySequence())
-            : method.RequestMarshaller.ContextualDeserializer;
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
@@ -61,14 +53,12 @@ internal sealed class InterceptingBinder(
         var call = rpc.Intercept(method, handler!);
         call = audit.Intercept(method, call);
         methods!.AddServerStreamingMethod(
-            WithRequestChecks(method, method.RequestMarshaller.ContextualDeserializer),
-            Metadata,
-            (_, request, responses, context) => call(request, responses, context));
+            WithRequestChecks(method), Metadata, (_, request, responses, context) => call(request, responses, context));
     }
 
-    private Method<TRequest, TResponse> WithRequestChecks<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, Func<DeserializationContext, TRequest> parse)
+    private Method<TRequest, TResponse> WithRequestChecks<TRequest, TResponse>(Method<TRequest, TResponse> method)
     {
+        var parse = method.RequestMarshaller.ContextualDeserializer;
         var requests = new Marshaller<TRequest>(method.RequestMarshaller.ContextualSerializer, Parse);
         return new(method.Type, method.ServiceName, method.Name, requests, method.ResponseMarshaller);
 

@@ -23,7 +23,7 @@ internal static class WireReader
     }
 
     /// <summary>Consumes a varint, unless it is damaged.</summary>
-    public static bool TryReadVarint(ref ReadOnlySpan<byte> remaining, out ulong number)
+    private static bool TryReadVarint(ref ReadOnlySpan<byte> remaining, out ulong number)
     {
         const int MaxBytes = 10, BitsPerByte = 7, ContinuationBit = 1 << BitsPerByte;
 
