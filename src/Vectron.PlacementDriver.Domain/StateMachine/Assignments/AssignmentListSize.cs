@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -20,6 +19,9 @@ public static partial class AssignmentListSize
 {
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
     private const int ClientLimitBytes = 4 * 1024 * 1024;
+
+    private static readonly SearchValues<char> NeverEscaped =
+        SearchValues.Create("-._:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     /// <summary>A list of fewer shards than this always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
@@ -164,5 +166,7 @@ public static partial class AssignmentListSize
     }
 
     private static int CountJsonBytes(string name) =>
-        CanonicalJsonWriter.MayNeedEscaping(name) ? JsonEncodedText.Encode(name).EncodedUtf8Bytes.Length : name.Length;
+        name.AsSpan().ContainsAnyExcept(NeverEscaped)
+            ? JsonEncodedText.Encode(name).EncodedUtf8Bytes.Length
+            : name.Length;
 }

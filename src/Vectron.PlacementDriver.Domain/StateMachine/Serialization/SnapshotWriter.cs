@@ -31,11 +31,10 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
     /// <summary>Returns the snapshot in parts. Each is valid only until the next one is requested.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Encode(PlacementSnapshot snapshot)
     {
-        using var shardWriter = new ShardLineWriter(buffer, lineTypeInfo.Options, includeMessages);
         WriteLine(new SnapshotHeader(level, SnapshotHeader.FormatName), DomainJson.Default.SnapshotHeader);
         foreach (var line in GetLines(snapshot))
         {
-            WriteLine(line, snapshot, shardWriter);
+            WriteLine(line, snapshot);
             if (buffer.WrittenCount >= partBytes)
             {
                 yield return HashBuffer();
@@ -132,17 +131,11 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         };
     }
 
-    private void WriteLine(object line, PlacementSnapshot snapshot, ShardLineWriter shardWriter)
+    private void WriteLine(object line, PlacementSnapshot snapshot)
     {
         if (line is not Shard shard)
         {
             WriteLine((SnapshotLine)line, lineTypeInfo);
-            return;
-        }
-
-        if (level >= ShardLineWriter.MinFeatureLevel && shardWriter.TryWrite(shard))
-        {
-            EndLine();
             return;
         }
 
@@ -156,11 +149,6 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         jsonWriter.Reset(buffer);
         JsonSerializer.Serialize(jsonWriter, line, type);
         jsonWriter.Flush();
-        EndLine();
-    }
-
-    private void EndLine()
-    {
         buffer.Write("\n"u8);
         lineCount++;
     }
