@@ -114,36 +114,31 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
         return false;
     }
 
-    /// <summary>Reads a GUID with hyphens.</summary>
-    public Guid ReadGuid(ReadOnlySpan<byte> prefix)
-    {
-        Expect(prefix);
-        Expect("\""u8);
-        var isGuid = Utf8Parser.TryParse(remaining, out Guid value, out var length, standardFormat: 'D');
-        HasFailed |= !isGuid;
-        remaining = remaining[length..];
-        Expect("\""u8);
-        return value;
-    }
-
-    /// <summary>Reads an array of non-negative integers.</summary>
-    public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) =>
-        ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), elementEnd: ""u8);
-
-    /// <summary>Reads an array of non-negative integers that each fit in a <see cref="long"/>.</summary>
-    public ImmutableArray<long> ReadInt64Array(ReadOnlySpan<byte> prefix) =>
-        ReadArray(prefix, static (ref scanner) => scanner.ReadInt64(), elementEnd: ""u8);
-
     /// <summary>
     /// Reads an array of objects. <paramref name="readElement"/> must read all of an object except its closing brace.
     /// </summary>
-    public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) =>
-        ReadArray(prefix, readElement, elementEnd: "}"u8);
+    public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement)
+    {
+        Expect(prefix);
+        Expect("["u8);
+        if (HasFailed || TrySkip("]"u8))
+        {
+            return [];
+        }
 
-    /// <summary>
-    /// Reads an array of at most <see cref="MaxIds"/> ids, and fails on a longer one. Unlike
-    /// <see cref="ReadUInt64Array"/>, this collects the numbers on the stack, so it allocates at most the result.
-    /// </summary>
+        var elements = ImmutableArray.CreateBuilder<T>();
+        do
+        {
+            elements.Add(readElement(ref this));
+            Expect("}"u8);
+        }
+        while (!HasFailed && TrySkip(","u8));
+
+        Expect("]"u8);
+        return elements.DrainToImmutable();
+    }
+
+    /// <summary>Reads an array of at most <see cref="MaxIds"/> ids, and fails on a longer one.</summary>
     /// <param name="reusableIds">An existing array that is returned if it has the same ids.</param>
     public ImmutableArray<ulong> ReadIds(ImmutableArray<ulong> reusableIds)
     {
@@ -197,26 +192,5 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
             HasFailed = true;
             return default;
         }
-    }
-
-    private ImmutableArray<T> ReadArray<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement, ReadOnlySpan<byte> elementEnd)
-    {
-        Expect(prefix);
-        Expect("["u8);
-        if (HasFailed || TrySkip("]"u8))
-        {
-            return [];
-        }
-
-        var elements = ImmutableArray.CreateBuilder<T>();
-        do
-        {
-            elements.Add(readElement(ref this));
-            Expect(elementEnd);
-        }
-        while (!HasFailed && TrySkip(","u8));
-
-        Expect("]"u8);
-        return elements.DrainToImmutable();
     }
 }

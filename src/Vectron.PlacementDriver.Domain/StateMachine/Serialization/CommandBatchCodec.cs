@@ -29,12 +29,6 @@ public static class CommandBatchCodec
     /// <exception cref="UnreadableStateException">The entry is corrupt or was written by a newer version.</exception>
     public static CommandBatch Read(in ReadOnlySequence<byte> utf8)
     {
-        // Most entries hold only heartbeats, which have a faster reader.
-        if (utf8.IsSingleSegment && HeartbeatBatchReader.TryReadEntry(utf8.FirstSpan) is { } heartbeats)
-        {
-            return heartbeats;
-        }
-
         var document = VersionedJson.Read(utf8, DomainJson.Default.BatchDocument, "log entry", FeatureLevels.Newest);
         RequireValid(document.Proposals, "log entry");
         return new CommandBatch(document.UnixMs, document.Proposals);
@@ -53,11 +47,6 @@ public static class CommandBatchCodec
     /// <exception cref="UnreadableStateException">The bytes are not valid proposals.</exception>
     public static ImmutableArray<Proposal> ReadProposals(in ReadOnlySequence<byte> utf8)
     {
-        if (utf8.IsSingleSegment && HeartbeatBatchReader.TryReadProposals(utf8.FirstSpan) is { } heartbeats)
-        {
-            return heartbeats;
-        }
-
         var document = VersionedJson.Read(utf8, DomainJson.Default.ProposalsDocument, "forwarded proposals", FeatureLevels.Newest);
         RequireValid(document.Proposals, "forwarded proposals");
         return document.Proposals;
