@@ -3,129 +3,44 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>The result of a scrub, which compares the copies of each shard by sampling vectors.</summary>
-/// <param name="DryRun">Whether this was a dry run, which does not mark any copy as incomplete.</param>
-/// <param name="Shards">How many shards were scrubbed.</param>
-/// <param name="Copies">The result for each copy, ordered by shard id.</param>
-/// <param name="MarkFailure">Why the driver failed to mark some incomplete copies; null if there was no
-/// failure.</param>
-/// <param name="RecordFailure">Why the driver failed to record the scrub and the state of the indexes; null if there was no failure.</param>
-/// <param name="EmptyShardIds">The shards in which no vector was found, although they may have been written to.</param>
-internal sealed record ScrubReport(
-    bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure, string? RecordFailure, ImmutableArray<ulong> EmptyShardIds) : Report
+/// <summary>Shows a <see cref="ScrubOutcome"/>, which explains the properties.</summary>
+internal sealed record ScrubReport : Report
 {
-    /// <summary>
-    /// Whether the scrub ran to its end, and every copy was checked, has every sampled vector, and has a good index.
-    /// This differs from the glossary's "clean", which describes the comparison of one shard.
-    /// </summary>
-    public bool Clean => Break is null && Copies.All(copy => copy.Status == CopyStatus.Ok);
+    private readonly ScrubOutcome outcome;
 
-    /// <summary>The size of the sample: the number of vectors that were compared, in all shards.</summary>
-    public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(GetLargestSample);
+    public ScrubReport(ScrubOutcome outcome) => this.outcome = outcome;
 
-    /// <summary>A caveat for the JSON output: the lists of ids in <see cref="Copies"/> cover only the sample.</summary>
-    public string Note => $"The lists of ids cover only {DescribeSample()}; more may be missing.";
+    public bool DryRun => outcome.DryRun;
 
-    /// <summary>Why the scrub stopped early; null if it did not.</summary>
+    public int Shards => outcome.Shards;
+
+    public ImmutableArray<CopyResult> Copies => outcome.Copies;
+
+    public string? MarkFailure => outcome.MarkFailure;
+
+    public string? RecordFailure => outcome.RecordFailure;
+
+    public ImmutableArray<ulong> EmptyShardIds => outcome.EmptyShardIds;
+
+    public bool Clean => outcome.Clean;
+
+    public long Sampled => outcome.Sampled;
+
+    public string Note => $"The lists of ids cover only {outcome.DescribeSample()}; more may be missing.";
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string? StopReason => Break?.DescribeBreak();
+    public string? StopReason => outcome.StopReason;
 
-    /// <summary>How many shards were left out, because they were deleted or replaced during the scrub.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public int SkippedShards { get; init; }
+    public int SkippedShards => outcome.SkippedShards;
 
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Clean ? ExitCode.Done : ExitCode.No;
 
-    // The properties below are internal, so they are not part of the JSON.
-
-    /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
-    internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
-
-    /// <summary>The first of the <see cref="Breaks"/>, which stopped the scrub; null for none.</summary>
-    internal CopySearch? Break => Breaks.FirstOrDefault();
-
-    /// <summary>The pairs of replicas in which one lacks a vector or value that the other holds.</summary>
-    internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
-
-    /// <summary>The ways in which the replicas of each shard disagree.</summary>
-    internal ImmutableArray<Dispute> Disputes { get; init; } = [];
-
-    /// <summary>The shards with a dispute, or with a copy that is not ok, as the driver described them.</summary>
-    internal ImmutableArray<ShardCopies> ShardsWithFindings { get; init; } = [];
-
-    /// <summary>
-    /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
-    /// <see cref="RefillPlan"/>). A command fills this with <see cref="RefillAdvice"/> before it renders the report.
-    /// </summary>
-    internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
-        new Dictionary<ulong, ImmutableArray<ShardCopies>>();
-
-    /// <summary>Creates the report of some shards' outcomes, before anything is recorded.</summary>
-    public static ScrubReport Of(bool dryRun, IReadOnlyList<ShardOutcome> outcomes) => new(
-        dryRun,
-        outcomes.Count,
-        [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies())],
-        MarkFailure: null,
-        RecordFailure: null,
-        [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
-    {
-        Differences =
-            [.. outcomes.SelectMany(outcome => outcome.Differences, (outcome, pair) => (outcome.Shard.ShardId, pair))],
-        Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
-        ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
-    };
-
-    /// <summary>Joins the reports of several batches of shards.</summary>
-    public static ScrubReport Combine(bool dryRun, IReadOnlyList<ScrubReport> reports) => new(
-        dryRun,
-        reports.Sum(report => report.Shards),
-        [.. reports.SelectMany(report => report.Copies).OrderBy(copy => copy.ShardId)],
-        reports.Select(report => report.MarkFailure).LastOrDefault(failure => failure is not null),
-        reports.Select(report => report.RecordFailure).LastOrDefault(failure => failure is not null),
-        [.. reports.SelectMany(report => report.EmptyShardIds).Order()])
-    {
-        Breaks = [.. reports.SelectMany(report => report.Breaks)],
-        SkippedShards = reports.Sum(report => report.SkippedShards),
-        Differences = [.. reports.SelectMany(report => report.Differences)],
-        Disputes = [.. reports.SelectMany(report => report.Disputes)],
-        ShardsWithFindings = [.. reports.SelectMany(report => report.ShardsWithFindings)],
-    };
-
     /// <inheritdoc/>
-    public override void Render(IAnsiConsole console) => new ScrubReportText(this).Write(console);
-
-    /// <summary>States the size of the sample.</summary>
-    public string DescribeSample() => $"{Plural.Of(Sampled, "sampled vector")} in {Plural.Of(Shards, "shard")}";
-
-    /// <summary>Names the <see cref="EmptyShardIds"/>, of which there must be at least one.</summary>
-    public string DescribeEmptyShards() => EmptyShardIds.Length == 1
-        ? $"shard {EmptyShardIds[0]}"
-        : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
-
-    /// <summary>Names the collections of some of the <see cref="ShardsWithFindings"/>.</summary>
-    public string DescribeCollections(IEnumerable<ulong> shardIds)
-    {
-        var ids = shardIds.ToHashSet();
-        var names = ShardsWithFindings.Where(shard => ids.Contains(shard.ShardId))
-            .Select(shard => $"'{shard.Collection}'")
-            .ToImmutableSortedSet(StringComparer.Ordinal);
-        var noun = names.Count == 1 ? "collection" : "collections";
-        return $"{noun} {string.Join(", ", names)}";
-    }
-
-    /// <summary>The copies that are not ok. Empty shards are left out, because they are reported separately.</summary>
-    public IEnumerable<CopyResult> GetProblems()
-    {
-        var emptyIds = EmptyShardIds.ToHashSet();
-        return Copies.Where(copy => copy.Status != CopyStatus.Ok && !emptyIds.Contains(copy.ShardId));
-    }
-
-    private static long GetLargestSample(IEnumerable<CopyResult> copies) => copies.Max(copy => copy.Sampled);
+    public override void Render(IAnsiConsole console) => new ScrubReportText(outcome).Write(console);
 }

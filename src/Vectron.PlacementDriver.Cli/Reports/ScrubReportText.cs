@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
-/// <summary>Writes a <see cref="ScrubReport"/> as text for people.</summary>
-internal sealed class ScrubReportText(ScrubReport report)
+/// <summary>Writes a <see cref="ScrubOutcome"/> as text for people.</summary>
+internal sealed class ScrubReportText(ScrubOutcome report)
 {
     private const int MaxFindingsShown = 10;
 

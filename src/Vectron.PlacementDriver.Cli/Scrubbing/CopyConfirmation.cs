@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Reports;
+using System.Globalization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -20,7 +19,7 @@ internal sealed class CopyConfirmation(ulong workerId, CopyListing listing)
     public ImmutableArray<ShardCopies> GetShardsToScrub() => [.. listing.Shards.Select(WithoutOtherSearchOnlyCopies)];
 
     /// <summary>Says why the scrub does not allow the confirmation; null if it does.</summary>
-    public string? FindObstacle(ScrubReport report, bool allowsEmpty)
+    public string? FindObstacle(ScrubOutcome report, bool allowsEmpty)
     {
         if (report.StopReason is { } stopReason)
         {
@@ -51,7 +50,7 @@ internal sealed class CopyConfirmation(ulong workerId, CopyListing listing)
     /// <summary>Creates the request that confirms the copies as they were listed before the scrub.</summary>
     public ConfirmCopiesRequest CreateRequest() => new()
     {
-        WorkerId = Display.Format(workerId),
+        WorkerId = workerId.ToString(CultureInfo.InvariantCulture),
         Revision = listing.Revision,
         Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
     };

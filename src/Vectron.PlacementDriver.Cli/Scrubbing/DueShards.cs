@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -48,7 +47,7 @@ internal sealed class DueShards(PlacementDriverClient client)
     public bool IsNewFailure(CopyResult copy) => copy.Failure is not null && !failingWorkerIds.Contains(copy.WorkerId);
 
     /// <summary>Records which workers are failing, once a scrub has ended.</summary>
-    public void UpdateFailingWorkers(ScrubReport report)
+    public void UpdateFailingWorkers(ScrubOutcome report)
     {
         var scrubbedWorkerIds = report.Copies.Select(copy => copy.WorkerId);
         failingWorkerIds.ExceptWith(scrubbedWorkerIds);

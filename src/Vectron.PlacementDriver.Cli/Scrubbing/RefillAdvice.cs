@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Reports;
+using System.Globalization;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -21,8 +20,8 @@ internal static class RefillAdvice
     /// Adds the shards of each possible target to the report. <see cref="Describe"/> needs these shards to name a
     /// donor.
     /// </summary>
-    public static async Task<ScrubReport> PrepareAsync(
-        ScrubReport report, PlacementDriverAdmin admin, CancellationToken cancellationToken)
+    public static async Task<ScrubOutcome> PrepareAsync(
+        ScrubOutcome report, PlacementDriverAdmin admin, CancellationToken cancellationToken)
     {
         var targetIds = RefillPlan.FindPossibleTargetIds(report);
         var shardsByWorker = new Dictionary<ulong, ImmutableArray<ShardCopies>>();
@@ -30,7 +29,7 @@ internal static class RefillAdvice
         {
             foreach (var id in targetIds)
             {
-                var request = new DescribeCopiesRequest { WorkerId = Display.Format(id) };
+                var request = new DescribeCopiesRequest { WorkerId = id.ToString(CultureInfo.InvariantCulture) };
                 shardsByWorker[id] = await CopyListing.ReadUnlessGoneAsync(admin, request, cancellationToken);
             }
         }
@@ -43,7 +42,7 @@ internal static class RefillAdvice
     }
 
     /// <summary>Returns the lines of the advice; none if the replicas agree.</summary>
-    public static List<string> Describe(ScrubReport report)
+    public static List<string> Describe(ScrubOutcome report)
     {
         if (report.Disputes.IsEmpty)
         {
@@ -76,7 +75,7 @@ internal static class RefillAdvice
         return $"workers {allButLast} and {ids[^1]}";
     }
 
-    private static IEnumerable<string> DescribeAlternatives(ScrubReport report)
+    private static IEnumerable<string> DescribeAlternatives(ScrubOutcome report)
     {
         var shardIds = report.Disputes.Select(dispute => dispute.ShardId).ToHashSet();
         var shards = report.ShardsWithFindings.Where(shard => shardIds.Contains(shard.ShardId)).ToArray();
@@ -97,13 +96,13 @@ internal static class RefillAdvice
         }
     }
 
-    private static List<string> DescribeOutvotedValues(ScrubReport report) => DescribeWithExamples(
+    private static List<string> DescribeOutvotedValues(ScrubOutcome report) => DescribeWithExamples(
         report.Disputes.Where(dispute => !dispute.OutvotedWorkerIds.IsEmpty),
         dispute => $"The other replicas outvote values of {FormatWorkers(dispute.OutvotedWorkerIds)}");
 
     // If one of two well-filled copies lacks a vector, it may have lost an insert, or the other may have missed a
     // delete. The two cases need opposite refills, so the advice then has a plan for each.
-    private static List<string> DescribeRepairs(ScrubReport report)
+    private static List<string> DescribeRepairs(ScrubOutcome report)
     {
         var stepsIfExisting = DescribeSteps(new RefillPlan(report, RefillAssumption.LostInserts));
         var possibleDeleteLines = DescribeWithExamples(
@@ -149,7 +148,7 @@ internal static class RefillAdvice
 
     // If worker 1 holds vectors of a shard and the copies on workers 2 and 3 are empty, the advice is to refill 2
     // and 3. But the empty copies are right if every vector was deleted.
-    private static List<string> WarnOfEmptiedShards(ScrubReport report)
+    private static List<string> WarnOfEmptiedShards(ScrubOutcome report)
     {
         var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayShardBeEmptied),
@@ -164,7 +163,7 @@ internal static class RefillAdvice
         return lines;
     }
 
-    private static List<string> DescribeTies(ScrubReport report)
+    private static List<string> DescribeTies(ScrubOutcome report)
     {
         var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => !dispute.TiedWorkerIds.IsEmpty),
@@ -180,7 +179,7 @@ internal static class RefillAdvice
 
     // A refill replaces all of a worker's copies, including the good ones. If worker 1 holds a vector that worker 2
     // lacks, refilling 1 from 2 removes that vector.
-    private static IEnumerable<string> WarnOfHarmfulRefills(ScrubReport report)
+    private static IEnumerable<string> WarnOfHarmfulRefills(ScrubOutcome report)
     {
         // The operator may decide to refill any worker with a finding, even if the advice does not name it.
         var likelyTargetIds = report.Copies.Where(HasFinding).Select(copy => copy.WorkerId).ToHashSet();

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
 
@@ -14,7 +13,7 @@ internal sealed class RefillPlan
 {
     private const ulong NoDonorId = 0;
 
-    private readonly ScrubReport report;
+    private readonly ScrubOutcome report;
     private readonly Dictionary<(ulong ShardId, ulong WorkerId), CopyResult> results;
     private readonly HashSet<ulong> emptyShardIds;
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> wrongCopies = [];
@@ -23,7 +22,7 @@ internal sealed class RefillPlan
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> tiedCopies = [];
 
     /// <summary>Creates the plan. A scrub cannot always tell which copy is right, so the caller assumes that.</summary>
-    public RefillPlan(ScrubReport report, RefillAssumption assumption)
+    public RefillPlan(ScrubOutcome report, RefillAssumption assumption)
     {
         this.report = report;
         results = report.Copies.ToDictionary(copy => (copy.ShardId, copy.WorkerId));
@@ -40,7 +39,7 @@ internal sealed class RefillPlan
     public IEnumerable<ulong> TargetIds => wrongCopies.Select(copy => copy.WorkerId).Distinct().Order();
 
     /// <summary>Finds the workers that are targets under any assumption, without planning their refills.</summary>
-    public static IEnumerable<ulong> FindPossibleTargetIds(ScrubReport report) => Enum.GetValues<RefillAssumption>()
+    public static IEnumerable<ulong> FindPossibleTargetIds(ScrubOutcome report) => Enum.GetValues<RefillAssumption>()
         .SelectMany(assumption => report.Disputes.SelectMany(dispute => Judge(dispute, assumption).WrongIds).Order())
         .Distinct();
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -18,7 +17,7 @@ internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
     private readonly Dictionary<ulong, Finding> findingsByShardId = [];
 
     /// <summary>Records the findings of a scrub, and drops those that it has disproved.</summary>
-    public void Update(ScrubReport report)
+    public void Update(ScrubOutcome report)
     {
         var shards = report.ShardsWithFindings.ToDictionary(shard => shard.ShardId);
         foreach (var copies in report.Copies.GroupBy(copy => copy.ShardId))

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <remarks>
 /// JSON output has one line per report, and every other line goes to standard error. Its summary omits the totals.
 /// </remarks>
-internal sealed class ScrubLog(bool asJson, TimeProvider time)
+internal sealed class ScrubLog(bool asJson, TimeProvider time) : IScrubLog
 {
     private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
 
@@ -36,7 +36,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
     public bool IsMemoryFull { get; set; }
 
     /// <summary>Writes the results of a round.</summary>
-    public void Write(ScrubReport report)
+    public void Write(ScrubOutcome report)
     {
         var failure = report.MarkFailure ?? report.RecordFailure;
         if (failure is not null)
@@ -57,7 +57,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
         else if (report.Shards > 0)
         {
-            CommandOutput.ShowAsJsonLine(report);
+            CommandOutput.ShowAsJsonLine(new ScrubReport(report));
         }
 
         var isSummaryDue = summaryTimestamp is null || time.GetElapsedTime(summaryTimestamp.Value) >= SummaryInterval;
@@ -98,7 +98,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
     }
 
-    private static ImmutableArray<CopyResult> GetFindings(ScrubReport report)
+    private static ImmutableArray<CopyResult> GetFindings(ScrubOutcome report)
     {
         var findings = report.Copies.RemoveAll(copy => copy.Status == CopyStatus.Ok);
         if (report.Break is not null)
@@ -126,7 +126,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
     }
 
-    private void AddToTotals(ScrubReport report, int findingCount)
+    private void AddToTotals(ScrubOutcome report, int findingCount)
     {
         var checkedCopies = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked);
         totals.Shards += checkedCopies.DistinctBy(copy => copy.ShardId).Count();

@@ -1,6 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -38,15 +36,11 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// <summary>The vectors that earlier visits found; null for a single scrub.</summary>
     public ScrubMemory? Memory { get; init; }
 
-    /// <summary>Scrubs shards and shows the progress.</summary>
-    public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
-        ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
-
     /// <summary>
     /// Scrubs several shards at once, and reports them in the given order. Stops if a connection breaks during a
     /// search, because the search may have crashed the worker.
     /// </summary>
-    public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
+    public async Task<ScrubOutcome> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         var recorder = new ScrubRecorder(client.Admin);
 
@@ -170,10 +164,10 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
 
     private static bool HasProblem(ShardOutcome outcome) => outcome.Results.Any(copy => copy.Status != CopyStatus.Ok);
 
-    private ScrubReport CreateReport(
+    private ScrubOutcome CreateReport(
         ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int deletedShardCount)
     {
-        var report = ScrubReport.Of(options.DryRun, outcomes);
+        var report = ScrubOutcome.Of(options.DryRun, outcomes);
         return report with
         {
             Copies = [.. report.Copies.Select(recorder.WithCurrentMark)],

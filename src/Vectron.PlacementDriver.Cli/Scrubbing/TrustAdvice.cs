@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -12,7 +11,7 @@ internal static class TrustAdvice
     private const int MaxReasonLines = 10;
 
     /// <summary>Returns the lines of the advice; none if the driver trusts no side of any dispute.</summary>
-    public static List<string> Describe(ScrubReport report)
+    public static List<string> Describe(ScrubOutcome report)
     {
         // A copy that the vote has just blamed for another vector deserves no trust.
         var blamedCopies = report.Copies.Where(copy => copy.Missing + copy.Stale > 0)
@@ -43,7 +42,7 @@ internal static class TrustAdvice
     }
 
     // Disputes among the same workers share a line, whatever their shards.
-    private static IEnumerable<string> DescribeReasons(ScrubReport report, List<Dispute> disputes)
+    private static IEnumerable<string> DescribeReasons(ScrubOutcome report, List<Dispute> disputes)
     {
         var shards = report.ShardsWithFindings.ToDictionary(shard => shard.ShardId);
         var shownReasons = new HashSet<(string Trusted, string Evidence)>();
@@ -71,7 +70,7 @@ internal static class TrustAdvice
         _ => $"Worker {copy.WorkerId} may have missed writes.",
     };
 
-    private static IEnumerable<string> DescribeLikelyDonors(ScrubReport report, List<Dispute> disputes)
+    private static IEnumerable<string> DescribeLikelyDonors(ScrubOutcome report, List<Dispute> disputes)
     {
         var plan = new RefillPlan(report, RefillAssumption.TrustedCopies);
         var trustedIds = disputes.SelectMany(dispute => dispute.TrustedWorkerIds).ToHashSet();

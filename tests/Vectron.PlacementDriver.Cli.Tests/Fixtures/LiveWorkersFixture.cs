@@ -91,7 +91,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
     }
 
     /// <summary>Scrubs shards as they were listed earlier, without real waits.</summary>
-    public Task<ScrubReport> ScrubListedAsync(IEnumerable<ShardCopies> shards) =>
+    public Task<ScrubOutcome> ScrubListedAsync(IEnumerable<ShardCopies> shards) =>
         new Scrubber(Client, QuickScrub, new ScrubClock()).RunAsync([.. shards], _ => { }, CancellationToken.None);
 
     /// <summary>Runs a command and compares its output with a golden file.</summary>

@@ -215,10 +215,10 @@ public sealed class RefillAdviceTests
     public void Donor_InAShardThatSeemsEmpty_HasNoMoreEvidenceThanTheTarget(string voters, ulong donorId) =>
         FindDonorOfWorker3(Scrub(voters, "11-", "???") with { EmptyShardIds = [2] }).DonorId.Should().Be(donorId);
 
-    private static (RefillOutlook Outlook, ulong DonorId) FindDonorOfWorker3(ScrubReport report) =>
+    private static (RefillOutlook Outlook, ulong DonorId) FindDonorOfWorker3(ScrubOutcome report) =>
         new RefillPlan(report, RefillAssumption.LostInserts).FindDonor(3);
 
-    private static ScrubReport Scrub(string voters, params string[] readings)
+    private static ScrubOutcome Scrub(string voters, params string[] readings)
     {
         var (shards, results, disputes) = (new List<ShardCopies>(), new List<CopyResult>(), new List<Dispute>());
         foreach (var reading in readings)
@@ -237,7 +237,7 @@ public sealed class RefillAdviceTests
             disputes.AddRange(tally.GetDisputes(shard.ShardId));
         }
 
-        return new ScrubReport(DryRun: false, shards.Count, [.. results], null, null, [])
+        return new ScrubOutcome(DryRun: false, shards.Count, [.. results], null, null, [])
         {
             Disputes = [.. disputes],
             ShardsWithFindings = [.. shards],

@@ -99,6 +99,6 @@ public sealed class RevisitsTests
         Array.ForEach(checks, check => check.Findings.Sampled = sampled);
         checkFirstCopy(checks[0]);
         var outcome = new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], Differences: []);
-        revisits.Update(ScrubReport.Of(dryRun: false, [outcome]));
+        revisits.Update(ScrubOutcome.Of(dryRun: false, [outcome]));
     }
 }

@@ -20,7 +20,7 @@ internal static partial class VoteModel
             from background in Backgrounds
             where background.New > 0 || !view.Answers.Contains(VoteView.Absent, StringComparison.Ordinal)
             let outcome = view.Scrub(background.Old, background.New)
-            let hint = GetHint(ScrubReport.Of(dryRun: true, [outcome]))
+            let hint = GetHint(ScrubOutcome.Of(dryRun: true, [outcome]))
             from copy in view.AnsweringCopies
             let result = outcome.Results[copy]
             select new Verdict(
@@ -33,7 +33,7 @@ internal static partial class VoteModel
     }
 
     // Returns the parts of the advice that name the trusted workers and the likely donor.
-    private static string GetHint(ScrubReport report)
+    private static string GetHint(ScrubOutcome report)
     {
         var shards = report.ShardsWithFindings;
         var workerIds = shards.SelectMany(shard => shard.Copies, (_, copy) => copy.WorkerId);

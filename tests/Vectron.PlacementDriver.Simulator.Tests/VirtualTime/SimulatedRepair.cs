@@ -18,7 +18,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     private int reloadCount;
 
     /// <summary>Begins the first repair that the advice names, if any.</summary>
-    public void Follow(ScrubReport report)
+    public void Follow(ScrubOutcome report)
     {
         string[] lines = [.. new ScrubReportText(report).DescribeFindings()];
         CheckLikelyDonors(report, lines);
@@ -48,7 +48,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     }
 
     // The operator does not rely on this hint, because the advice says to check the source.
-    private void CheckLikelyDonors(ScrubReport report, string[] lines)
+    private void CheckLikelyDonors(ScrubOutcome report, string[] lines)
     {
         foreach (var hint in lines.Select(line => LikelyDonor().Match(line)))
         {
@@ -60,7 +60,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         }
     }
 
-    private IEnumerable<ulong> FindWorkersToConfirm(ScrubReport report, string[] lines)
+    private IEnumerable<ulong> FindWorkersToConfirm(ScrubOutcome report, string[] lines)
     {
         // A marked worker is named only if the sample shows nothing wrong, so it has been repaired in some way.
         var markedIds = lines.SelectMany(line => SimulatedOperator.ParseIds(StillMarked().Match(line)));
@@ -75,7 +75,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     }
 
     // Returns the lines whose conditions hold, without the conditions; null if only the source can choose a donor.
-    private string[]? ChooseSteps(ScrubReport report, string[] lines)
+    private string[]? ChooseSteps(ScrubOutcome report, string[] lines)
     {
         var idsOfEmptyCopies = report.Disputes.Where(dispute => dispute.MayShardBeEmptied).SelectMany(LookUp);
         if (HasLine(lines, "Before a refill from") && idsOfEmptyCopies.Any(exists => !exists))
@@ -112,7 +112,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
             .Select(truth.Exists);
     }
 
-    private void RefillAsAdvised(ScrubReport report, Match step)
+    private void RefillAsAdvised(ScrubOutcome report, Match step)
     {
         ulong[] targetIds = [.. SimulatedOperator.ParseIds(step)];
         var donorId = SimulatedOperator.ParseIds(step, "donor").Single();
@@ -126,7 +126,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         RepairBySource(report);
     }
 
-    private void RepairBySource(ScrubReport report)
+    private void RepairBySource(ScrubOutcome report)
     {
         var readCopies = report.Copies.Where(copy => copy.Failure is null).ToArray();
         if (readCopies.FirstOrDefault(copy => !IsRight(copy.ShardId, copy.WorkerId)) is not { } wrongCopy)

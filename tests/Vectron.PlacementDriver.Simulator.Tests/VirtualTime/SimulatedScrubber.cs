@@ -18,7 +18,7 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
     private readonly RepairCheck check = new(run);
 
     /// <summary>Scrubs the shards that the request lists, and returns a report that can give advice.</summary>
-    public ScrubReport Scrub(DescribeCopiesRequest request)
+    public ScrubOutcome Scrub(DescribeCopiesRequest request)
     {
         var report = Scrub(List(request).Shards);
         var targetIds = RefillPlan.FindPossibleTargetIds(report);
@@ -53,7 +53,7 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
 
     private static string Format(ulong number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private ScrubReport Scrub(ImmutableArray<ShardCopies> shards)
+    private ScrubOutcome Scrub(ImmutableArray<ShardCopies> shards)
     {
         ShardOutcome[] outcomes = [.. shards.Select(Compare)];
         if (outcomes.Length > 0)
@@ -67,7 +67,7 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
             new WrongCopyCheck(run, shard).CheckMarks();
         }
 
-        return ScrubReport.Of(dryRun: false, outcomes);
+        return ScrubOutcome.Of(dryRun: false, outcomes);
     }
 
     private ShardOutcome Compare(ShardCopies shard)

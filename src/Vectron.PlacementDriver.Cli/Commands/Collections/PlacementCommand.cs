@@ -59,7 +59,8 @@ internal static class PlacementCommand
         };
         Option[] options =
         [
-            .. PlacementRuleEdits.Options, Force, AcceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption,
+            .. PlacementRuleEdits.Options, Force, AcceptLoss,
+            ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
             ChangeCommand.DryRun, Confirmation.Yes, Wait, ChangeWaiter.TimeoutOption,
         ];
         foreach (var option in options)
@@ -72,7 +73,7 @@ internal static class PlacementCommand
 
     private static async Task<Report> SetAsync(Session session, string collection, CancellationToken cancellationToken)
     {
-        var scrubOptions = ScrubOptions.Of(session);
+        var scrubOptions = ScrubCommandLine.Read(session);
         if (!session.Get(Wait))
         {
             ChangeWaiter.WarnOfIgnoredOptions(session, waitOptions: []);

@@ -17,7 +17,7 @@ internal static class ScrubCommand
 
     private static readonly Option<bool> Follow = new("--follow")
     {
-        Description = $"Keep scrubbing until interrupted, by default at --rate {ScrubOptions.FollowRate}; with --output json, one report per line",
+        Description = $"Keep scrubbing until interrupted, by default at --rate {ScrubCommandLine.FollowRate}; with --output json, one report per line",
     };
 
     /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>
@@ -30,7 +30,7 @@ internal static class ScrubCommand
         };
         return new Command("scrub", "Compares a collection's replicas by sampling, and marks incomplete ones so that routes avoid them")
         {
-            collection, All, Follow, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
+            collection, All, Follow, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption, ChangeCommand.DryRun,
         }.WithAction((session, cancellationToken) => RunAsync(session, session.Get(collection), cancellationToken));
     }
 
@@ -48,7 +48,7 @@ internal static class ScrubCommand
         }
 
         var follows = session.Get(Follow);
-        var options = ScrubOptions.Of(session, follows);
+        var options = ScrubCommandLine.Read(session, follows);
         if (follows)
         {
             var log = new ScrubLog(session.IsJsonOutput, TimeProvider.System);
@@ -67,15 +67,16 @@ internal static class ScrubCommand
             report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
         }
 
-        CommandOutput.Show(report, session.IsJsonOutput);
-        return report.ExitCode;
+        var shown = new ScrubReport(report);
+        CommandOutput.Show(shown, session.IsJsonOutput);
+        return shown.ExitCode;
     }
 
-    private static async Task<ScrubReport> ScrubOnceAsync(
+    private static async Task<ScrubOutcome> ScrubOnceAsync(
         Session session, string? collection, ScrubOptions options, CancellationToken cancellationToken)
     {
         var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
-        var reports = new List<ScrubReport>();
+        var reports = new List<ScrubOutcome>();
         await foreach (var shards in ScrubQueue.ReadAsync(session.Client, collection, cancellationToken))
         {
             var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
@@ -87,6 +88,6 @@ internal static class ScrubCommand
             }
         }
 
-        return ScrubReport.Combine(options.DryRun, reports);
+        return ScrubOutcome.Combine(options.DryRun, reports);
     }
 }

@@ -25,13 +25,14 @@ internal static class ConfirmCommand
         var id = WorkerReference.CreateArgument();
         return new Command("confirm", "Scrubs a worker's shards, then marks its current copies as complete")
         {
-            id, ScrubOptions.SearchesOption, ScrubOptions.RateOption, AllowEmpty, ChangeCommand.DryRun, Confirmation.Yes,
+            id, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
+            AllowEmpty, ChangeCommand.DryRun, Confirmation.Yes,
         }.WithAction((session, cancellationToken) => RunAsync(session, session.GetRequired(id), cancellationToken));
     }
 
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
     {
-        var options = ScrubOptions.Of(session);
+        var options = ScrubCommandLine.Read(session);
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var copiesRequest = new DescribeCopiesRequest { WorkerId = id };
         var listing = await CopyListing.ReadAsync(session.Admin, copiesRequest, cancellationToken);
@@ -69,7 +70,7 @@ internal static class ConfirmCommand
     }
 
     private static async Task<ExitCode> ShowRefusalAsync(
-        Session session, ScrubReport report, string refusal, CancellationToken cancellationToken)
+        Session session, ScrubOutcome report, string refusal, CancellationToken cancellationToken)
     {
         if (!session.IsJsonOutput)
         {
@@ -79,12 +80,12 @@ internal static class ConfirmCommand
         // After a break, this command exits with the same code as 'scrub': No, which means "a check found a problem".
         var mayHaveCrashedWorker = report.Break is not null;
         var exitCode = mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
-        CommandOutput.Show(report with { GivenCode = FailureCodes.Of(exitCode) }, session.IsJsonOutput);
+        CommandOutput.Show(new ScrubReport(report) { GivenCode = FailureCodes.Of(exitCode) }, session.IsJsonOutput);
         CommandOutput.WriteError(refusal);
         return exitCode;
     }
 
-    private static string SummarizeScrub(ScrubReport report, ulong workerId, int shardCount)
+    private static string SummarizeScrub(ScrubOutcome report, ulong workerId, int shardCount)
     {
         var sampledCount = report.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
         return $"Worker {workerId} has every sampled vector (vectors: {sampledCount}, shards: {shardCount}). "
