@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// </remarks>
 /// <param name="time">The wall clock and the monotonic clock.</param>
 /// <param name="getStateUnixMs">Returns the time of this node's applied state, in Unix milliseconds.</param>
-public sealed class ClusterClock(TimeProvider time, Func<long> getStateUnixMs)
+internal sealed class ClusterClock(TimeProvider time, Func<long> getStateUnixMs)
 {
     private const int SlowdownDivisor = 10;
 

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication;
 /// The process-wide replication counters and histograms, under the meter <see cref="MeterName"/>. The gauges of a node,
 /// and its counters by peer, are in <see cref="Diagnostics.ReplicationGauges"/>.
 /// </summary>
-public static class ReplicationMetrics
+internal static class ReplicationMetrics
 {
     /// <summary>The meter's name.</summary>
     public const string MeterName = "Vectron.PlacementDriver.Replication";

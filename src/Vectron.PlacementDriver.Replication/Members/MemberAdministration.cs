@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// that would lose the quorum. It runs on the leader and makes all checks before changing anything.
 /// <see cref="MembershipChanges"/> carries out a change of the members.
 /// </summary>
-public sealed class MemberAdministration
+internal sealed class MemberAdministration
 {
     // As the target of a leadership transfer, this id lets the leader choose its successor.
     private const ulong AnyNodeId = 0;

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Probing;
 /// It then probes: it sends a test call to each address in order, until a node answers. The failed call is repeated
 /// once, on that node. Each failed call runs its own probe, and new calls wait meanwhile.
 /// </summary>
-public sealed class ProbingClient : IDisposable
+internal sealed class ProbingClient : IDisposable
 {
     private static readonly TimeSpan GatewayCallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WorkerStartTimeout = TimeSpan.FromSeconds(5);

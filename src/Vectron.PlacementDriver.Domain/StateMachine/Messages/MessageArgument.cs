@@ -4,7 +4,7 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>One argument of a message: a whole number, text, another message, or a list of arguments.</summary>
-public readonly struct MessageArgument : IEquatable<MessageArgument>
+internal readonly struct MessageArgument : IEquatable<MessageArgument>
 {
     // A ulong, a negative long, a string, a CodedMessage or an ImmutableArray<MessageArgument>.
     private readonly object? value;

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Move limits that are not configurable.</summary>
-public static class MoveLimits
+internal static class MoveLimits
 {
     /// <summary>How many times the deadline for starting a replica is extended before the move is aborted.</summary>
     public const int MaxStartAttempts = 3;

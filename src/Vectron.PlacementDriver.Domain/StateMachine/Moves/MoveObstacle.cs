@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Explains what a move is waiting for.</summary>
-public static class MoveObstacle
+internal static class MoveObstacle
 {
     /// <summary>Finds what blocks the next step of a move.</summary>
     /// <param name="state">The state.</param>

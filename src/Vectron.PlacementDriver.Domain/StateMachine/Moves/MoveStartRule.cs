@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>The conditions that a shard must meet before any move can start.</summary>
-public static class MoveStartRule
+internal static class MoveStartRule
 {
     /// <summary>Finds the reason why a shard cannot start a move.</summary>
     /// <returns>The reason; null if a move may start.</returns>

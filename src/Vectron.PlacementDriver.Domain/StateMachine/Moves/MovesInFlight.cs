@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// A move is <em>optional</em> if it is only for balance or placement rules. A move holds no slots during its
 /// <see cref="RouteGrace"/>. Afterwards it claims them again, so that its removal goes ahead of new moves.
 /// </remarks>
-public sealed class MovesInFlight
+internal sealed class MovesInFlight
 {
     private readonly IPlacementState state;
     private readonly bool reservesRepairSlots;

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// least to different racks or hosts. Among the workers that remain, those furthest below their share of the collection
 /// come first, and then those with the lowest load relative to their capacity.
 /// </summary>
-public sealed class ReplicaPlacer
+internal sealed class ReplicaPlacer
 {
     private readonly CandidatePool pool;
     private readonly Func<ulong, Shard?> findShard;

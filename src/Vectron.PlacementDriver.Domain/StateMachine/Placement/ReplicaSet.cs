@@ -6,4 +6,4 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>The workers for the replicas of one shard.</summary>
 /// <param name="Replicas">Worker ids; the first one is the intended leader.</param>
 /// <param name="Reason">Why these workers were chosen, in one sentence.</param>
-public sealed record ReplicaSet(ImmutableArray<ulong> Replicas, CodedMessage Reason);
+internal sealed record ReplicaSet(ImmutableArray<ulong> Replicas, CodedMessage Reason);

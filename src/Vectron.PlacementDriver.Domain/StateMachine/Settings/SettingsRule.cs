@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Settings;
 
 /// <summary>Validates the cluster's settings.</summary>
-public static class SettingsRule
+internal static class SettingsRule
 {
     /// <summary>Validates all settings.</summary>
     /// <returns>A message that names each invalid setting, its value and its bounds; null when all are valid.</returns>

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>Explains what a split or merge is waiting for.</summary>
-public static class ReshapeObstacle
+internal static class ReshapeObstacle
 {
     /// <summary>Describes the next thing that must happen.</summary>
     public static CodedMessage Find(IPlacementState state, ShardReshape reshape)

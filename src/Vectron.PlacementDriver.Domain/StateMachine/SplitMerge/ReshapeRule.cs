@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>The conditions for starting a split or merge.</summary>
-public static class ReshapeRule
+internal static class ReshapeRule
 {
     /// <summary>A collection with this many shards is not split any further.</summary>
     public const int MaxShardsPerCollection = 4_096;

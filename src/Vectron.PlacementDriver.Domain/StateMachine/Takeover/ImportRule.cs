@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>Validates one part of an import, independent of the cluster's state.</summary>
-public static class ImportRule
+internal static class ImportRule
 {
     /// <summary>
     /// The maximum total of workers, rerankers and shards in one part, so that the part fits into one message and one

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Domain.Validation;
 /// <summary>
 /// Validates host:port addresses. The host is a name, an IPv4 address, or an IPv6 address in brackets.
 /// </summary>
-public static class AddressRule
+internal static class AddressRule
 {
     /// <summary>Validates an address. Names are not resolved.</summary>
     /// <returns>An error message with the field, the value and the violated rule; null when valid.</returns>

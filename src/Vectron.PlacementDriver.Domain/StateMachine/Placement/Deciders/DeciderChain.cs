@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>The single chain of deciders, used for creation, repair, drain, balancing, dry runs and explanations.</summary>
-public static class DeciderChain
+internal static class DeciderChain
 {
     /// <summary>Deciders that look only at the worker, in evaluation order.</summary>
     public static ImmutableArray<IDecider> WorkerDeciders { get; } =

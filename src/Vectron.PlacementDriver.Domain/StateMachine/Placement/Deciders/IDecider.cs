@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// One rule for placing a replica on a worker. A decider has no side effects, so it gives the same verdict when
 /// creating a collection, planning a move and explaining a placement.
 /// </summary>
-public interface IDecider
+internal interface IDecider
 {
     /// <summary>The decider's name. Never change it, because operators search for it.</summary>
     string Name { get; }

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
 /// </param>
 /// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
-public sealed class PlacementContext(
+internal sealed class PlacementContext(
     IPlacementState state, bool enforcesMoveLimits = true, bool reservesRepairSlots = false)
 {
     // These fields are caches. Each is filled on first use.

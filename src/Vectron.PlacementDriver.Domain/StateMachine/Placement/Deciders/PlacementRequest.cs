@@ -10,5 +10,5 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <param name="Shard">The shard; null for a shard that does not exist yet.</param>
 /// <param name="Kind">The kind of move that needs the replica; null for a new shard.</param>
 /// <param name="SourceId">The worker whose replica would be replaced; 0 for none.</param>
-public readonly record struct PlacementRequest(
+internal readonly record struct PlacementRequest(
     PlacementContext Context, Worker Worker, Shard? Shard = null, MoveKind? Kind = null, ulong SourceId = 0);
