@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.Platform.Processes;
 
 PlainConsole.Initialize();
 HomeDirectory.EnsureKnown();

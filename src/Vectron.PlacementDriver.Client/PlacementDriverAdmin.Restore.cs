@@ -1,7 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using Google.Protobuf;
-using Grpc.Core;
 using Vectron.PlacementDriver.Client.Backups;
 using Vectron.PlacementDriver.Client.Calls;
 using Vectron.PlacementDriver.Protocol.Admin.V1;

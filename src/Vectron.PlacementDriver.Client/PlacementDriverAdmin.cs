@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client;
 

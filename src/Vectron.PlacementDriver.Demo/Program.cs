@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Demo;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Processes;
 
 const string Usage = """
     Shows the placement driver at work, with real nodes and simulated workers.

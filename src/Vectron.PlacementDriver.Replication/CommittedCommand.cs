@@ -1,4 +1,5 @@
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Replication;
 

@@ -1,4 +1,5 @@
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Idempotency;
 
 namespace Vectron.PlacementDriver.Replication;
 

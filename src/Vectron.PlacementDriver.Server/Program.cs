@@ -1,10 +1,11 @@
 using System.Runtime;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.Platform.Processes;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Offline;
-using Vectron.PlacementDriver.Shared;
 
 // Otherwise the collector stops all threads to compact a fragmented heap, which can outlast an election timeout. In
 // this mode it does so only when memory runs low. HeapCompactor compacts a heap that is small enough.

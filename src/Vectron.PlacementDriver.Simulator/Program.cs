@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Platform.Processes;
 using Vectron.PlacementDriver.Simulator.CommandLine;
 
 PlainConsole.Initialize();

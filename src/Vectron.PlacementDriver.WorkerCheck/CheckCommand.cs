@@ -2,7 +2,8 @@ using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.TextFormats;
 using Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
 namespace Vectron.PlacementDriver.WorkerCheck;

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Processes;
 using Vectron.PlacementDriver.WorkerCheck;
 
 using var stop = new StopSignals();

@@ -18,7 +18,13 @@ public sealed class CodeStyleTests
             .GroupBy(type => type.Text)
             .Where(name => name.Count() > 1)
             .Select(name => $"{name.Key}: {string.Join(", ", name.Select(type => type.Place))}")
-            .Should().BeEmpty("DomainHalvesTests tells types apart by their names");
+            .Should().BeEmpty("a search for a name must find one type");
+
+    [Fact]
+    public void ProductFiles_AreCompiledOnlyByTheirOwnProject() =>
+        Repository.GetFiles("src", "*.csproj")
+            .Where(path => File.ReadAllText(path).Contains("<Compile Include", StringComparison.Ordinal))
+            .Should().BeEmpty("code that several projects need belongs in a project that they reference");
 
     [Fact]
     public void LogEventIds_AreUnique()

@@ -5,8 +5,6 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>The rules for copies are chosen in one place, <c>state.CopyRules</c>.</summary>
 public sealed class CopyRulesTests
 {
-    private const string DomainFolder = "src/Vectron.PlacementDriver.Domain/";
-
     private static readonly string[] LevelsOfOldRules =
     [
         "FeatureLevels.CompleteCopies", "FeatureLevels.MarkedCopies", "FeatureLevels.SearchCopies",
@@ -15,7 +13,7 @@ public sealed class CopyRulesTests
 
     [Fact]
     public void LevelsOfOldRules_AreComparedOnlyInLegacy() =>
-        FindDomainFiles(access => access.Parent is BinaryExpressionSyntax or RelationalPatternSyntax
+        FindFiles(access => access.Parent is BinaryExpressionSyntax or RelationalPatternSyntax
                 && LevelsOfOldRules.Contains(access.ToString()))
             .Where(path => !path.Contains("/Legacy/", StringComparison.Ordinal))
             .Select(Path.GetFileName)
@@ -32,12 +30,11 @@ public sealed class CopyRulesTests
     [InlineData("SearchCopies.HandleRestart")]
     [InlineData("SurplusRule.RequiresComparison")]
     public void RuleThatOldClustersLack_IsCalledOnlyByCopyRules(string method) =>
-        FindDomainFiles(access => access.ToString() == method)
+        FindFiles(access => access.ToString() == method)
             .Should().ContainSingle().Which.Should().Contain("/Copies/CopyRules.");
 
-    private static IEnumerable<string> FindDomainFiles(Func<MemberAccessExpressionSyntax, bool> matches) =>
+    private static IEnumerable<string> FindFiles(Func<MemberAccessExpressionSyntax, bool> matches) =>
         SourceFile.ProductFiles
-            .Where(file => file.Path.StartsWith(DomainFolder, StringComparison.Ordinal))
             .Where(file => file.Nodes.OfType<MemberAccessExpressionSyntax>().Any(matches))
             .Select(file => file.Path);
 }

@@ -12,15 +12,23 @@ public sealed class ProjectReferenceTests
     {
         ["Protocol"] = [],
         ["Routing"] = [],
-        ["Domain"] = ["Routing"],
-        ["Replication"] = ["Domain", "Protocol"],
-        ["Server"] = ["Domain", "Protocol", "Replication"],
-        ["Client"] = ["Protocol", "Routing"],
-        ["Simulator"] = ["Client"],
-        ["Cli"] = ["Client"],
+        ["TextFormats"] = [],
+        ["GrpcServing"] = [],
+        ["Platform"] = ["TextFormats"],
+        ["CommandLine"] = ["Platform", "TextFormats"],
+        ["Health"] = ["Platform", "Protocol", "TextFormats"],
+        ["StateMachine"] = ["Routing", "TextFormats"],
+        ["Planning"] = ["Health", "StateMachine", "TextFormats"],
+        ["Replication"] = ["GrpcServing", "Planning", "Platform", "Protocol", "StateMachine", "TextFormats"],
+        ["Server"] =
+            ["GrpcServing", "Health", "Planning", "Platform", "Protocol", "Replication", "StateMachine", "TextFormats"],
+        ["Client"] = ["Platform", "Protocol", "Routing", "TextFormats"],
+        ["Scrubbing"] = ["Client", "Health", "Platform", "TextFormats"],
+        ["Simulator"] = ["Client", "CommandLine", "GrpcServing", "Platform", "TextFormats"],
+        ["Cli"] = ["Client", "CommandLine", "Health", "Platform", "Scrubbing", "TextFormats"],
         ["Samples"] = ["Client"],
-        ["Demo"] = ["Cli", "Server", "Simulator"],
-        ["WorkerCheck"] = ["Protocol"],
+        ["Demo"] = ["Cli", "Platform", "Server", "Simulator"],
+        ["WorkerCheck"] = ["CommandLine", "GrpcServing", "Platform", "Protocol", "TextFormats"],
     };
 
     // Packages that only certain projects may use, by name prefix.
@@ -29,7 +37,7 @@ public sealed class ProjectReferenceTests
         ["DotNext"] = ["Replication"],
         ["Serilog"] = ["Server"],
         ["OpenTelemetry"] = ["Server"],
-        ["Spectre.Console"] = ["Simulator", "Cli"],
+        ["Spectre.Console"] = ["Simulator", "Cli", "CommandLine"],
     };
 
     public static TheoryData<string> Projects => [.. GetProjectFiles().Select(GetShortName)];
@@ -56,18 +64,21 @@ public sealed class ProjectReferenceTests
 
     [Theory]
     [InlineData("Routing")]
-    [InlineData("Domain")]
-    public void RoutingAndDomain_ReferenceNoPackages(string project) =>
+    [InlineData("TextFormats")]
+    [InlineData("StateMachine")]
+    [InlineData("Planning")]
+    public void ProjectsWithoutInputOrOutput_ReferenceNoPackages(string project) =>
         GetReferences(project, "PackageReference").Concat(GetReferences(project, "FrameworkReference")).Should().BeEmpty();
 
     [Theory]
     [InlineData("Server", "DotNext")]
-    [InlineData("Domain", "Grpc")]
-    [InlineData("Domain", "Google")]
-    [InlineData("Domain", "Microsoft.Extensions")]
-    [InlineData("Client", "Vectron.PlacementDriver.Domain")]
-    [InlineData("Simulator", "Vectron.PlacementDriver.Domain")]
-    [InlineData("Demo", "Vectron.PlacementDriver.Domain")]
+    [InlineData("Planning", "Grpc")]
+    [InlineData("Planning", "Google")]
+    [InlineData("Planning", "Microsoft.Extensions")]
+    [InlineData("Planning", "Vectron.PlacementDriver.Platform")]
+    [InlineData("Planning", "Vectron.PlacementDriver.Protocol")]
+    [InlineData("Demo", "Vectron.PlacementDriver.StateMachine")]
+    [InlineData("Demo", "Vectron.PlacementDriver.Planning")]
     [InlineData("Demo", "Vectron.PlacementDriver.Replication")]
     public void Usings_AvoidForbiddenNamespaces(string project, string forbiddenNamespace)
     {

@@ -17,10 +17,12 @@ public sealed class ReplicaFieldTests
     // These share a name with a field: constants of feature levels, the messages of a watch, and a shard's own storage.
     private static readonly string[] OtherOwners = ["FeatureLevels", "view", "Rare"];
 
+    private static readonly string[] UsersOfState = [".StateMachine/", ".Planning/", ".Server/"];
+
     [Fact]
     public void RawReplicaFields_AreReadOnlyByTheViewAndTheirWriters() =>
         SourceFile.ProductFiles
-            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal) || file.Path.Contains(".Server/", StringComparison.Ordinal))
+            .Where(file => UsersOfState.Any(project => file.Path.Contains(project, StringComparison.Ordinal)))
             .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(IsReadOfRawField))
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
@@ -32,7 +34,6 @@ public sealed class ReplicaFieldTests
     [Fact]
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>
         SourceFile.ProductFiles
-            .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
             .Where(file => file.Nodes.OfType<IdentifierNameSyntax>()
                 .Any(name => name.Identifier.Text
                     is "HasDiskAndIsRecordedAsComplete" or "IsRecordedAsComplete" or "IsRecordedAsProven"))

@@ -5,10 +5,10 @@ using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
-using Step = Vectron.PlacementDriver.Shared.ConnectionProgress.Step;
+using Step = Vectron.PlacementDriver.Platform.Connections.ConnectionProgress.Step;
 
 namespace Vectron.PlacementDriver.Client.Tests;
 

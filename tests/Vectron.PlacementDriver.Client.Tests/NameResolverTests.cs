@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Client.Calls;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Client.Tests;

@@ -4,8 +4,8 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Client.Calls;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests;

@@ -1,5 +1,5 @@
 using FluentAssertions.Primitives;
-using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Tests;
 

@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Collections;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Domain.Tests;
 

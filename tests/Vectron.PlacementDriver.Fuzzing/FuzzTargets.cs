@@ -4,7 +4,6 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Configuration;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
@@ -17,6 +16,7 @@ using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Fuzzing;
 

@@ -16,7 +16,7 @@ rm -rf "$bin" "$out/plain"
 dotnet tool restore >/dev/null
 dotnet publish -c Release tests/Vectron.PlacementDriver.Fuzzing -o "$bin" -v quiet -clp:NoSummary
 cp -r "$bin" "$out/plain" # Instrumented libraries run under afl-fuzz only.
-for library in Domain Replication Server Protocol; do
+for library in StateMachine Planning Replication Server Protocol; do
   dotnet sharpfuzz "$bin/$([ "$library" = Server ] && echo vectron-placementdriver || echo "Vectron.PlacementDriver.$library").dll"
 done
 fuzzing=Vectron.PlacementDriver.Fuzzing.dll

@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 

@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 

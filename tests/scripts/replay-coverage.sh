@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# replay-coverage.sh [--no-build]: reports how much of Domain/StateMachine the replay of the recorded histories runs,
+# replay-coverage.sh [--no-build]: reports how much of StateMachine the replay of the recorded histories runs,
 # including the long replays. A change to any other line passes the replay. The lines that never ran are listed in
 # artifacts/replay-coverage/uncovered.txt.
 set -euo pipefail
@@ -35,15 +35,15 @@ rm -rf "$results" && mkdir -p "$results"
 trap 'rm -rf "$results/bin"' EXIT
 cp -R "tests/$suite/bin/Debug/net10.0" "$results/bin"
 
-options=(--exclude-by-file '**/Planning/**/*.cs' --exclude-by-file '**/*.g.cs')
+options=(--exclude-by-file '**/*.g.cs')
 for pattern in "${exclusions[@]}"; do
-  options+=(--exclude-by-file "**/StateMachine/$pattern")
+  options+=(--exclude-by-file "**/*.StateMachine/$pattern")
 done
 
 # The test host writes its counts while it exits, so the runner must wait for that.
 VSTEST_TESTHOST_SHUTDOWN_TIMEOUT=30000 dotnet coverlet "$results/bin/$suite.dll" \
   --target dotnet --targetargs "test $results/bin/$suite.dll --filter CommandHistoryTests" \
-  --include '[Vectron.PlacementDriver.Domain]*' "${options[@]}" --single-hit --skipautoprops \
+  --include '[Vectron.PlacementDriver.StateMachine]*' "${options[@]}" --single-hit --skipautoprops \
   --format lcov --output "$results/coverage.info" >"$results/log" 2>&1 || { cat "$results/log"; exit 1; }
 
 awk -F '[:,]' -v list="$results/uncovered.txt" '
@@ -52,7 +52,7 @@ awk -F '[:,]' -v list="$results/uncovered.txt" '
     return sprintf("%-24s lines %s   branches %s", name,
       share(covered["DA", name], total["DA", name]), share(covered["BRDA", name], total["BRDA", name]))
   }
-  $1 == "SF" { file = $0; counts = sub(/.*\/StateMachine\//, "", file); folder = file; sub(/\/.*/, "", folder) }
+  $1 == "SF" { file = $0; counts = sub(/.*\.StateMachine\//, "", file); folder = file; sub(/\/.*/, "", folder) }
   counts && ($1 == "DA" || $1 == "BRDA") {
     folders[folder]; total[$1, folder]++; total[$1, "total"]++
     if ($NF + 0 > 0) { covered[$1, folder]++; covered[$1, "total"]++ }

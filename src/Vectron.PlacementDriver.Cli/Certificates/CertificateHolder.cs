@@ -4,7 +4,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Certificates;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Certificates;
 

@@ -4,8 +4,8 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

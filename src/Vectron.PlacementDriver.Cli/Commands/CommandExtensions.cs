@@ -1,10 +1,11 @@
 using System.CommandLine;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Platform.Connections;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

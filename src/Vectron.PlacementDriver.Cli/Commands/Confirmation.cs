@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

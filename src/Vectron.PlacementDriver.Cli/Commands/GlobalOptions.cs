@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

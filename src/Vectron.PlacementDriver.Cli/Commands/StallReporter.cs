@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 

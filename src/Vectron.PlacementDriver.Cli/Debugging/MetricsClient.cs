@@ -1,7 +1,8 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Debugging;
 

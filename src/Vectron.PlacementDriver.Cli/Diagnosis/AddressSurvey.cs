@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Spectre.Console;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Commands;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 

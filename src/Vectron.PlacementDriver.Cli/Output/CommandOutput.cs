@@ -1,7 +1,10 @@
 using System.Text.Json;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.Platform.Processes;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 

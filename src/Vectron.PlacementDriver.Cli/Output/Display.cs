@@ -1,6 +1,6 @@
 using System.Globalization;
 using Spectre.Console;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 

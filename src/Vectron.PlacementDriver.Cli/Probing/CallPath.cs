@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

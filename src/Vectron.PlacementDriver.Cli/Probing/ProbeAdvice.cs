@@ -1,6 +1,7 @@
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

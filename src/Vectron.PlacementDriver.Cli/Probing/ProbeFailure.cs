@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Grpc.Core;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

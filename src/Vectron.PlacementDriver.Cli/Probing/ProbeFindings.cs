@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

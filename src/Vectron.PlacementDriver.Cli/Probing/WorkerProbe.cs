@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Probing;
 

@@ -4,7 +4,9 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Proxying;
 

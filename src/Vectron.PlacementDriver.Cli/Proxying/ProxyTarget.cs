@@ -1,5 +1,5 @@
 using System.Net;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Proxying;
 

@@ -1,7 +1,7 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

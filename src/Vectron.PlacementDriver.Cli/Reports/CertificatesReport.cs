@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

@@ -1,6 +1,6 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

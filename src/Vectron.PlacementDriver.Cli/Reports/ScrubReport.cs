@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

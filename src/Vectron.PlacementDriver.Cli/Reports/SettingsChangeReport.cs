@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

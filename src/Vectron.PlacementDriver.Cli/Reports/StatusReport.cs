@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

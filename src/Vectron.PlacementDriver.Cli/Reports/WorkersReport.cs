@@ -5,9 +5,9 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 

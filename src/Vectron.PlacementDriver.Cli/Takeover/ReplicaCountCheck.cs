@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Polly;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 

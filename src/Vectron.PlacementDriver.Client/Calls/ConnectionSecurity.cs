@@ -3,7 +3,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 

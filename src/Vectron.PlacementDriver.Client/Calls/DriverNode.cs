@@ -1,9 +1,9 @@
 using System.Net;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 

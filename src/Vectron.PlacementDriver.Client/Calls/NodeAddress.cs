@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 

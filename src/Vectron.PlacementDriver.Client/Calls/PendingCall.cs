@@ -1,5 +1,6 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Client.Calls;
 

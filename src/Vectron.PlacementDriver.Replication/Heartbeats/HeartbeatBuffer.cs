@@ -1,10 +1,13 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Planning.Workers;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 

@@ -1,9 +1,9 @@
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Wal;
-using Vectron.PlacementDriver.Shared;
 using WriteAheadLog = DotNext.Net.Cluster.Consensus.Raft.StateMachine.WriteAheadLog;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using DotNext.Net.Cluster;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Wal;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 

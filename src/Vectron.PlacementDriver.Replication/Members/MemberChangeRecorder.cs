@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.StateMachine.History;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 

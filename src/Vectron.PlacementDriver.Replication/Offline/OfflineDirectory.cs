@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Replication.Offline;
 

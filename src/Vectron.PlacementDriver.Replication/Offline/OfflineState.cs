@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Replication.Offline;
 

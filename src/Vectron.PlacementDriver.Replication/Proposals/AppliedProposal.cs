@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

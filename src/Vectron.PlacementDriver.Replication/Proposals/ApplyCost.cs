@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using DotNext.Buffers;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

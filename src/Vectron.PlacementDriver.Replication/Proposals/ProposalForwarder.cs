@@ -3,11 +3,11 @@ using System.Collections.Immutable;
 using DotNext.Buffers;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 

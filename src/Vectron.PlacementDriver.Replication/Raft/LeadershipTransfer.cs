@@ -2,8 +2,8 @@ using System.Diagnostics;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Replication.Transport;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 

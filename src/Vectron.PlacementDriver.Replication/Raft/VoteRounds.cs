@@ -1,6 +1,6 @@
 using DotNext.Net.Cluster;
 using Grpc.Core;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Processes;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

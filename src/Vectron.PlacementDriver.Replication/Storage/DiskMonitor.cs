@@ -1,7 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Replication.Diagnostics;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.LegacyLog;
 using Vectron.PlacementDriver.Replication.Wal;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Raft;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

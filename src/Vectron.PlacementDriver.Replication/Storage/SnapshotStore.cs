@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Raft;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 

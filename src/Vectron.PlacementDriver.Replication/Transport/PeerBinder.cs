@@ -2,8 +2,8 @@ using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 

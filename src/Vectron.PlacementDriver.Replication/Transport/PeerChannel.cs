@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
-using Vectron.PlacementDriver.Shared;
 using Client = Vectron.PlacementDriver.Protocol.Peer.V1.PeerService.PeerServiceClient;
 
 namespace Vectron.PlacementDriver.Replication.Transport;

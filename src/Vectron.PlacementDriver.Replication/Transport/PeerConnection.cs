@@ -1,8 +1,8 @@
 using System.Net;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 

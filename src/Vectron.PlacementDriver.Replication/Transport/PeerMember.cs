@@ -4,12 +4,12 @@ using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 using Vectron.PlacementDriver.Replication.Storage;
-using Vectron.PlacementDriver.Shared;
 using Disposable = DotNext.Disposable;
 
 namespace Vectron.PlacementDriver.Replication.Transport;

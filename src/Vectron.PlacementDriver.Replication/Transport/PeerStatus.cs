@@ -1,8 +1,8 @@
 using DotNext.Net.Cluster;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Replication.Members;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 

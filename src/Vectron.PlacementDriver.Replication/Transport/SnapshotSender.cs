@@ -2,10 +2,10 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 

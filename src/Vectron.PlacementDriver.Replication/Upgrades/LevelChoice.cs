@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication.Upgrades;
 

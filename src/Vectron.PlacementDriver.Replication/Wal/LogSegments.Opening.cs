@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Storage;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 

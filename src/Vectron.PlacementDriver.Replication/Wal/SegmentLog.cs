@@ -2,11 +2,11 @@ using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Storage;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 

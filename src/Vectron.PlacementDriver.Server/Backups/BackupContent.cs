@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Replication.Diagnostics;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics.Metrics;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

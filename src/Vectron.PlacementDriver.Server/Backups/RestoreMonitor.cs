@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 

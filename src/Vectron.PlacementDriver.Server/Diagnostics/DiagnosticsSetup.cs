@@ -1,5 +1,5 @@
 using OpenTelemetry.Metrics;
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.Tracing;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Replication.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

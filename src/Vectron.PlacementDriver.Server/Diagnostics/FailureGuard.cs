@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Replication.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

@@ -1,11 +1,13 @@
 using System.Diagnostics.Metrics;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Health.Verdicts;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Health;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

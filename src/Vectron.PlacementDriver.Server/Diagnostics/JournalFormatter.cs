@@ -1,7 +1,7 @@
 using System.Globalization;
 using Serilog.Events;
 using Serilog.Formatting;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Processes;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

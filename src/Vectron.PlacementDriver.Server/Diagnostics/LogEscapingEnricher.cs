@@ -1,6 +1,7 @@
 using Serilog.Core;
 using Serilog.Events;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

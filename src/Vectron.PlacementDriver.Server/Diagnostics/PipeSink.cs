@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Processes;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

@@ -1,8 +1,9 @@
 using System.Diagnostics.Metrics;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

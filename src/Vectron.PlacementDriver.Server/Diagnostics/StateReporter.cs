@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Size and load totals of a snapshot. For its health, see <see cref="Domain.Health.HealthReport"/>.</summary>
+/// <summary>Size and load totals of a snapshot. For its health, see <see cref="Planning.Health.HealthReport"/>.</summary>
 internal sealed record StateSummary
 {
     /// <summary>

@@ -1,8 +1,8 @@
 using System.Collections;
 using System.Text;
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 

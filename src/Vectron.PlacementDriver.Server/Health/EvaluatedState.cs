@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Health;
 

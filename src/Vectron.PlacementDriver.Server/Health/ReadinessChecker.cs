@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Health;
 

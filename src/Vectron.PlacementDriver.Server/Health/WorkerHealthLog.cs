@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Health;
 

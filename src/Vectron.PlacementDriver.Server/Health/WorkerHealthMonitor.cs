@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Health;
 

@@ -1,9 +1,10 @@
 using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

@@ -1,13 +1,13 @@
 using System.Collections;
 using System.Text.Json;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

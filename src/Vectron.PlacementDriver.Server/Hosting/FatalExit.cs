@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

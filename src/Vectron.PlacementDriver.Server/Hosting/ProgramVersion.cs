@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Security.Cryptography;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Hosting;

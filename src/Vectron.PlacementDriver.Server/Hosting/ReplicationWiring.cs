@@ -1,11 +1,11 @@
 using System.Net;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

@@ -1,7 +1,7 @@
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 

@@ -1,15 +1,16 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.GrpcServing;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
 

@@ -1,9 +1,10 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
 

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
 

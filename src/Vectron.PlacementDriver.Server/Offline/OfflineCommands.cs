@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Offline;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Offline;
 

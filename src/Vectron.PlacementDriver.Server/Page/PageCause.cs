@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health.Verdicts;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

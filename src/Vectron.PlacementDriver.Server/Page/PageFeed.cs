@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http.Features;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Page;

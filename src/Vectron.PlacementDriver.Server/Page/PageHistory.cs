@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

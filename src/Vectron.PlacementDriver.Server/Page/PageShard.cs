@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

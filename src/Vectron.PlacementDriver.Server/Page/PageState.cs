@@ -1,8 +1,9 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

@@ -1,7 +1,8 @@
 using System.Text.Json.Serialization;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Health.Advice;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Page;
 

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 

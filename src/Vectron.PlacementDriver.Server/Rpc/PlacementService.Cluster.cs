@@ -1,11 +1,12 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
 

@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Replication.Diagnostics;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

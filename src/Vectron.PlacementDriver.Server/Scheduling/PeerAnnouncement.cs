@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Peers;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Peers;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Replication.Diagnostics;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

@@ -1,8 +1,9 @@
 using System.Net;
 using Grpc.AspNetCore.Server;
 using Grpc.Core;
+using Vectron.PlacementDriver.Server.Defences.Rates;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

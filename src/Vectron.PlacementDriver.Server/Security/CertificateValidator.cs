@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Vectron.PlacementDriver.Domain.Validation;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

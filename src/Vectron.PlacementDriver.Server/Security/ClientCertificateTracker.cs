@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Access;
+using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>A caller's valid certificate or known token, as far as a revocation is concerned.</summary>
 /// <param name="Holder">Whom it names.</param>
-/// <param name="IssuedUnixMs">See <see cref="Shared.IssueTime"/>.</param>
+/// <param name="IssuedUnixMs">See <see cref="Platform.Certificates.IssueTime"/>.</param>
 internal sealed record Credential(Identity Holder, long IssuedUnixMs)
 {
     /// <summary>Refuses a call that was admitted before this node knew of the caller's revocation.</summary>

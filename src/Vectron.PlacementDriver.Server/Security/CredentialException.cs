@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,6 +1,6 @@
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

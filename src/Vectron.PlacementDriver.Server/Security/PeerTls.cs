@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

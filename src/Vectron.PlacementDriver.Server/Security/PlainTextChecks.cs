@@ -2,10 +2,11 @@ using System.Net;
 using System.Text;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
+using Vectron.PlacementDriver.Server.Defences.Rates;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Server.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

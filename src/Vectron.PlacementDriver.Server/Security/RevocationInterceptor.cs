@@ -1,7 +1,7 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

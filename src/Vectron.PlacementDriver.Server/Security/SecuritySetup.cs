@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.Server.Defences.Rates;
+
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health.Nodes;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,8 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
-using static Vectron.PlacementDriver.Shared.Health.CertificateExpiry;
+using static Vectron.PlacementDriver.Health.Nodes.CertificateExpiry;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Certificates;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

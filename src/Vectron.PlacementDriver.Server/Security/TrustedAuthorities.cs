@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 

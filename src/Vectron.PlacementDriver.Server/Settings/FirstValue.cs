@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 

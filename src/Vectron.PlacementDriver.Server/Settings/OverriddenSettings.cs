@@ -1,5 +1,6 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 

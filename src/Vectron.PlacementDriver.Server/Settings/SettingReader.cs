@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Defences.Memory;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 

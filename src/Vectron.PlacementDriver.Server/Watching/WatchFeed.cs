@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 

@@ -1,14 +1,14 @@
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.LargeReads;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.StateMachine.State;
 using MessageKind = Vectron.PlacementDriver.Protocol.Admin.V1.WatchStep;
 
 namespace Vectron.PlacementDriver.Server.Watching;

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
@@ -177,7 +178,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return ShowsOnlyRoutes ? StateMessages.ToRouteView(worker) : StateMessages.Of(worker);
     }
 
-    private CollectionView? ToCollectionView(Domain.Collections.Collection collection) =>
+    private CollectionView? ToCollectionView(StateMachine.Collections.Collection collection) =>
         ShowsCollection(collection.Name) ? StateMessages.Of(collection) : null;
 
     private ShardView? ToShardView(Shard shard) => ShowsShard(shard) ? StateMessages.Of(shard) : null;

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 

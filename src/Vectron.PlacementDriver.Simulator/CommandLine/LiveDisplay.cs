@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Simulator.Simulation;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;

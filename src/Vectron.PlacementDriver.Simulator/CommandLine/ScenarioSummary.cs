@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Spectre.Console;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Workers;
 

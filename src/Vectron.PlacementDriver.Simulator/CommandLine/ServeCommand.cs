@@ -2,10 +2,9 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.TextFormats;
 using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 

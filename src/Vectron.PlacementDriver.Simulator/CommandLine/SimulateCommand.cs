@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Simulation;

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Grpc.Core;
 using Spectre.Console;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Simulator.Contract;
 
 namespace Vectron.PlacementDriver.Simulator.CommandLine;

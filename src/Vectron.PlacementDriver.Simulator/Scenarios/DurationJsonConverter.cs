@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Contract;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.GrpcServing;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 

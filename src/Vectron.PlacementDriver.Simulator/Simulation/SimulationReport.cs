@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 

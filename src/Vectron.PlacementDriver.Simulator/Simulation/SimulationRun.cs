@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Probing;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 

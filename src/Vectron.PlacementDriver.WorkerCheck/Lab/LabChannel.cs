@@ -1,5 +1,5 @@
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
 
 namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 

@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;

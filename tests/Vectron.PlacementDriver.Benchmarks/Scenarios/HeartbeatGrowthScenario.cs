@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

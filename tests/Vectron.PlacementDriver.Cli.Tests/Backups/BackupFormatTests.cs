@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Text;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 

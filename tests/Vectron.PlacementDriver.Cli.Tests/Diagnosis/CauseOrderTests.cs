@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.FindingNotation;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
@@ -27,7 +29,7 @@ public sealed class CauseOrderTests
     [Fact]
     public void Causes_AndTheirSymptoms_AreNeitherLostNorRepeated()
     {
-        string[] checks = [.. NodeCheckerList.CheckNames, .. Domain.Health.HealthReport.CheckNames];
+        string[] checks = [.. NodeCheckerList.CheckNames, .. Planning.Health.HealthReport.CheckNames];
         var health = new ClusterHealth { Findings = { checks.Select(check => Parse($"{check}#1")) } };
 
         ClusterVerdict.GetFindings(health).Select(finding => finding.Check).Should().BeEquivalentTo(checks);

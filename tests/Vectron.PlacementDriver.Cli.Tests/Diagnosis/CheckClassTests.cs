@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;
 

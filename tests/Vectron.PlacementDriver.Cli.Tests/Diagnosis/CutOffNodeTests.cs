@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;

@@ -1,9 +1,9 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Testing;
 using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.DoctorSamples;
 

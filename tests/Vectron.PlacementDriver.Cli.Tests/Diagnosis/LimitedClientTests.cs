@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Probing;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Processes;
 

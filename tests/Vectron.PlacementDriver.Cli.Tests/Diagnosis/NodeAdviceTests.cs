@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.DoctorSamples;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;

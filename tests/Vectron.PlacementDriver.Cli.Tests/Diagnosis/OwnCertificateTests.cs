@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Processes;
 

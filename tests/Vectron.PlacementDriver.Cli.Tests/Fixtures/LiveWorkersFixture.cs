@@ -1,13 +1,13 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Processes;
 using InMemoryReplicationHost = Vectron.PlacementDriver.Testing.InMemoryReplicationHost;

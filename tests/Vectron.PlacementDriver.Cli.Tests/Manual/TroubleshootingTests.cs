@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Manual;
 

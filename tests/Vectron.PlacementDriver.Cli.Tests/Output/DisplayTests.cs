@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 

@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 

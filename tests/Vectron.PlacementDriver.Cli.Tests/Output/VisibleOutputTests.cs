@@ -4,7 +4,7 @@ using System.Text.Json;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 

@@ -1,7 +1,8 @@
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Tests.Diagnosis;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Probing;
 

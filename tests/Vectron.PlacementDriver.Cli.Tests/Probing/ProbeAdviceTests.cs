@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Probing;

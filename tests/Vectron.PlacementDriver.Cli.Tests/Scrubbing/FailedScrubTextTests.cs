@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 

@@ -1,9 +1,9 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

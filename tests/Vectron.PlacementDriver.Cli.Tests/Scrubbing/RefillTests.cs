@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Scrubbing;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

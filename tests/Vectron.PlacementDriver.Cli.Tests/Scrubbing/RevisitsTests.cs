@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 

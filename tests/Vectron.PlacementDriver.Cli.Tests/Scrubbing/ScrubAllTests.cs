@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client.Routes;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

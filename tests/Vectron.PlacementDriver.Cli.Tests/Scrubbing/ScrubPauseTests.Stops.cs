@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Serving;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 

@@ -1,8 +1,8 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Testing;
 

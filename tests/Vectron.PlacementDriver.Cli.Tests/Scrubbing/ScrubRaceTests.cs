@@ -13,7 +13,7 @@ public sealed class ScrubRaceTests
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
-        fixture.Replication.Apply(new Domain.Copies.MarkCopies(3, wasMarked ? [1, 2] : [9]));
+        fixture.Replication.Apply(new StateMachine.Copies.MarkCopies(3, wasMarked ? [1, 2] : [9]));
         var oldList = await fixture.GetShardsAsync();
         (await fixture.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000")).ExitCode.Should().Be(0);
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
@@ -91,7 +91,7 @@ public sealed class ScrubVerdictTests
             .And.MatchRegex(@"(?m)^ *1 +\S+ +2( +0){6} +2 *$", "neither copy counts as ok");
         (await fixture.ScrubAsync()).Should().Be((0, ""));
         fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Scrub!.WasEmpty == true);
-        fixture.Replication.Apply(new Domain.Copies.MarkCopies(1, [1]));
+        fixture.Replication.Apply(new StateMachine.Copies.MarkCopies(1, [1]));
         (await fixture.ScrubAsync()).Should().Be((7, "1:unchecked 2:unchecked 3:unchecked"));
         var refused = await ConfirmAsync(fixture, "1");
         (refused.ExitCode, refused.Errors.Contains("the sample is empty in 2 shards", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());

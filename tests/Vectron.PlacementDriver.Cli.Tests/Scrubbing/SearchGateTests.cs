@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

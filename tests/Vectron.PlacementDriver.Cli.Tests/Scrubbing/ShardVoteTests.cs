@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 

@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.StateMachine.Moves;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Waits;
 

@@ -2,11 +2,11 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Usage;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Waits;

@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 

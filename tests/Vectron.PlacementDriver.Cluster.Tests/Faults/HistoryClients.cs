@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.Testing.Faults;
 using Vectron.PlacementDriver.Testing.History;
 using Vectron.PlacementDriver.Testing.Processes;

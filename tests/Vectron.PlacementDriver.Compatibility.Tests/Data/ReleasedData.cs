@@ -1,8 +1,8 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Offline;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 

@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 

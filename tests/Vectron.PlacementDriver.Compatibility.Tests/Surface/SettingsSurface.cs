@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Compatibility.Tests.Surface;
 

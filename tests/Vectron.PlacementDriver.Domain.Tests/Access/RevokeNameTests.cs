@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Domain.Tests.Restoring;
+using Vectron.PlacementDriver.StateMachine.Access;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Access;
 

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 

@@ -1,12 +1,12 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Assignments;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.SplitMerge;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Assignments;
 
@@ -43,7 +43,7 @@ public sealed class AssignmentListSizeTests
         var longName = new string('<', 200);
         cluster.CreateCollection(longName).IsAccepted.Should().BeTrue();
         cluster.ReportLeaders();
-        cluster.Apply(new Domain.Collections.DeleteCollection(longName)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new StateMachine.Collections.DeleteCollection(longName)).IsAccepted.Should().BeTrue();
 
         cluster.CreateCollection("a").Message.ToString().Should().Contain("4 MiB");
     }

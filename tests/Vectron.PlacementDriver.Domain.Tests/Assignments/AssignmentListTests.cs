@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Assignments;
 

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Collections;
 

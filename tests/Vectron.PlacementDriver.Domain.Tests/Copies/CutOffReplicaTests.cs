@@ -1,12 +1,12 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Tests.Restoring;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-
-using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Workers;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using static Vectron.PlacementDriver.StateMachine.Copies.CopyReason;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

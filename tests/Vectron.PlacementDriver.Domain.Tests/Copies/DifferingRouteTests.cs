@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.StateMachine.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

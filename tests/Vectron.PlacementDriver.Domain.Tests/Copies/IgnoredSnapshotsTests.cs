@@ -1,8 +1,7 @@
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-
-using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
+using Vectron.PlacementDriver.Planning.Workers;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using static Vectron.PlacementDriver.StateMachine.Copies.CopyReason;
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

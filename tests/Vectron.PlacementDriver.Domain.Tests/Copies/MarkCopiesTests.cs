@@ -1,12 +1,13 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

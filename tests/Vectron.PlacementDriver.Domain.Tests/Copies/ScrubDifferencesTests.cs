@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Exhaustive;
 

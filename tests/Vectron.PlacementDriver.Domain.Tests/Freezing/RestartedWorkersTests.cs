@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Tests.Health;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 

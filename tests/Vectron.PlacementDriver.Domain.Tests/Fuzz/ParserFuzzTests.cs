@@ -1,5 +1,6 @@
 using System.Buffers;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.Testing.Generators;
 using Xunit.Abstractions;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Restoring;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Freezing;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

@@ -1,5 +1,6 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

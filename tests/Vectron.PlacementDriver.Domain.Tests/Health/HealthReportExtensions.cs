@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Tests.Workers;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

@@ -1,12 +1,12 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Workers;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

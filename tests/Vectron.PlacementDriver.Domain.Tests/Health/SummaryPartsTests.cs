@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 

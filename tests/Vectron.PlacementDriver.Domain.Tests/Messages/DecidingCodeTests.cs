@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Messages;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Messages;
 

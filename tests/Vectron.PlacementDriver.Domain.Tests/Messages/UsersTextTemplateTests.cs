@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Messages;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

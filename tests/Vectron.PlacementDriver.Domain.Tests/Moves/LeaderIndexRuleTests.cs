@@ -1,15 +1,14 @@
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -37,7 +37,7 @@ public sealed class MembershipChangeTests
     {
         cluster = CreateInStartingPhase();
         Report(workerId, leader: 0);
-        cluster.UnixMs += Domain.Shards.LeaderAbsence.OutsideAfterMs;
+        cluster.UnixMs += StateMachine.Shards.LeaderAbsence.OutsideAfterMs;
         Report(workerId, leader: 0);
 
         Report(4, leader: 0);

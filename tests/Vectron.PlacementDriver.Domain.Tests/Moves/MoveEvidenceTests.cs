@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

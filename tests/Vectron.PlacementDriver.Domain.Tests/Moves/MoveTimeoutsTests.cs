@@ -1,9 +1,9 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

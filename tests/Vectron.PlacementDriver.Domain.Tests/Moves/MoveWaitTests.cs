@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 

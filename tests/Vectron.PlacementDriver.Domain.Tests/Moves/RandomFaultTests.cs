@@ -1,8 +1,8 @@
 using System.Globalization;
 using CsCheck;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

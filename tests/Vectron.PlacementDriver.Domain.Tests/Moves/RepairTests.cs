@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using static Vectron.PlacementDriver.Domain.Tests.Moves.MoveScenario;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

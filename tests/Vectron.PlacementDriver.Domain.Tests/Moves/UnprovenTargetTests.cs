@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-
-using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using static Vectron.PlacementDriver.StateMachine.Copies.CopyReason;
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;

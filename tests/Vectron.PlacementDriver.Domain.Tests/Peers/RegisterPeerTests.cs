@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Peers;
+using Vectron.PlacementDriver.StateMachine.Peers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Peers;
 

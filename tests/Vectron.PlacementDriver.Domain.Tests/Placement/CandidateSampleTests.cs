@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 

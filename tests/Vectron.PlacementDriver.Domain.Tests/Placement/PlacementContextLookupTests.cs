@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using CsCheck;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Tests.Properties;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;

@@ -1,9 +1,9 @@
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Idempotency;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;
 

@@ -1,7 +1,8 @@
 using CsCheck;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;

@@ -2,8 +2,9 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using CsCheck;
-using Vectron.PlacementDriver.Domain.Assignments;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Properties;

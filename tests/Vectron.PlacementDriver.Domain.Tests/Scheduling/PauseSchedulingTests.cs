@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Scheduling;
 

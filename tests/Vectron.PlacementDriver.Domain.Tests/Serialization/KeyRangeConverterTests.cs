@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 

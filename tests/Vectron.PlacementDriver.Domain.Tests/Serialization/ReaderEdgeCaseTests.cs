@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 

@@ -1,24 +1,24 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Peers;
-using Vectron.PlacementDriver.Domain.Rerankers;
-using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.SplitMerge;
-using Vectron.PlacementDriver.Domain.Takeover;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Rerankers;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Takeover;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 
@@ -75,7 +75,7 @@ internal static class SampleCommands
         ["DeclareDiskLost"] = new DeclareDiskLost(3),
         ["DeclareDiskLostByForce"] = new DeclareDiskLost(3) { Force = true },
         ["DeclareDiskSound"] = new DeclareDiskSound(3),
-        ["RevokeName"] = new Domain.Access.RevokeName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
+        ["RevokeName"] = new StateMachine.Access.RevokeName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
         ["RegisterReranker"] = new RegisterReranker(
             "10.0.1.1:9190", ["gpu"], new WorkerResources(8, 1_024, 2_048), new WorkerLocation("rack-1", "zone-1", "region-1")),
         ["RecordRerankerHeartbeat"] = new RecordRerankerHeartbeat(2, new WorkerLoad(0, 0, 1, 2, 3, 4, 0)),

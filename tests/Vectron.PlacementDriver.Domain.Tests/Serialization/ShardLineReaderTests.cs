@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.Testing.Generators;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;

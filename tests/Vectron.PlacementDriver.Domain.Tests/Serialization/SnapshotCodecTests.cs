@@ -1,5 +1,5 @@
 using System.Text;
-using Vectron.PlacementDriver.Domain.Serialization;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Serialization;
 

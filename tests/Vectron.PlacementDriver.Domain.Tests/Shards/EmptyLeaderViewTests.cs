@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Shards;
 

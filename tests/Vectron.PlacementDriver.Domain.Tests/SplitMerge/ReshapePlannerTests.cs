@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.SplitMerge;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 
 namespace Vectron.PlacementDriver.Domain.Tests.SplitMerge;
 

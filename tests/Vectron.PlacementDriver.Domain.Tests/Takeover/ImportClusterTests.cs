@@ -1,10 +1,10 @@
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Takeover;
 using Vectron.PlacementDriver.Domain.Tests.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Takeover;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
@@ -251,6 +251,6 @@ public sealed class ImportClusterTests
         cluster.Current.Rerankers.Should().BeEmpty();
         cluster.Current.WorkerIdsByRaftAddress.Should().ContainSingle();
         var bytes = SampleSnapshot.Serialize(cluster.Current);
-        SampleSnapshot.Serialize(Domain.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should().Equal(bytes);
+        SampleSnapshot.Serialize(StateMachine.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should().Equal(bytes);
     }
 }

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Takeover;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Takeover;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 

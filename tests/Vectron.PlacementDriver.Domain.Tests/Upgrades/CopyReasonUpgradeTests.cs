@@ -1,13 +1,13 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using static Vectron.PlacementDriver.Domain.Copies.CopyReason;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using static Vectron.PlacementDriver.StateMachine.Copies.CopyReason;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Upgrades;
 

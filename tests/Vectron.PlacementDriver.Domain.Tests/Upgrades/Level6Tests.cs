@@ -1,7 +1,6 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Domain.Tests.Restoring;
+using Vectron.PlacementDriver.StateMachine.Copies;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Upgrades;
 

@@ -1,11 +1,11 @@
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;
 

@@ -1,10 +1,12 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;

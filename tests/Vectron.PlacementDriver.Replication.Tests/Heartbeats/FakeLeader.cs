@@ -1,9 +1,9 @@
 using System.Buffers;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
 

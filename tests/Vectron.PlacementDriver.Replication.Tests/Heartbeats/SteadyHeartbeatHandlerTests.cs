@@ -1,17 +1,19 @@
 using System.Buffers;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Proposals;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Heartbeats;
@@ -29,7 +31,7 @@ public sealed class SteadyHeartbeatHandlerTests
     public SteadyHeartbeatHandlerTests()
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
-        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new Domain.Proposal(Guid.Empty, Registration), new Domain.Proposal(Guid.Empty, heartbeat)]), 1);
+        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new StateMachine.Commands.Proposal(Guid.Empty, Registration), new StateMachine.Commands.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
     [Theory]
@@ -143,7 +145,7 @@ public sealed class SteadyHeartbeatHandlerTests
     private static Task<ProposeResponse> ForwardAsync(ForwardedProposalHandler leader, params Command[] commands)
     {
         var proposals = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals([.. commands.Select(command => new Domain.Proposal(Guid.NewGuid(), command))], FeatureLevels.Newest, proposals);
+        CommandBatchCodec.WriteProposals([.. commands.Select(command => new StateMachine.Commands.Proposal(Guid.NewGuid(), command))], FeatureLevels.Newest, proposals);
         return leader.HandleAsync(new ProposeRequest { Proposals = ByteString.CopyFrom(proposals.WrittenSpan) }, CancellationToken.None);
     }
 

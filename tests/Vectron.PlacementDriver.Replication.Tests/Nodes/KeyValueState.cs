@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 

@@ -1,11 +1,11 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Transport;
-using Vectron.PlacementDriver.Shared;
-using Step = Vectron.PlacementDriver.Shared.ConnectionProgress.Step;
+using Step = Vectron.PlacementDriver.Platform.Connections.ConnectionProgress.Step;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
 

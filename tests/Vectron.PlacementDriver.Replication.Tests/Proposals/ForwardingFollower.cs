@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Transport;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 

@@ -3,15 +3,15 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Threading.Channels;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
@@ -124,10 +124,10 @@ public sealed class HeartbeatForwardingTests : IAsyncDisposable
 
     private static RecordHeartbeat CreateHeartbeat(ulong workerId) => new(workerId, WorkerLoad.None, [], [], [], []);
 
-    private PendingProposal Enqueue(Command command) => queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+    private PendingProposal Enqueue(Command command) => queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
     /// <summary>A batch that the leader has received. The test decides when to answer it.</summary>
-    private sealed record Batch(ImmutableArray<Domain.Proposal> Proposals)
+    private sealed record Batch(ImmutableArray<StateMachine.Commands.Proposal> Proposals)
     {
         private readonly TaskCompletionSource<ProposeResponse> response = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

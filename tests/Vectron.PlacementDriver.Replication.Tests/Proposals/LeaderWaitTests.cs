@@ -1,11 +1,11 @@
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
@@ -122,7 +122,7 @@ public sealed class LeaderWaitTests : IDisposable
         }
     }
 
-    private static Domain.Proposal CreateProposal(bool isHeartbeat = false) =>
+    private static StateMachine.Commands.Proposal CreateProposal(bool isHeartbeat = false) =>
         new(Guid.NewGuid(), isHeartbeat ? new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []) : new RemoveWorker(1));
 
     private ProposalBatcher StartBatcher(ProposalQueue queue)

@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;

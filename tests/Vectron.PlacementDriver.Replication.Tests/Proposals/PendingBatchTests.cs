@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 
@@ -87,7 +87,7 @@ public sealed class PendingBatchTests
     private static PendingBatch CreatePendingBatch(long term, string payload) => new(term, DeriveProposalId(payload));
 
     private static CommandBatch CreateBatch(string payload) =>
-        new(0, [new Domain.Proposal(DeriveProposalId(payload), new MarkWorkersUnhealthy([]))]);
+        new(0, [new StateMachine.Commands.Proposal(DeriveProposalId(payload), new MarkWorkersUnhealthy([]))]);
 
     private static Guid DeriveProposalId(string payload) => new(SHA256.HashData(Encoding.UTF8.GetBytes(payload)).AsSpan(0, 16));
 }

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
@@ -22,8 +22,8 @@ public sealed class ProposalBatcherTests
         var queue = new ProposalQueue(10, TimeProvider.System);
         await using var batcher = node.CreateBatcher(queue, leaderMonitor, TimeProvider.System);
         var command = new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []);
-        using var first = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
-        using var second = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+        using var first = queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+        using var second = queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
         batcher.Start();
 
@@ -51,8 +51,8 @@ public sealed class ProposalBatcherTests
         batcher.Start();
         for (var i = 0; i < 12; i++)
         {
-            var command = new Domain.Collections.DeleteCollection($"docs-{i}");
-            _ = queue.Enqueue(new Domain.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+            var command = new StateMachine.Collections.DeleteCollection($"docs-{i}");
+            _ = queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
             await Eventually.TrueAsync(() => batchSizes.Count == Math.Min(i + 1, 4));
         }
 

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Proposals;
 

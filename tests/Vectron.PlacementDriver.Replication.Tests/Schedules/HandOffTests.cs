@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
-using Proposal = Vectron.PlacementDriver.Domain.Proposal;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Proposal = Vectron.PlacementDriver.StateMachine.Commands.Proposal;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Schedules;
 

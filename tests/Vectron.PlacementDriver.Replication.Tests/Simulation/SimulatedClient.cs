@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication.Proposals;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Simulation;
 
@@ -85,7 +86,7 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         var timeoutEvent = loop.Schedule(loop.NextBool(0.1) ? loop.NextDuration(1, 300) : TimeSpan.FromSeconds(20), null, "client timeout", clientId, cancellation.Cancel);
         try
         {
-            using var pending = node.Queue.Enqueue(new Domain.Proposal(id, command, key), cancellation.Token);
+            using var pending = node.Queue.Enqueue(new StateMachine.Commands.Proposal(id, command, key), cancellation.Token);
             _ = await Task.WhenAny(pending.Completion, node.Process.Exited);
             if (!node.Process.IsAlive)
             {

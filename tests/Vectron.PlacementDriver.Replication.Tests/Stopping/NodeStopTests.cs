@@ -1,6 +1,5 @@
 using DotNext.Net.Cluster.Consensus.Raft;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Replication.Integrity;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Proposals;
@@ -8,6 +7,7 @@ using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.Replication.Tests.Storage;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Stopping;
 

@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 

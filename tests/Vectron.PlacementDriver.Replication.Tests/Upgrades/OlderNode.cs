@@ -1,14 +1,14 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Reads;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Upgrades;
 

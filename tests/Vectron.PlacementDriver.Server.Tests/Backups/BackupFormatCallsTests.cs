@@ -1,8 +1,8 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Backups;
@@ -44,7 +44,7 @@ public sealed class BackupFormatCallsTests
     [Fact]
     public async Task TakeBackup_WhileANameIsRevoked_RefusesOnlyFormat11()
     {
-        cluster.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
 
         await AssertOnlyFormat11IsRefusedAsync("the revocation of 1 name");
     }
@@ -63,7 +63,7 @@ public sealed class BackupFormatCallsTests
     [Fact]
     public async Task TakeBackup_InFormat11_NamesWhatItDrops()
     {
-        var change = new Domain.Freezing.DeclareRestore("");
+        var change = new StateMachine.Freezing.DeclareRestore("");
         _ = await cluster.ProposeAsync(change, key: null, by: "ann", DateTime.MaxValue, CancellationToken.None);
 
         (await TakeBackupAsync(WayBack)).Description.Omissions.Should().Equal("the callers' names in the history");

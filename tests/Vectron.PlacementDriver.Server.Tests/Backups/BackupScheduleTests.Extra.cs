@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Backups;
 
@@ -30,8 +30,8 @@ public sealed partial class BackupScheduleTests
             () => ChangeDocs(docs => docs with { Placement = new([], [], AvoidZones: ["f"]) }),
             () => ChangeDocs(docs => docs with { IsDeleteProtected = true }),
             () => ChangeDocs(docs => docs with { IsDeleteProtected = false }),
-            () => replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 1)),
-            () => replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 2)),
+            () => replication.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)),
+            () => replication.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 2)),
             () => replication.Apply(new DeleteCollection("docs")).IsAccepted.Should().BeTrue(),
         ];
         foreach (var change in changes)
@@ -137,7 +137,7 @@ public sealed partial class BackupScheduleTests
     {
         await TakeBackupsAsync(replication, count: 1);
         time.Advance(TimeSpan.FromSeconds(1));
-        replication.Apply(new Domain.Access.RevokeName("tom", IssuedUpToUnixMs: 1));
+        replication.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1));
 
         using var restarted = await StartScheduleAsync();
         await RunForAsync(restarted, seconds: 30);

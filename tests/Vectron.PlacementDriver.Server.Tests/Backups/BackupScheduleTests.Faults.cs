@@ -108,7 +108,7 @@ public sealed partial class BackupScheduleTests
         LimitVolumeTo(0);
         using var schedule = CreateSchedule(replication);
         await schedule.RunOnceAsync(CancellationToken.None);
-        replication.Apply(new Domain.Freezing.DeclareRestore("backup 7")).IsAccepted.Should().BeTrue();
+        replication.Apply(new StateMachine.Freezing.DeclareRestore("backup 7")).IsAccepted.Should().BeTrue();
         time.Advance(TimeSpan.FromMinutes(1));
 
         await schedule.RunOnceAsync(CancellationToken.None);

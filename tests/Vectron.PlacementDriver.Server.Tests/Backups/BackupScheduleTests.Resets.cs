@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Backups;
 
@@ -25,7 +25,7 @@ public sealed partial class BackupScheduleTests
             CreateDocs();
         }
 
-        replication.Apply(new Domain.Collections.DeleteCollection("docs")).IsAccepted.Should().BeTrue();
+        replication.Apply(new StateMachine.Collections.DeleteCollection("docs")).IsAccepted.Should().BeTrue();
         await TakeBackupsAsync(replication, count: 6);
 
         BackupFiles.Should().HaveCount(4).And.Contain(newer);

@@ -1,8 +1,8 @@
 using Serilog.Events;
 using Serilog.Formatting.Display;
 using Serilog.Parsing;
+using Vectron.PlacementDriver.Platform.Processes;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 

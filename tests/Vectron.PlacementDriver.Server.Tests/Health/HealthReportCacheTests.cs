@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Tests.Health;
 

@@ -3,11 +3,11 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Grpc.Health.V1;
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 using HealthService = Grpc.Health.V1.Health;
 using ServingStatus = Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus;
 

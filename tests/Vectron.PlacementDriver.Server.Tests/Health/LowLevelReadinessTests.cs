@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Health;

@@ -3,7 +3,7 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Defences.Connections;
 using Vectron.PlacementDriver.Server.Security;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;

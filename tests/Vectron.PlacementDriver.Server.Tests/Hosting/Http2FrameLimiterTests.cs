@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Server.Hosting;
+using Vectron.PlacementDriver.Server.Defences.Connections;
 using Vectron.PlacementDriver.Testing.Abuse;
 
 namespace Vectron.PlacementDriver.Server.Tests.Hosting;

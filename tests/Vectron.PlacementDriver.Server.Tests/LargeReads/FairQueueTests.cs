@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
 
 namespace Vectron.PlacementDriver.Server.Tests.LargeReads;
 

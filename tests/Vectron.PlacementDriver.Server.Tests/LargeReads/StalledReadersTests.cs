@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
-using Vectron.PlacementDriver.Server.LargeReads;
-using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Tests.LargeReads;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Server.LargeReads;
-using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Tests.Shedding;
 using Vectron.PlacementDriver.Testing;
 

@@ -1,13 +1,13 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Peers;
-using Vectron.PlacementDriver.Domain.Rerankers;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Tests.Watching;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Rerankers;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Memory;

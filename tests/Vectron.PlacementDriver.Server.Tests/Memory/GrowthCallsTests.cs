@@ -2,15 +2,15 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Health;
-using Vectron.PlacementDriver.Server.Memory;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Tests.Diagnostics;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Memory;

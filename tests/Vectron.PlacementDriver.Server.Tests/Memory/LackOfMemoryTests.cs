@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 
 namespace Vectron.PlacementDriver.Server.Tests.Memory;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 
 namespace Vectron.PlacementDriver.Server.Tests.Memory;
 

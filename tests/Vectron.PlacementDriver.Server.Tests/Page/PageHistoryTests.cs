@@ -1,10 +1,10 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.History;
-using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Tests.Page;
 

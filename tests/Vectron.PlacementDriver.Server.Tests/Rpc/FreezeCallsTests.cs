@@ -1,6 +1,7 @@
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Watching;
+using Vectron.PlacementDriver.StateMachine.Health;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 

@@ -24,7 +24,7 @@ public sealed class ImportedDistanceTests : ServiceFixture
     {
         await Imports.ImportClusterAsync(CreateRequest("dot"));
 
-        Replication.Current.Collections["docs"].Distance.Should().Be(Domain.Collections.Distance.Dot);
+        Replication.Current.Collections["docs"].Distance.Should().Be(StateMachine.Collections.Distance.Dot);
     }
 
     private static ImportClusterRequest CreateRequest(string distance)

@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -185,9 +185,9 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await SetUpClusterAsync(3);
         var created = Replication.Current.History.Entries.Single(entry => entry.Collection == "docs");
-        var plain = created with { UnixMs = 1, Text = Domain.Messages.CodedMessage.FromText("collection was deleted") };
-        Replication.Apply(new Domain.Upgrades.RaiseFeatureLevel(Domain.Upgrades.FeatureLevels.Newest));
-        Replication.Restore(Replication.Current with { History = Domain.History.HistoryLedger.Of([plain]) });
+        var plain = created with { UnixMs = 1, Text = StateMachine.Messages.CodedMessage.FromText("collection was deleted") };
+        Replication.Apply(new StateMachine.Upgrades.RaiseFeatureLevel(StateMachine.Upgrades.FeatureLevels.Newest));
+        Replication.Restore(Replication.Current with { History = StateMachine.History.HistoryLedger.Of([plain]) });
         await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance" });
 
         var all = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { OnlyChanges = true });
@@ -203,7 +203,7 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await SetUpClusterAsync(3);
         var entries = Enumerable.Repeat(Replication.Current.History.Entries[0], 1_500).ToArray();
-        Replication.Restore(Replication.Current with { History = Domain.History.HistoryLedger.Of(entries) });
+        Replication.Restore(Replication.Current with { History = StateMachine.History.HistoryLedger.Of(entries) });
         var mostKept = (int)SettingCatalog.Find("history_kept")!.Highest;
 
         var history = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Limit = mostKept });

@@ -1,7 +1,8 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Rerankers;
+using Vectron.PlacementDriver.Planning.Rerankers;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Rerankers;
+using Vectron.PlacementDriver.StateMachine.Rerankers;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 

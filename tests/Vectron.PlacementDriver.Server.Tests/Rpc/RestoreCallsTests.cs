@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Serialization;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 using BackupService = Vectron.PlacementDriver.Protocol.Admin.V1.BackupService;
 using RestoreMonitor = Vectron.PlacementDriver.Server.Backups.RestoreMonitor;

@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 

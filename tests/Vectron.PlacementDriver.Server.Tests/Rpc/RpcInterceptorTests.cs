@@ -3,8 +3,8 @@ using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;

@@ -1,6 +1,6 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 

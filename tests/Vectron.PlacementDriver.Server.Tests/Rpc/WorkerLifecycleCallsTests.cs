@@ -1,8 +1,8 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using ShardStatus = Vectron.PlacementDriver.Protocol.V1.ShardStatus;
 using WorkerState = Vectron.PlacementDriver.Protocol.V1.WorkerState;
 

@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Scheduling;

@@ -1,5 +1,5 @@
 using System.Threading.RateLimiting;
-using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Defences.Rates;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 

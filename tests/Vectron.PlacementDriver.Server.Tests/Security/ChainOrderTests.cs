@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;

@@ -1,9 +1,9 @@
 using System.Net;
 using Grpc.Net.Client;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Server.Tests.Settings;
-using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;

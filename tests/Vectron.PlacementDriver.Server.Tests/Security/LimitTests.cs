@@ -4,8 +4,9 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Defences.Rates;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;

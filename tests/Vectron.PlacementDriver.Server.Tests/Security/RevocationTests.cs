@@ -1,9 +1,9 @@
 using System.Net;
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain.Access;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.Testing;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -124,7 +124,7 @@ public sealed class RevocationTests : IAsyncLifetime
         await RevokeAsync($"viewer/{TokenName}");
 
         await Assert.ThrowsAsync<RpcException>(() => ReadToEndAsync(revoked.ResponseStream));
-        server.Replication.Apply(new Domain.Settings.UpdateSettings([new("max_workers", 500)]));
+        server.Replication.Apply(new StateMachine.Settings.UpdateSettings([new("max_workers", 500)]));
         (await other.ResponseStream.MoveNext()).Should().BeTrue();
 
         static Metadata CreateHeaders(string role) =>

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 
@@ -37,7 +37,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
 
         (await call.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.PermissionDenied);
         LostState.Describe(server.Replication.Current).Should().NotBeNull();
-        server.Replication.Current.Workers[1].State.Should().Be(Domain.Workers.WorkerState.Joining);
+        server.Replication.Current.Workers[1].State.Should().Be(StateMachine.Workers.WorkerState.Joining);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task Heartbeat_WithAnotherWorkersId_IsDeniedAndChangesNothing()
     {
-        var otherWorker = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
+        var otherWorker = server.Replication.Apply(new StateMachine.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
         var before = server.Replication.Current.Workers[otherWorker.Id];
 
@@ -119,9 +119,9 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     [Fact]
     public async Task Heartbeat_WithTheIdOfAnotherWorkerThatWasRemoved_IsDenied()
     {
-        var otherWorker = server.Replication.Apply(new Domain.Workers.Lifecycle.RegisterWorker(
+        var otherWorker = server.Replication.Apply(new StateMachine.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        server.Replication.Apply(new Domain.Workers.Lifecycle.RemoveWorker(otherWorker.Id)).IsAccepted.Should().BeTrue();
+        server.Replication.Apply(new StateMachine.Workers.Lifecycle.RemoveWorker(otherWorker.Id)).IsAccepted.Should().BeTrue();
 
         var call = () => CreateClient("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{otherWorker.Id}" }).ResponseAsync;
 
@@ -151,7 +151,7 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         new() { GrpcAddress = grpcAddress, RaftAddress = raftAddress };
 
     private ulong AddWorkerToState(string grpcAddress, string raftAddress) => server.Replication.Apply(
-        new Domain.Workers.Lifecycle.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
+        new StateMachine.Workers.Lifecycle.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
 
     private PlacementService.PlacementServiceClient CreateClient(string caller) => new(server.GetChannel(caller, server.Server.Grpc));
 }

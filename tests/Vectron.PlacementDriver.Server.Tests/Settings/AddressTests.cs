@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 

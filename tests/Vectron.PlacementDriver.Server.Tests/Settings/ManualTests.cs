@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;

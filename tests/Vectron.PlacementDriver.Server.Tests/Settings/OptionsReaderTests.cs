@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 

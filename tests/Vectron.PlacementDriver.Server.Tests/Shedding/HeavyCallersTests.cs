@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Tests.Shedding;

@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
 
 namespace Vectron.PlacementDriver.Server.Tests.Shedding;

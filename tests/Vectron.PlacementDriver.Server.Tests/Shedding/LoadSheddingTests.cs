@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Hosting;
-using Vectron.PlacementDriver.Server.Shedding;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using Vectron.PlacementDriver.Testing;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
-using Vectron.PlacementDriver.Server.Shedding;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 
 namespace Vectron.PlacementDriver.Server.Tests.Shedding;
 

@@ -1,10 +1,12 @@
 using System.Reflection;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Tests.Memory;
 using Vectron.PlacementDriver.Server.Watching;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.State;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Server.Watching;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
@@ -26,7 +26,7 @@ public sealed class StateMessagesTests
     [Fact]
     public void RouteView_ShardWithAnUnpublishedEpoch_UsesThePublishedEpoch()
     {
-        var route = StateMessages.ToRouteView(new Domain.Shards.ShardStatus(ShardWithUnpublishedEpoch, Leader: null, Targets: [], IsReady: true));
+        var route = StateMessages.ToRouteView(new Planning.Shards.ShardStatus(ShardWithUnpublishedEpoch, Leader: null, Targets: [], IsReady: true));
 
         (route.Epoch, string.Join(' ', route.Replicas)).Should().Be((4, "1 2 3"));
     }

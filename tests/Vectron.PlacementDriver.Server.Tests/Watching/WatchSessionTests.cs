@@ -1,16 +1,17 @@
 using Microsoft.Extensions.Time.Testing;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Watching;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Generators;
 
@@ -182,7 +183,7 @@ public sealed class WatchSessionTests
     private static RecordHeartbeat CreateRandomHeartbeat(PlacementSnapshot state, ulong id, Random random)
     {
         var shards = state.Workers.GetValueOrDefault(id)?.Shards ?? [];
-        var leaders = shards.Select(shard => new Domain.Workers.Heartbeats.ShardLeaderReport(
+        var leaders = shards.Select(shard => new StateMachine.Workers.Heartbeats.ShardLeaderReport(
             shard, state.Shards[shard].Replicas[random.Next(state.Shards[shard].Replicas.Length)]));
         var progress = shards.Select(shard => new ShardProgressReport(shard, 1, state.Shards[shard].Epoch));
         var running = shards.Where(_ => random.Next(10) > 0);

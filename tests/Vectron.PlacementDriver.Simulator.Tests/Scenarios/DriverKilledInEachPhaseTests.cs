@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Xunit.Abstractions;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;

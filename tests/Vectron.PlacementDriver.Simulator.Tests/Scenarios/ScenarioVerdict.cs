@@ -1,10 +1,10 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 

@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Health;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 

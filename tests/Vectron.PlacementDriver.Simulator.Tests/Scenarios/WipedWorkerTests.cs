@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 

@@ -1,12 +1,13 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 

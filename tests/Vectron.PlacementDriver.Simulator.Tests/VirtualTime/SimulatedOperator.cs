@@ -1,14 +1,15 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Groups;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using DescribeCopiesRequest = Vectron.PlacementDriver.Protocol.Admin.V1.DescribeCopiesRequest;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;

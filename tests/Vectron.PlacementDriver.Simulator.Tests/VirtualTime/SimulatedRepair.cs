@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;

@@ -2,9 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Takeover;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;

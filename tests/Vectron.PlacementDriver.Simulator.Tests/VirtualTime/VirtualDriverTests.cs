@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.Testing.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;

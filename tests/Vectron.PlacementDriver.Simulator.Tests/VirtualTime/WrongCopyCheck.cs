@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Cli.Scrubbing;
-using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
+using Vectron.PlacementDriver.StateMachine.Health;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.StateMachine.Health;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 

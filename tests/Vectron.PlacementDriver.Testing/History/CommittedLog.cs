@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication.Offline;
+using Vectron.PlacementDriver.StateMachine.Commands;
 
 namespace Vectron.PlacementDriver.Testing.History;
 

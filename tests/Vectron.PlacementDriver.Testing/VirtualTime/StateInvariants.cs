@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Testing.VirtualTime;
 

@@ -3,7 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Platform.Certificates;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Access;
 

@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 

@@ -1,6 +1,6 @@
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 

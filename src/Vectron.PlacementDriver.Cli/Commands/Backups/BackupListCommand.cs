@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Certs;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Certificates;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Certs;
 

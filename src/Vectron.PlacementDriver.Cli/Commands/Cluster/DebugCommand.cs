@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Debugging;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

@@ -2,8 +2,8 @@ using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

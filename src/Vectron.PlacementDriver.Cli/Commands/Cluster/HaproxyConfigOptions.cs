@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Proxying;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

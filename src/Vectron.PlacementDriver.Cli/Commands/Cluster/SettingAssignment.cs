@@ -1,6 +1,6 @@
 using System.Globalization;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Health.Nodes;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

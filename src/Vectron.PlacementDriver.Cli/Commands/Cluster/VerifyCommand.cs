@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 

@@ -2,10 +2,10 @@ using System.CommandLine;
 using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Scrubbing;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 

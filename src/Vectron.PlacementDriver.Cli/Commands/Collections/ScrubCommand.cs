@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 

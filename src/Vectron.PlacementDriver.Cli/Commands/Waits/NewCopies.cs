@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 

@@ -1,7 +1,7 @@
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Waits;
 

@@ -3,9 +3,9 @@ using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 

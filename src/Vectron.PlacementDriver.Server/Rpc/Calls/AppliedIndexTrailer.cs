@@ -1,6 +1,6 @@
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

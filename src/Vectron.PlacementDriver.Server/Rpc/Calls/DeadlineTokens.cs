@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.GrpcServing;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

@@ -1,8 +1,10 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

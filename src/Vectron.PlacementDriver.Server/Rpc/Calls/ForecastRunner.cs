@@ -1,8 +1,8 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Server.LargeReads;
-using Vectron.PlacementDriver.Server.Shedding;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

@@ -1,10 +1,9 @@
 using Google.Protobuf;
 using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
+using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

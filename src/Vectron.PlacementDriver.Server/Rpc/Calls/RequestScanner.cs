@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.StateMachine.State;
 using WireType = Google.Protobuf.WireFormat.WireType;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;

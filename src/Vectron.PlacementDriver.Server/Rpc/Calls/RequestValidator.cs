@@ -1,9 +1,9 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Validation;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -103,7 +103,7 @@ internal sealed class RequestValidator
         if (!DistanceName.TryParse(text, out var distance))
         {
             AddError($"distance {QuotedText.Of(text)} must be {DistanceName.Allowed}");
-            return Domain.Collections.Distance.Cosine;
+            return StateMachine.Collections.Distance.Cosine;
         }
 
         return distance;

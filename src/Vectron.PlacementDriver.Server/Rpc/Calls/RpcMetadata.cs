@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

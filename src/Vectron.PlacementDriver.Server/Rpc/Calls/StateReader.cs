@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.Shedding;
 using Vectron.PlacementDriver.Server.Security;
-using Vectron.PlacementDriver.Server.Shedding;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 

@@ -1,9 +1,9 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Access;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.Validation;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
@@ -73,6 +73,6 @@ internal sealed class AccessService(StateReader reader, CommandProposer proposer
         }
     }
 
-    private static Admin.Revocation Describe(Domain.Access.Revocation revocation) =>
+    private static Admin.Revocation Describe(StateMachine.Access.Revocation revocation) =>
         new() { Name = revocation.Name, IssuedUpToUnixMs = revocation.IssuedUpToUnixMs };
 }

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
-using SettingChange = Vectron.PlacementDriver.Domain.Settings.SettingChange;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using SettingChange = Vectron.PlacementDriver.StateMachine.Settings.SettingChange;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -117,7 +117,7 @@ internal sealed class ClusterService(
         var snapshot = await reader.ReadAsync(context);
         var response = new GetSettingsHistoryResponse
         {
-            Full = snapshot.SettingsHistory.Count >= Domain.Settings.UpdateSettings.MaxHistoryEntries,
+            Full = snapshot.SettingsHistory.Count >= StateMachine.Settings.UpdateSettings.MaxHistoryEntries,
         };
         response.Revisions.AddRange(snapshot.SettingsHistory.Select(SettingDescription.Of));
         return response;

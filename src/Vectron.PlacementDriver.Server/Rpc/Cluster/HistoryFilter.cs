@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using HistoryEntry = Vectron.PlacementDriver.Domain.History.HistoryEntry;
+using Vectron.PlacementDriver.StateMachine.History;
+using HistoryEntry = Vectron.PlacementDriver.StateMachine.History.HistoryEntry;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 

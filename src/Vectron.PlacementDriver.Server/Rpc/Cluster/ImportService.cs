@@ -1,10 +1,10 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Takeover;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Model = Vectron.PlacementDriver.Domain.Takeover;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Takeover;
+using Model = Vectron.PlacementDriver.StateMachine.Takeover;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;

@@ -1,15 +1,15 @@
 using System.Globalization;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Answers;
-using Vectron.PlacementDriver.Domain.Assignments;
-using Vectron.PlacementDriver.Domain.Freezing;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement.Deciders;
-using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
 using Decision = Vectron.PlacementDriver.Protocol.Admin.V1.Decision;
 using SchedulingPause = Vectron.PlacementDriver.Protocol.Admin.V1.SchedulingPause;
 
@@ -188,7 +188,7 @@ internal static class OperationsResponses
     }
 
     private static Protocol.Admin.V1.ClusterFreeze DescribeFreeze(
-        PlacementSnapshot snapshot, Domain.Freezing.ClusterFreeze freeze)
+        PlacementSnapshot snapshot, StateMachine.Freezing.ClusterFreeze freeze)
     {
         var review = FreezeReview.Of(snapshot, freeze);
         return new Protocol.Admin.V1.ClusterFreeze

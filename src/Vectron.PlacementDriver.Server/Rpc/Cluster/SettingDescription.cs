@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using SettingChange = Vectron.PlacementDriver.Domain.Settings.SettingChange;
-using SettingsRevision = Vectron.PlacementDriver.Domain.Settings.SettingsRevision;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
+using SettingChange = Vectron.PlacementDriver.StateMachine.Settings.SettingChange;
+using SettingsRevision = Vectron.PlacementDriver.StateMachine.Settings.SettingsRevision;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;

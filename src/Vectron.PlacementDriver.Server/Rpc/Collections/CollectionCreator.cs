@@ -1,11 +1,11 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Shared;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 

@@ -1,7 +1,8 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Planning.Collections;
 using Vectron.PlacementDriver.Protocol.V1;
-using ShardStatus = Vectron.PlacementDriver.Domain.Shards.ShardStatus;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.State;
+using ShardStatus = Vectron.PlacementDriver.Planning.Shards.ShardStatus;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 

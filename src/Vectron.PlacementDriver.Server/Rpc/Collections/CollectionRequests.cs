@@ -1,7 +1,7 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Collections;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 

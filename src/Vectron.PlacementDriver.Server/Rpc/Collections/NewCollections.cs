@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Planning.Collections;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 

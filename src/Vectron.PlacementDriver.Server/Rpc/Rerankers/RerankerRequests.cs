@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.Domain.Rerankers;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Rerankers;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Rerankers;
 

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Rerankers;
+using Vectron.PlacementDriver.StateMachine.Rerankers;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Rerankers;
 

@@ -1,11 +1,11 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Assignments;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Server.Memory;
+using Vectron.PlacementDriver.Server.Defences.Memory;
+using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

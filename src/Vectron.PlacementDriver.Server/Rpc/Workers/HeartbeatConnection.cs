@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Workers.Liveness;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using Contract = Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;

@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using Vectron.PlacementDriver.Domain;
-using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
-using WorkerState = Vectron.PlacementDriver.Domain.Workers.WorkerState;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using WorkerState = Vectron.PlacementDriver.StateMachine.Workers.WorkerState;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using Google.Protobuf.Collections;
-using Vectron.PlacementDriver.Domain.SplitMerge;
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
-using Vectron.PlacementDriver.Domain.Workers.Replicas;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 
@@ -87,7 +87,7 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
         ImmutableArray<string>? vectorIds = request.VectorIds.Count == 0 ? null : [.. request.VectorIds];
-        var command = validator.EnsureValid(new Domain.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
+        var command = validator.EnsureValid(new StateMachine.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were marked.
@@ -112,8 +112,8 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
     {
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
-        var shards = request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch));
-        var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
+        var shards = request.Shards.Select(shard => new StateMachine.Copies.CheckedShard(shard.ShardId, shard.Epoch));
+        var command = validator.EnsureValid(new StateMachine.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were confirmed.
@@ -122,7 +122,7 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
 
     // Both commands have the same shards in the same order. They differ only in the workers that each shard lists.
     private static IEnumerable<ulong> FindDroppedWorkerIds(
-        Domain.Copies.RecordScrub reported, Domain.Copies.RecordScrub current)
+        StateMachine.Copies.RecordScrub reported, StateMachine.Copies.RecordScrub current)
     {
         var droppedWorkerIds = new List<ulong>();
         foreach (var (reportedShard, currentShard) in reported.Shards.Zip(current.Shards))

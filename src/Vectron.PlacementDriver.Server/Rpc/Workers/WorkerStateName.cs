@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Domain.Workers;
-using Vectron.PlacementDriver.Shared.Health;
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 

@@ -1,9 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Vectron.PlacementDriver.Domain.Rerankers;
-
-/// <summary>A reranker that was silent at the leader's last check.</summary>
-/// <param name="RerankerId">The reranker.</param>
-/// <param name="LastHeartbeatUnixMs">The time of its last heartbeat, as known at that check.</param>
-[method: JsonConstructor]
-public readonly record struct SilentReranker(ulong RerankerId, long LastHeartbeatUnixMs);

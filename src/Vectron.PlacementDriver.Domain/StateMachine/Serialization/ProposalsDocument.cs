@@ -1,6 +1,0 @@
-using System.Collections.Immutable;
-
-namespace Vectron.PlacementDriver.Domain.Serialization;
-
-/// <summary>The JSON document in which a follower forwards proposals.</summary>
-internal sealed record ProposalsDocument(int Version, ImmutableArray<Proposal> Proposals);

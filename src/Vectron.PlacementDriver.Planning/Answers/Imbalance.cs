@@ -1,0 +1,74 @@
+using Vectron.PlacementDriver.Planning.Health.Checkers;
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.Planning.Answers;
+
+/// <summary>An uneven spread of replicas for which no balancing move is planned.</summary>
+/// <param name="Explanation">What is uneven, and why no replica moves.</param>
+/// <param name="NeedsOperator">Whether it stays until an operator acts. In doubt, it does not.</param>
+public sealed record Imbalance(string Explanation, bool NeedsOperator)
+{
+    /// <summary>Finds what a plan of all moves leaves uneven; null if nothing, or if that plan balances.</summary>
+    public static Imbalance? Find(PlacementSnapshot snapshot, MovePlan wholePlan)
+    {
+        if (wholePlan.Moves.Any(move => move.Kind == MoveKind.Rebalance))
+        {
+            return null;
+        }
+
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        if (FindUnevenPair(planning) is not var (source, target))
+        {
+            return null;
+        }
+
+        var mayPass = !wholePlan.Moves.IsEmpty
+            || IsChanging(snapshot)
+            || WorkerCopies.GetShards(snapshot, source).Any(shard => MayMoveLater(planning, shard, source, target));
+        return new Imbalance(BalanceExplainer.Explain(snapshot), NeedsOperator: !mayPass);
+    }
+
+    private static (Worker Source, Worker Target)? FindUnevenPair(MovePlanning planning)
+    {
+        var pool = planning.Pool;
+        if (pool.Count < 2)
+        {
+            return null;
+        }
+
+        if (BalanceExplainer.FindFullestSource(pool) is { } source)
+        {
+            return (source.Worker, pool.LeastLoaded.Worker);
+        }
+
+        var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
+        return collection is null ? null : (fullest, emptier);
+    }
+
+    private static bool IsChanging(PlacementSnapshot snapshot) =>
+        snapshot.Freeze is not null
+        || !snapshot.Reshapes.IsEmpty
+        || snapshot.Workers.Values.Any(worker => IsSilentHost(worker) || WorkerChange.AreMovesOnHold(snapshot, worker))
+        || snapshot.MovingShards.Any(id => OperatorObstacle.Find(snapshot, snapshot.Shards[id]) is null);
+
+    private static bool IsSilentHost(Worker worker) =>
+        worker is { IsServing: false, IsRetired: false, Shards.IsEmpty: false };
+
+    private static bool MayMoveLater(MovePlanning planning, Shard shard, Worker source, Worker target)
+    {
+        var request = new PlacementRequest(planning.Context, target, shard, MoveKind.Rebalance, source.Id);
+        if (DeciderChain.FindObjectingDecider(request) is { } decider)
+        {
+            return OperatorObstacle.IsPassing(decider.ShortReason.Code);
+        }
+
+        return !shard.Bootstrapped
+            || NewWorkerWait.DelaysMove(planning.Snapshot, planning.Context.GetMatchingWorkers(shard), shard, target);
+    }
+}

@@ -1,0 +1,129 @@
+using Vectron.PlacementDriver.Planning.Health.Checkers;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Planning.Health;
+
+/// <summary>Concludes from a state whether its nodes have lost an earlier one, and what a node must propose.</summary>
+public static class LostState
+{
+    internal const string Problem = "the workers belong to a state that these nodes lack";
+    internal const string Advice = "look for the nodes' old data directories, as on a volume that is not mounted, "
+        + "and start the nodes on them. If the data is gone, run 'vectron-pd restore FILE' with the newest backup. "
+        + "Keep running workers running, and start the others only afterwards";
+
+    /// <inheritdoc cref="LostStateEvidence.IsPossible"/>
+    public static bool IsPossible(PlacementSnapshot state) =>
+        LostStateEvidence.IsPossible(state.NextShardId, state.Freeze);
+
+    /// <inheritdoc cref="LostShards.HasHadShard"/>
+    public static bool HasHadShard(PlacementSnapshot state) => LostShards.Of(state).HasHadShard;
+
+    /// <summary>
+    /// Explains why a heartbeat must get no list and no epoch, because it names a shard of a lost state; null if it
+    /// names none. The record of the sender's id cannot tell, because another worker may use that id too.
+    /// </summary>
+    public static string? ExplainRefusal(PlacementSnapshot state, RecordHeartbeat heartbeat)
+    {
+        return FindLostShard(state, heartbeat) is { } shardId
+            ? MessageCode.HeartbeatOfLostState.With(heartbeat.WorkerId, shardId).ToString()
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the command that makes the cluster skip the ids of a backup that is ahead of it; null if the cluster
+    /// knows of those ids, or cannot record them.
+    /// </summary>
+    public static Command? PlanNewerBackupRecord(
+        PlacementSnapshot state, ulong nodeId, ulong nextWorkerId, ulong nextShardId)
+    {
+        var record = new RecordNewerBackup(nodeId, nextWorkerId, nextShardId);
+        return record.IsNewsTo(state) ? record : null;
+    }
+
+    /// <summary>Whether the cluster's feature level lets it choose its first shard id, and skip a backup's.</summary>
+    public static bool KeepsIdsDistinct(PlacementSnapshot state) =>
+        state.FeatureLevel >= FeatureLevels.DistinctShardIds;
+
+    /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
+    public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>
+        LostStateChecker.FindViolation(state) is { } loss ? (loss.Severity, loss.Problem, loss.Advice.Text) : null;
+
+    /// <summary>Returns a command if the finding is out of date, because the state's clock has stood still.</summary>
+    public static Command? PlanReview(PlacementSnapshot state, long nowUnixMs)
+    {
+        var shownSeverity = LostStateChecker.FindSeverity(state, state.ClockUnixMs);
+        return shownSeverity == LostStateChecker.FindSeverity(state, nowUnixMs) ? null : new AdvanceClock();
+    }
+
+    /// <summary>
+    /// Returns the command that records an earlier cluster's backup, which lists the worker at the Raft address.
+    /// Returns null if the state already knows of such high ids.
+    /// </summary>
+    public static Command? PlanBackupRecord(
+        PlacementSnapshot state, ulong nodeId, string raftAddress, ulong highestWorkerId, ulong highestShardId)
+    {
+        var isKnown = state.LostStateSigns is { } signs
+            && !IsNews(highestWorkerId, signs.SeenWorkerId)
+            && !IsNews(highestShardId, signs.SeenShardId);
+        return isKnown ? null : new RecordOldBackup(nodeId, raftAddress, highestWorkerId, highestShardId);
+
+        static bool IsNews(ulong id, ulong seenId) => id > seenId && id <= UnknownValues.MaxPlausibleId;
+    }
+
+    /// <summary>Returns a rejection if the worker's disk has held shards, and it would need a new id.</summary>
+    public static CommandOutcome? RejectUnknownDisk(PlacementSnapshot state, RegisterWorker registration)
+    {
+        var known = WorkerIdentity.FindKnownWorker(new PlacementDraft(state, state.ClockUnixMs), registration);
+        return known is null ? registration.RejectNewIdForUsedDisk() : null;
+    }
+
+    /// <summary>Says why the cluster is frozen; empty if it is not.</summary>
+    public static string DescribeFreeze(PlacementSnapshot state)
+    {
+        if (IsCauseOfFreeze(state))
+        {
+            return $"{Problem}; {Advice}";
+        }
+
+        return state.Freeze?.Reason ?? "";
+    }
+
+    /// <summary>Whether no worker has ever registered with these nodes, yet old workers have called them.</summary>
+    internal static bool IsEvident(PlacementSnapshot state)
+    {
+        // A freeze names the unknown worker whose heartbeat began it.
+        var freezeNamesUnknownWorker = state.Freeze is { SeenWorkerId: > 0 };
+
+        // Without a freeze, the driver reserves the unknown worker's id.
+        var hasReservedUnknownId = state.ReservedWorkerIds is not null;
+
+        var hasSeenUnknownWorker = freezeNamesUnknownWorker || hasReservedUnknownId || state.LostStateSigns is not null;
+        var hasNeverRegisteredWorker = state.NextWorkerId == 1;
+        return hasNeverRegisteredWorker && hasSeenUnknownWorker;
+    }
+
+    // False while a backup is being received, because the restore that the advice asks for has already begun.
+    internal static bool IsCauseOfFreeze(PlacementSnapshot state) =>
+        state is { Freeze: not null, IncomingBackup: null } && IsEvident(state);
+
+    private static ulong? FindLostShard(PlacementSnapshot state, RecordHeartbeat heartbeat)
+    {
+        var ids = LostShards.Of(state);
+
+        // Until ids are given out or skipped, all lists are empty, and the epoch is low.
+        if (state.LostStateSigns is not null && !IsPossible(state))
+        {
+            return ids.FindIn(heartbeat);
+        }
+
+        // A single worker of another cluster leaves no sign, and its id's owner may have reported just after it.
+        var getsList = state.Freeze is null
+            && state.FindWorker(heartbeat.WorkerId) is { AreAssignmentsWithheld: false };
+        return getsList && ids.HasDistinctIds ? ids.FindForeignIn(heartbeat) : null;
+    }
+}

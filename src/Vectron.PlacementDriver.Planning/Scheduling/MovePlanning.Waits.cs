@@ -1,0 +1,106 @@
+using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.Planning.Scheduling;
+
+// Finds the reason why a shard's move must wait. A null result means that the move need not wait.
+internal sealed partial class MovePlanning
+{
+    /// <summary>
+    /// An optional move only places an intact shard better. This method returns why it must wait. A wait for the move
+    /// limit is also counted in <see cref="ThrottledMoveCount"/>.
+    /// </summary>
+    public Wait? FindWaitAndCountThrottled(Shard shard)
+    {
+        if (FindWaitUntilIdleAndLive(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        if (shard.Replicas.Length != shard.ReplicationFactor)
+        {
+            return new Wait(WaitReason.NotIntact, shard);
+        }
+
+        return IsHalfOfClusterLimitReached ? RecordWaitForLimit(shard) : null;
+    }
+
+    /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
+    public Wait? FindWaitUntilIdleAndLive(Shard shard)
+    {
+        if (!CanPlanMove(shard))
+        {
+            return new Wait(WaitReason.Busy, shard);
+        }
+
+        foreach (var replica in Snapshot.GetReplicas(shard))
+        {
+            if (!replica.IsLive)
+            {
+                return ExplainReplicaNotLive(shard, replica);
+            }
+        }
+
+        return null;
+    }
+
+    private Wait ExplainReplicaNotLive(Shard shard, Replica replica)
+    {
+        if (Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2)
+        {
+            return new Wait(WaitReason.NoMajority, shard);
+        }
+
+        var reason = replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet;
+        return new Wait(reason, shard, replica.WorkerId);
+    }
+
+    private Wait? FindWaitToStart(Shard shard, MoveKind kind, ulong sourceId, bool hasTarget)
+    {
+        // The source replica must stay if its replacement might be empty.
+        if (!Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        {
+            return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
+        }
+
+        // A forecast looks past an index that is merely unknown, because the leader's next heartbeat ends that wait.
+        var indexObstacle = IsForecast
+            ? LeaderIndexRule.FindNeedForWrite(Snapshot, shard, hasTarget)
+            : LeaderIndexRule.FindObstacle(Snapshot, shard, hasTarget);
+        if (indexObstacle is not null)
+        {
+            return new Wait(WaitReason.LeaderIndex, shard, sourceId, kind);
+        }
+
+        // A recent change of a worker's location or size may be a mistake, so the moves that it causes wait.
+        if (FindRecentlyChangedWorker(shard, kind, sourceId) is { } changedId)
+        {
+            return new Wait(WaitReason.WorkerChanged, shard, changedId);
+        }
+
+        return null;
+    }
+
+    private ulong? FindRecentlyChangedWorker(Shard shard, MoveKind kind, ulong sourceId)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            var mayHaveCausedMove = kind switch
+            {
+                MoveKind.Rule => id == sourceId,
+                MoveKind.Rebalance => true, // The spread over zones and racks depends on all replicas.
+                _ => false,
+            };
+            if (mayHaveCausedMove && WorkerChange.AreMovesOnHold(Snapshot, Snapshot.Workers[id]))
+            {
+                return id;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,191 @@
+using System.Diagnostics;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Planning.Workers;
+
+/// <summary>
+/// Decides whether a heartbeat is steady, which means that it changes only routine data (see
+/// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
+/// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
+/// </summary>
+public static class SteadyHeartbeat
+{
+    /// <summary>Checks whether a heartbeat is steady. Costs at most as much as applying it.</summary>
+    /// <param name="state">The state that the response will be based on.</param>
+    /// <param name="heartbeat">What the worker reports.</param>
+    /// <param name="bufferedWorker">The worker after its last steady heartbeat; null if there was none.</param>
+    /// <param name="unixMs">The current time, by the cluster clock.</param>
+    /// <returns>The worker after the heartbeat; null when the heartbeat has to go through the log.</returns>
+    public static Worker? Evaluate(
+        PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
+    {
+        if (state.Freeze is not null || heartbeat.Validate() is not null)
+        {
+            return null;
+        }
+
+        var worker = state.FindWorker(heartbeat.WorkerId);
+        if (worker is null || !IsWorkerSettled(worker))
+        {
+            return null;
+        }
+
+        var before = worker.WithHeartbeatDataOf(bufferedWorker);
+        var translated = NodeIdTranslation.Translate(state, worker, heartbeat);
+
+        // A member list that the translation has dropped may still show a later state.
+        var hasAllMemberLists = translated.Memberships.Length == heartbeat.Memberships.Length;
+        if (!hasAllMemberLists
+            || SteadyHeartbeatShortcut.TryEvaluate(state, translated, before, unixMs) is not { } after)
+        {
+            return EvaluateOnDraft(state, heartbeat, before, unixMs);
+        }
+
+        Debug.Assert(
+            AreEqual(after, EvaluateOnDraft(state, heartbeat, before, unixMs)),
+            "SteadyHeartbeatShortcut overlooks a rule that this heartbeat triggers");
+        return after;
+    }
+
+    /// <summary>Tries the heartbeat on a draft that is then discarded, and sees what it changes.</summary>
+    /// <returns>The worker after the heartbeat; null if the heartbeat is not steady.</returns>
+    internal static Worker? EvaluateOnDraft(
+        PlacementSnapshot state, RecordHeartbeat heartbeat, Worker worker, long unixMs)
+    {
+        if (!AreShardsSettled(state, worker))
+        {
+            return null;
+        }
+
+        var draft = new PlacementDraft(state, unixMs);
+        draft.Put(worker);
+        var outcome = heartbeat.Apply(draft);
+        var isSteady = outcome.IsAccepted
+            && draft.HasChangedOnlyHeartbeatData()
+            && !ShowsThatMemberFellBehind(state, draft, worker);
+        return isSteady ? draft.FindWorker(worker.Id) : null;
+    }
+
+    /// <summary>The outcome of a steady heartbeat.</summary>
+    /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
+    public static CommandOutcome GetOutcome(Worker worker) =>
+        new(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = worker.LastHeartbeatUnixMs };
+
+    /// <summary>Compares two results of an evaluation. Worker records would compare arrays by reference.</summary>
+    internal static bool AreEqual(Worker first, Worker? second) =>
+        second is not null
+        && first.DiffersOnlyInHeartbeatData(second)
+        && first.LastHeartbeatUnixMs == second.LastHeartbeatUnixMs
+        && WorkerLoadUpdate.Find(first, second, includeMinorChanges: true) is null;
+
+    // Nothing unusual may be going on with the worker, its shards or their other replicas. Otherwise even its routine
+    // data may affect decisions about other workers, and must reach the log at once.
+    private static bool IsWorkerSettled(Worker worker)
+    {
+        var isServingNormally = worker is
+        {
+            IsServing: true,
+            IsDown: false,
+            IsRetired: false,
+            AreAssignmentsWithheld: false,
+            IsInMaintenance: false,
+            MovingShards.IsEmpty: true,
+            RetiringShards.IsEmpty: true,
+            HasJustRestarted: false,
+        };
+        return isServingNormally && RunningReplicas.RunsAllShards(worker) && ReplicaIndexes.AreTracked(worker);
+    }
+
+    private static bool AreShardsSettled(PlacementSnapshot state, Worker worker)
+    {
+        foreach (var id in worker.ShardIds)
+        {
+            if (state.FindShard(id) is not { } shard)
+            {
+                return false;
+            }
+
+            var hasHadLeader = shard.Bootstrapped;
+            var isReshaping = shard.ReshapeId != 0;
+            if (!hasHadLeader || isReshaping)
+            {
+                return false;
+            }
+
+            var namedNoLeader = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
+            if (namedNoLeader || !AreReplicasSettled(state, shard))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool AreReplicasSettled(PlacementSnapshot state, Shard shard)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            if (replica.Worker is null || state.CopyRules.NeedsFreshReports(replica))
+            {
+                return false;
+            }
+
+            // Buffered indexes reach the state late. Against them, a replica would seem to have caught up too soon.
+            // One that takes no part is not catching up, and may stay cut off for days.
+            if (replica is { IsBehind: true, TakesPart: true })
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // Suppose that worker 3 is away while workers 1 and 2 keep writing. One of their heartbeats is the first to show
+    // that 3 can no longer catch up from the shard's log. That heartbeat needs a log entry at once, so that the driver
+    // knows to distrust the copy when 3 returns.
+    private static bool ShowsThatMemberFellBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
+    {
+        foreach (var id in sender.ShardIds)
+        {
+            foreach (var member in before.GetReplicas(before.Shards[id]))
+            {
+                if (member.TakesPart)
+                {
+                    continue;
+                }
+
+                var memberAfter = after.GetReplica(member.Shard, member.WorkerId);
+                if (!MayBeTooFarBehindForLog(member) && MayBeTooFarBehindForLog(memberAfter))
+                {
+                    return true;
+                }
+
+                // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
+                if (sender.HasFullSnapshots && !LacksWrite(member) && LacksWrite(memberAfter))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private static bool LacksWrite(in Replica replica) =>
+        replica.ReachedIndex < CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard);
+
+    private static bool MayBeTooFarBehindForLog(in Replica replica) =>
+        CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && MayLogBeCompacted(replica.State, replica.Shard);
+
+    private static bool MayLogBeCompacted(IPlacementState state, Shard shard) =>
+        CopyProof.GetHighestAppliedIndex(state, shard) >= CopyEvidence.CompactionStartIndex;
+}

@@ -1,0 +1,91 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Vectron.PlacementDriver.Platform.Files;
+
+/// <summary>Reads PEM files with certificates or keys. The message of each exception names the file.</summary>
+internal static class PemFile
+{
+    /// <summary>
+    /// Returns a file's text, with each byte order mark replaced by a line break. A certificate chain that was joined
+    /// from several files may have such a mark before each part.
+    /// </summary>
+    public static string Read(string path) => File.ReadAllText(path).Replace('\uFEFF', '\n');
+
+    /// <summary>Whether an exception of this class means that a file cannot be used.</summary>
+    public static bool IsFileFault(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException or InvalidDataException or CryptographicException;
+
+    /// <summary>Returns a file's certificates, beginning with its holder's own.</summary>
+    /// <exception cref="InvalidDataException">There is no certificate, or a damaged one.</exception>
+    public static X509Certificate2Collection ReadChain(string path) => Parse(Read(path), path) is { Count: > 0 } chain
+        ? chain
+        : throw new InvalidDataException($"{path} holds no certificate in PEM form");
+
+    /// <summary>Returns the certificates of the authorities to trust.</summary>
+    /// <exception cref="InvalidDataException">There is no root among them.</exception>
+    public static X509Certificate2Collection ReadAuthorities(string path)
+    {
+        var authorities = ReadChain(path);
+        return authorities.Any(IsRoot)
+            ? authorities
+            : throw new InvalidDataException($"{path} holds no self-signed certificate: add the root authority to it");
+    }
+
+    /// <summary>Returns what a handshake presents: a certificate with its key and its issuers.</summary>
+    /// <exception cref="InvalidDataException">There is no certificate, or no key for it.</exception>
+    public static SslStreamCertificateContext ReadContext(
+        string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
+    {
+        var chain = ReadChain(certificatePath);
+        var own = ReadKeyOf(chain[0], certificatePath, keyPath);
+
+        // The chain is built offline, so that a URL in a certificate cannot trigger a download.
+        return SslStreamCertificateContext.Create(own, [.. chain.Skip(1), .. otherIssuers], offline: true);
+    }
+
+    /// <summary>Returns the certificates in a file's text, if any, beginning with its holder's own.</summary>
+    /// <exception cref="InvalidDataException">A certificate is damaged.</exception>
+    public static X509Certificate2Collection Parse(string text, string path)
+    {
+        var chain = new X509Certificate2Collection();
+        try
+        {
+            chain.ImportFromPem(text);
+        }
+        catch (CryptographicException failure)
+        {
+            throw new InvalidDataException($"{path} has a damaged certificate: {failure.Message}", failure);
+        }
+
+        // Some tools list the authorities first.
+        return [.. chain.OrderBy(certificate => IsAuthority(certificate) || IsIssuerIn(chain, certificate))];
+    }
+
+    /// <summary>Whether a certificate is its own issuer.</summary>
+    public static bool IsRoot(X509Certificate2 certificate) =>
+        certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
+
+    /// <summary>Whether a certificate may sign others.</summary>
+    public static bool IsAuthority(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(limits => limits.CertificateAuthority);
+
+    private static X509Certificate2 ReadKeyOf(X509Certificate2 certificate, string certificatePath, string keyPath)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), Read(keyPath));
+        }
+        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
+        {
+            var problem = $"{keyPath} does not hold the unencrypted private key of {certificatePath}";
+            throw new InvalidDataException($"{problem}: {failure.Message}", failure);
+        }
+    }
+
+    // A root of the format's first version has no extension that makes it an authority.
+    private static bool IsIssuerIn(X509Certificate2Collection chain, X509Certificate2 certificate) => chain.Any(other =>
+        !ReferenceEquals(other, certificate)
+        && other.IssuerName.RawData.AsSpan().SequenceEqual(certificate.SubjectName.RawData));
+}

@@ -1,0 +1,69 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Scrubbing;
+
+/// <summary>Collects what a scrub learns about one copy of a shard.</summary>
+internal sealed class CopyCheck(ulong shardId, CopyDescription copy)
+{
+    /// <summary>The copy as the driver described it.</summary>
+    public CopyDescription Copy => copy;
+
+    /// <summary>
+    /// Why the copy could not be checked; null if nothing has failed. An obstacle that the driver reported counts as a
+    /// failure from the start.
+    /// </summary>
+    public string? Failure { get; private set; } = NullIfEmpty(copy.Obstacle);
+
+    /// <summary>How the copy compares with the sample.</summary>
+    public CopyFindings Findings { get; set; } = new();
+
+    /// <summary>The ids that this replica's searches contributed to the sample.</summary>
+    public HashSet<string> FoundIds { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>How well the replica's searches find the vectors that it stores.</summary>
+    public SearchRecall Recall { get; set; }
+
+    /// <summary>Whether the replica has failed the <see cref="OldVectorCheck"/>.</summary>
+    public bool MissesOldVectors { get; set; }
+
+    // If the check did not finish, keep what the driver has recorded about the copy's search index.
+    private bool HasPoorIndex =>
+        Failure is null ? MissesOldVectors || Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
+
+    /// <summary>Records that the copy cannot be checked. Only the first reason is kept.</summary>
+    public void RecordFailure(string reason) => Failure ??= reason;
+
+    /// <summary>Summarizes the findings.</summary>
+    public CopyResult ToResult() => new(
+        shardId,
+        copy.WorkerId,
+        copy.GrpcAddress,
+        copy.SearchOnly,
+        GetStatus(),
+        Findings.Sampled,
+        Findings.HeldPercent,
+        [.. Findings.Missing.Order(StringComparer.Ordinal)],
+        [.. Findings.Stale.Order(StringComparer.Ordinal)],
+        [.. Findings.Differing.Order(StringComparer.Ordinal)],
+        Failure,
+        copy.Marked,
+        NullIfEmpty(copy.Reason),
+        Recall.Sought,
+        Recall.Found,
+        HasPoorIndex)
+    {
+        MissesOldVectors = MissesOldVectors,
+    };
+
+    private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
+
+    private CopyStatus GetStatus() => this switch
+    {
+        { Findings.Missing.Count: > 0 } => CopyStatus.Lacking,
+        { Findings.Stale.Count: > 0 } => CopyStatus.Stale,
+        { Failure: not null } => CopyStatus.Unchecked,
+        { HasPoorIndex: true } => CopyStatus.PoorIndex,
+        { Findings.Differing.Count: > 0 } => CopyStatus.Differs,
+        _ => CopyStatus.Ok,
+    };
+}

@@ -1,0 +1,203 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Assignments;
+
+/// <summary>
+/// Writes the JSON list of the shard replicas that a worker must host. The list is sent in the heartbeat response. The
+/// list changes only when the worker's <see cref="Worker.AssignmentsRevision"/> does.
+/// </summary>
+/// <remarks>
+/// <para>A worker stops each running shard that is missing from a non-empty list, and deletes its data. So a
+/// non-empty list is always complete, and is built from a single snapshot of the state. An empty list changes nothing
+/// on the worker.</para>
+/// <para>Numbers are written without quotes, up to <see cref="ulong.MaxValue"/>. Shards and members are sorted by
+/// id.</para>
+/// <para>The list names replicas by their node ids. Only that of a search-only worker has worker ids, because such a
+/// worker looks up the address of the leader.</para>
+/// </remarks>
+public static class AssignmentList
+{
+    /// <summary>Writes the list of one worker.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="worker">A worker as it is in that state.</param>
+    /// <param name="output">Receives UTF-8 without a byte order mark.</param>
+    public static void Write(PlacementSnapshot snapshot, Worker worker, IBufferWriter<byte> output)
+    {
+        using var json = new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true });
+        json.WriteStartArray();
+        foreach (var shard in FindListedShards(snapshot, worker))
+        {
+            json.WriteStartObject();
+            if (worker.IsSearchOnly)
+            {
+                WriteSearchOnlyCopy(json, snapshot, shard);
+            }
+            else
+            {
+                WriteReplica(json, snapshot, shard, worker.Id);
+            }
+
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static IEnumerable<Shard> FindListedShards(PlacementSnapshot snapshot, Worker worker)
+    {
+        // The list stays empty, so that the worker deletes no shard that this cluster does not know.
+        if (worker.AreAssignmentsWithheld || snapshot.Freeze is not null)
+        {
+            return [];
+        }
+
+        if (worker.IsSearchOnly)
+        {
+            return FindShardsForSearches(snapshot, worker);
+        }
+
+        if (FindFillerShard(snapshot, worker) is { } filler)
+        {
+            return [filler];
+        }
+
+        return worker.ShardIds
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => ShardRetirement.IsListed(snapshot, shard, worker.Id));
+    }
+
+    // A worker ignores an empty list, and keeps all the shards of its previous list. So if the worker has no shard to
+    // list, one of its deleted shards (LastShard) fills the list.
+    private static Shard? FindFillerShard(PlacementSnapshot snapshot, Worker worker) =>
+        worker.LastShard is { } filler && !ShardRetirement.HasListedShard(snapshot, worker) ? filler : null;
+
+    private static IEnumerable<Shard> FindShardsForSearches(PlacementSnapshot snapshot, Worker worker)
+    {
+        // A search-only worker gets the shards of the whole cluster, so it needs the filler when the cluster has none.
+        if (snapshot.Shards.Count == 0 && worker.LastShard is { } filler)
+        {
+            return [filler];
+        }
+
+        return snapshot.Shards.Values.Where(shard => IsListedForSearches(snapshot, shard));
+    }
+
+    private static bool IsListedForSearches(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (shard.IsForming)
+        {
+            return false;
+        }
+
+        // A search-only worker reports no epochs, so it never releases a deleted shard. At early feature levels, a
+        // deleted shard therefore always stays listed until it leaves the state.
+        if (snapshot.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return true;
+        }
+
+        // Later levels make one exception. If "docs" is deleted and created again, its old shards are superseded:
+        // searches in the new "docs" must not reach them.
+        return !ShardRetirement.IsSuperseded(snapshot, shard);
+    }
+
+    private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    {
+        WriteShardInfo(json, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
+        if (shard.FindNode(workerId) is { } node)
+        {
+            json.WriteNumber("node_id"u8, node.Id);
+        }
+
+        WriteMemberAddresses(json, snapshot, shard);
+        var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
+        json.WriteBoolean("bootstrap"u8, mustBootstrap);
+    }
+
+    // The result is only for writing, because its ids are not those of workers.
+    private static Shard WithNodeIds(Shard shard) => shard.Nodes is null ? shard : shard with
+    {
+        Replicas = [.. shard.Replicas.Select(shard.GetNodeId)],
+        PreferredLeaderId = shard.GetNodeId(shard.PreferredLeaderId),
+    };
+
+    // Despite its name, initial_members maps the ids of the current replicas to their Raft addresses.
+    private static void WriteMemberAddresses(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    {
+        json.WriteStartObject("initial_members"u8);
+        foreach (var memberId in shard.Replicas.Sort())
+        {
+            if (FindMember(snapshot, memberId) is { } worker)
+            {
+                json.WriteString(shard.GetNodeId(memberId).ToString(CultureInfo.InvariantCulture), worker.RaftAddress);
+            }
+        }
+
+        json.WriteEndObject();
+    }
+
+    // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still list it.
+    private static Worker? FindMember(PlacementSnapshot snapshot, ulong id) =>
+        snapshot.Workers.GetValueOrDefault(id) ?? snapshot.AbsentWorkers.GetValueOrDefault(id)?.Worker;
+
+    // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
+    // the leader_id field names.
+    private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    {
+        WriteShardInfo(json, shard, leaderId: snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
+        json.WriteStartObject("initial_members"u8);
+        json.WriteEndObject();
+        json.WriteBoolean("bootstrap"u8, false);
+    }
+
+    private static void WriteShardInfo(Utf8JsonWriter json, Shard shard, ulong leaderId)
+    {
+        json.WriteStartObject("shard_info"u8);
+        json.WriteNumber("shard_id"u8, shard.Id);
+        json.WriteString("collection"u8, shard.Collection);
+        json.WriteNumber("key_range_start"u8, shard.Range.Start);
+        json.WriteNumber("key_range_end"u8, shard.Range.End);
+        WriteIds(json, "replicas"u8, shard.Replicas);
+        json.WriteNumber("leader_id"u8, leaderId);
+        if (shard.PreferredLeaderId != 0)
+        {
+            json.WriteNumber("preferred_leader"u8, shard.PreferredLeaderId);
+        }
+
+        if (shard.IsForming)
+        {
+            WriteIds(json, "origins"u8, shard.Origins);
+        }
+
+        if (shard.Sealed)
+        {
+            json.WriteBoolean("sealed"u8, true);
+        }
+
+        json.WriteNumber("epoch"u8, shard.Epoch);
+        json.WriteNumber("dimension"u8, shard.Dimension);
+        json.WriteString("distance"u8, DistanceName.Of(shard.Distance));
+        json.WriteBoolean("bootstrapped"u8, shard.Bootstrapped);
+        WriteIds(json, "bootstrap_members"u8, shard.BootstrapMembers);
+        json.WriteEndObject();
+    }
+
+    private static void WriteIds(Utf8JsonWriter json, ReadOnlySpan<byte> name, ImmutableArray<ulong> ids)
+    {
+        json.WriteStartArray(name);
+        foreach (var id in ids)
+        {
+            json.WriteNumberValue(id);
+        }
+
+        json.WriteEndArray();
+    }
+}

@@ -1,0 +1,40 @@
+using Vectron.PlacementDriver.Routing;
+
+namespace Vectron.PlacementDriver.StateMachine.Collections;
+
+/// <summary>A collection of vectors.</summary>
+public sealed record Collection
+{
+    /// <summary>The collection's unique name. Names are compared ordinally.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The number of components in each vector, at least 1.</summary>
+    public required int Dimension { get; init; }
+
+    /// <summary>How similarity is measured.</summary>
+    public required Distance Distance { get; init; }
+
+    /// <summary>
+    /// The number of replicas that each shard should have. A shard has fewer if too few workers were available when
+    /// it was created.
+    /// </summary>
+    public required int ReplicationFactor { get; init; }
+
+    /// <summary>The rules for where the collection's replicas may be placed.</summary>
+    public CollectionPlacement Placement { get; init; } = CollectionPlacement.Anywhere;
+
+    /// <summary>Maps keys to shards; also lists the shards in order of key range.</summary>
+    public required RouteTable Routes { get; init; }
+
+    /// <summary>The creation time, by the cluster clock.</summary>
+    public required long CreatedUnixMs { get; init; }
+
+    /// <summary>
+    /// The shard count that an operator chose; null to use the cluster's setting. Merges never reduce the collection
+    /// below this count.
+    /// </summary>
+    public int? ChosenShards { get; init; }
+
+    /// <summary>Whether the collection is protected from deletion.</summary>
+    public bool IsDeleteProtected { get; init; }
+}

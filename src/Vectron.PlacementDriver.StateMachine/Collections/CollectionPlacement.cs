@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Collections;
+
+/// <summary>
+/// The rules for where a collection's replicas may be placed. Commands normalize the rules before storing them, so in
+/// the state every list is sorted ordinally and has no duplicates.
+/// </summary>
+/// <param name="RequiredCapabilities">Capabilities that a worker must announce, such as "gpu"; may be empty.</param>
+/// <param name="UseZones">Allowed zones. An empty list allows all zones.</param>
+/// <param name="AvoidZones">Forbidden zones.</param>
+public sealed record CollectionPlacement(
+    ImmutableArray<string> RequiredCapabilities, ImmutableArray<string> UseZones, ImmutableArray<string> AvoidZones)
+{
+    private const int MaxListLength = 64;
+
+    /// <summary>No restrictions.</summary>
+    public static CollectionPlacement Anywhere { get; } = new([], [], []);
+
+    /// <summary>Whether there are no restrictions.</summary>
+    internal bool IsUnrestricted => RequiredCapabilities.IsEmpty && UseZones.IsEmpty && AvoidZones.IsEmpty;
+
+    /// <summary>Whether both placements have the same restrictions.</summary>
+    public bool Equals(CollectionPlacement? other) => other is not null
+        && RequiredCapabilities.SequenceEqual(other.RequiredCapabilities)
+        && UseZones.SequenceEqual(other.UseZones)
+        && AvoidZones.SequenceEqual(other.AvoidZones);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => RequiredCapabilities.Length + (31 * UseZones.Length) + (961 * AvoidZones.Length);
+
+    /// <summary>
+    /// Finds the first requirement that a worker does not meet; null when the worker may host replicas.
+    /// </summary>
+    /// <param name="capabilities">The capabilities that the worker announces.</param>
+    /// <param name="zone">The zone of the worker.</param>
+    internal CodedMessage? FindUnmetRequirement(ImmutableArray<string> capabilities, string zone)
+    {
+        foreach (var required in RequiredCapabilities)
+        {
+            if (!capabilities.Contains(required))
+            {
+                return MessageCode.LacksCapability.With(required);
+            }
+        }
+
+        var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
+        if (!isInAllowedZone)
+        {
+            return MessageCode.LacksZones.With(UseZones);
+        }
+
+        var isInForbiddenZone = AvoidZones.Contains(zone);
+        return isInForbiddenZone ? MessageCode.LacksOtherZone.With(zone) : null;
+    }
+
+    /// <summary>Whether a worker satisfies the rules. Unlike <see cref="FindUnmetRequirement"/>, this allocates nothing.</summary>
+    internal bool Allows(Worker worker)
+    {
+        foreach (var required in RequiredCapabilities)
+        {
+            if (!worker.Capabilities.Contains(required))
+            {
+                return false;
+            }
+        }
+
+        var zone = worker.Location.Zone;
+        var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
+        return isInAllowedZone && !AvoidZones.Contains(zone);
+    }
+
+    /// <summary>The workers that satisfy the rules.</summary>
+    internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
+        IsUnrestricted ? workers : workers.RemoveAll(worker => !Allows(worker));
+
+    /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
+    internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));
+
+    /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>
+    internal string? Validate() =>
+        ValidateList("required capability", RequiredCapabilities)
+        ?? ValidateList("zone to use", UseZones)
+        ?? ValidateList("zone to avoid", AvoidZones);
+
+    private static string? ValidateList(string fieldName, ImmutableArray<string> values)
+    {
+        if (values.IsDefault || values.Length > MaxListLength)
+        {
+            // The list is missing or too long. Feature level 1 stores this text in the state, so it must not change.
+            return string.Create(CultureInfo.InvariantCulture, $"at most {MaxListLength} of {fieldName} are allowed");
+        }
+
+        foreach (var value in values)
+        {
+            if (TextRule.ValidateRequired(fieldName, value ?? "") is { } error)
+            {
+                return error;
+            }
+        }
+
+        return null;
+    }
+
+    private static ImmutableArray<string> SortDistinct(ImmutableArray<string> values) =>
+        [.. values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+}

@@ -1,0 +1,220 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.StateMachine.Copies;
+
+/// <summary>
+/// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
+/// missing. This clears every reason to distrust these copies (<see cref="CopyReason"/>). Copies that the worker gets
+/// later are not covered. Returns the number of confirmed copies.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
+/// <see cref="RejectionReason.Outdated"/> if the scrub is out of date: the worker restarted or went silent, its shards
+/// changed, or the members of one of its shards changed. Rejected with <see cref="RejectionReason.FailedPrecondition"/>
+/// while one of its replicas has a poor index.
+/// </remarks>
+/// <param name="WorkerId">The worker; may be search-only.</param>
+/// <param name="Revision">The revision at which the scrub began.</param>
+/// <param name="Shards">The shards that the scrub checked. They must include every shard that the worker holds.</param>
+public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray<CheckedShard> Shards) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate()
+    {
+        if (Shards.IsDefault)
+        {
+            return "the list of shards is missing";
+        }
+
+        return Revision < 1 ? "revision is required" : null;
+    }
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        // Each shard is two 64-bit numbers plus their JSON property names.
+        const int BytesPerShard = 64;
+        return base.EstimateBytes() + (BytesPerShard * Shards.Length);
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.FindWorker(WorkerId) is not { } worker)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
+        var obstacle = FindWorkerObstacle(draft, worker, heldShards) ?? FindShardObstacle(draft, worker, heldShards);
+        if (obstacle is not null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.Outdated, obstacle);
+        }
+
+        var poorShard = heldShards.FirstOrDefault(shard => draft.GetReplica(shard, worker).HasPoorIndex);
+        if (poorShard is not null)
+        {
+            var message = MessageCode.ConfirmedIndexPoor.With(WorkerId, poorShard.Id);
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
+        }
+
+        if (draft.FeatureLevel >= FeatureLevels.QuietRepeats && IsRepeat(draft, worker, heldShards))
+        {
+            return CommandOutcome.Accepted((ulong)heldShards.Length);
+        }
+
+        foreach (var shard in heldShards)
+        {
+            if (NeedsConfirmation(draft, shard, worker))
+            {
+                draft.Put(WithConfirmedCopy(draft, shard, worker));
+            }
+        }
+
+        // Record the worker as caught up with the logs of its shards, so that a later outage shows what it has missed.
+        draft.Put(ReplicaIndexes.RaiseAllToHighest(draft, worker));
+        var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
+        draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
+        return CommandOutcome.Accepted((ulong)heldShards.Length);
+    }
+
+    private CodedMessage? FindWorkerObstacle(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        if (!worker.IsServing)
+        {
+            return MessageCode.ConfirmedWorkerNotServing.With(WorkerId);
+        }
+
+        // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or
+        // a mark from another scrub.
+        var entries = draft.History.Entries;
+        var scrubStartRevision = Revision;
+        foreach (var entry in entries)
+        {
+            var isAfterScrubBegan = entry.Revision > scrubStartRevision;
+            if (isAfterScrubBegan && MayAffectCopies(draft, entry, worker, heldShards))
+            {
+                return MessageCode.ConfirmedWorkerChanged.With(WorkerId, entry.Text);
+            }
+        }
+
+        // If the history does not reach back to the start of the scrub, what happened to the worker is unknown.
+        var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= scrubStartRevision;
+        return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
+    }
+
+    private static bool MayAffectCopies(
+        PlacementDraft draft, HistoryEntry entry, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        if (entry.Text.Code == MessageCode.IndexGoodAgain)
+        {
+            // This entry only says that a search index is no longer poor.
+            return false;
+        }
+
+        if (entry.WorkerId == worker.Id)
+        {
+            return true;
+        }
+
+        return draft.CopyRules.DependsOnReplicas(worker) && IsReplicaOfAny(heldShards, entry.WorkerId);
+    }
+
+    private static bool IsReplicaOfAny(ImmutableArray<Shard> shards, ulong workerId)
+    {
+        foreach (var shard in shards)
+        {
+            if (shard.Replicas.Contains(workerId))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private CodedMessage? FindShardObstacle(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        var checkedEpochs = new SortedDictionary<ulong, ulong>();
+        foreach (var (id, epoch) in Shards)
+        {
+            checkedEpochs[id] = epoch;
+        }
+
+        foreach (var shard in heldShards)
+        {
+            if (!checkedEpochs.TryGetValue(shard.Id, out var checkedEpoch))
+            {
+                return MessageCode.ConfirmedShardUnchecked.With(WorkerId, shard.Id);
+            }
+
+            var areMembersChanging =
+                shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing };
+            if (checkedEpoch != shard.Epoch || areMembersChanging)
+            {
+                return MessageCode.ConfirmedShardChanged.With(WorkerId, shard.Id);
+            }
+
+            var copy = draft.GetReplica(shard, worker);
+            if (copy.IsStopped || copy.IsHung)
+            {
+                return MessageCode.ConfirmedShardStopped.With(WorkerId, shard.Id);
+            }
+
+            // A scrub cannot clear a reason that arose after the scrub began.
+            var scrubStartRevision = Revision;
+            if (shard.FindReasonRecord(WorkerId) is { } reasonRecord && reasonRecord.Revision > scrubStartRevision)
+            {
+                return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);
+            }
+        }
+
+        return null;
+    }
+
+    // A first confirmation counts even if no copy needs it, because it outdates the readings of running scrubs.
+    private static bool IsRepeat(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        var lastEvent = draft.History.Entries.FindLast(entry => entry.WorkerId == worker.Id);
+        return lastEvent?.Text.Code == MessageCode.CopiesConfirmed
+            && !heldShards.Any(shard => NeedsConfirmation(draft, shard, worker));
+    }
+
+    private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        var copy = draft.GetReplica(shard, worker);
+        if (copy.IsMarked)
+        {
+            return true;
+        }
+
+        // A search-only worker is no member of the group, so SearchCopies tracks its copy instead of copy.Reason.
+        if (worker.IsSearchOnly)
+        {
+            var mayHaveMissedWrites = !draft.CopyRules.CanSearchCopyBeComplete(draft, shard, worker);
+            return mayHaveMissedWrites;
+        }
+
+        return copy.Reason != CopyReason.None;
+    }
+
+    private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        var unmarked = shard.WithoutReason(worker.Id);
+        return worker.IsSearchOnly
+            ? SearchCopies.WithCopyCountedComplete(draft, unmarked, worker)
+            : unmarked.WithProof(draft, worker.Id);
+    }
+}

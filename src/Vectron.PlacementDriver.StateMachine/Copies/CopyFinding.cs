@@ -1,0 +1,13 @@
+using System.Text.Json.Serialization;
+
+namespace Vectron.PlacementDriver.StateMachine.Copies;
+
+/// <summary>What a scrub concluded about one copy.</summary>
+/// <param name="WorkerId">The worker that holds the copy; may be search-only.</param>
+/// <param name="Verdict">
+/// What is wrong with the copy. Any verdict but <see cref="CopyVerdict.None"/> marks the copy.
+/// </param>
+/// <param name="HeldPercent">The share of the sample that the copy had right, from 0 to 100, rounded down.</param>
+/// <param name="VectorId">A vector that the verdict rests on; null for none.</param>
+[method: JsonConstructor]
+public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, int HeldPercent, string? VectorId = null);

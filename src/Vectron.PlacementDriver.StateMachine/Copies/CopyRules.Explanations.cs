@@ -1,0 +1,70 @@
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
+
+namespace Vectron.PlacementDriver.StateMachine.Copies;
+
+// Explains why a replica is kept.
+internal partial class CopyRules
+{
+    /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
+    public virtual CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId)
+    {
+        var replica = state.GetReplica(shard, workerId);
+        var obstacle = FindMarkObstacle(state, shard, workerId) ?? SurplusRule.FindObstacle(replica);
+        if (obstacle is not null)
+        {
+            return obstacle;
+        }
+
+        if (HasSurplus(shard))
+        {
+            var provenCount = RemovalTable.CountProvenOthers(replica);
+            return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
+        }
+
+        return MessageCode.CopyUnproven.With(shard.Id);
+    }
+
+    /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
+    public virtual CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!IsKeptForMark(state, shard, workerId))
+        {
+            return null;
+        }
+
+        return AreAllMarked(state, shard)
+            ? MessageCode.AllReplicasMarked.With(shard.Id)
+            : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
+    }
+
+    /// <summary>
+    /// Whether scrubs have marked every replica whose disk is not lost. Refilling one replica from another would then
+    /// overwrite vectors that only the refilled replica holds.
+    /// </summary>
+    public static bool AreAllMarked(IPlacementState state, Shard shard)
+    {
+        var hasMarkedReplica = shard.FindMarkedReplica() != 0;
+        return hasMarkedReplica && !HasUnmarkedReplicaWithDisk(state, shard);
+    }
+
+    /// <summary>Whether a scrub's marks prevent a replica's removal.</summary>
+    protected virtual bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
+    {
+        // The table checks the marks before it looks at the replacement, so any rating gives the same answer.
+        var replica = state.GetReplica(shard, workerId);
+        return RemovalTable.Decide(replica, Replacement.None) == RemovalVerdict.KeptForMark;
+    }
+
+    private static bool HasSurplus(Shard shard)
+    {
+        // During a move, the shard may have both the source and the target. That extra replica is not surplus.
+        var isMovingToTarget = shard.Move is { HasTarget: true };
+        return shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
+    }
+
+    private static bool HasUnmarkedReplicaWithDisk(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
+}

@@ -1,0 +1,58 @@
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Copies;
+
+/// <summary>
+/// Today's rules for copies, as far as old clusters had different ones. <c>state.CopyRules</c> returns the rules that
+/// apply to a state. The subclasses in <c>Legacy/</c> replace some of them, and matter only for old clusters.
+/// </summary>
+/// <remarks>
+/// This file says how far a copy is trusted. The other parts record trust, handle events, and decide on removals.
+/// A method that a member only forwards to must have no other caller, or old log entries would change their effect.
+/// </remarks>
+internal partial class CopyRules
+{
+    /// <summary>Creates the rules, which have no state.</summary>
+    protected CopyRules()
+    {
+    }
+
+    /// <summary>Today's rules.</summary>
+    public static CopyRules Current { get; } = new();
+
+    /// <summary>Whether replicas have to be proven at all.</summary>
+    public virtual bool IsProofRequired(IPlacementState state) => !state.Settings.TrustsReplicas;
+
+    /// <inheritdoc cref="Replica.Reason"/>
+    public virtual CopyReason GetReason(in Replica replica)
+    {
+        if (replica.Shard.FindReasonRecord(replica.WorkerId) is { } record)
+        {
+            return record.Reason;
+        }
+
+        // A worker that is not a member yet would join late.
+        var isMember = replica.Shard.IndexOfMember(replica.WorkerId) >= 0;
+        return isMember ? CopyReason.None : CopyReason.Late;
+    }
+
+    /// <inheritdoc cref="Replica.IsComplete"/>
+    public virtual bool IsComplete(in Replica replica) => !replica.HasEvidence;
+
+    /// <summary>Whether a copy that has its disk is complete, regardless of <c>trust_replicas</c>.</summary>
+    public virtual bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
+        replica.Reason is CopyReason.None or CopyReason.Doubt;
+
+    /// <inheritdoc cref="Replica.VectorCount"/>
+    public virtual long? GetVectorCount(Worker worker, Shard shard) =>
+        worker.CountVectors(shard.Id) is > 0 and var count ? count : null;
+
+    /// <summary>
+    /// Whether the heartbeats of a shard's members must go through the log, because they may prove this replica. A
+    /// late replica is proven once it reports as many vectors as a proven one, which takes current counts in the state.
+    /// </summary>
+    public virtual bool NeedsFreshReports(in Replica replica) =>
+        IsProofRequired(replica.State) && replica is { Reason: CopyReason.Late, VectorCount: not null };
+}

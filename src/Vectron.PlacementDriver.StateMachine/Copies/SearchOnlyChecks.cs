@@ -1,0 +1,77 @@
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Copies;
+
+/// <summary>
+/// Tracks whether a scrub has shown that a search-only worker receives writes at all. With their default settings, the
+/// other workers send it none, and its heartbeats do not show that.
+/// </summary>
+/// <remarks>One shard is enough, because those settings apply to all. <see cref="SearchCopies"/> judges each.</remarks>
+internal static class SearchOnlyChecks
+{
+    /// <summary>Whether a search-only worker is in no route, because no scrub has found vectors on it yet.</summary>
+    public static bool IsAwaited(IPlacementState state, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.CheckedSearchCopies
+        && worker.WasScrubbed != true
+        && !worker.Capabilities.Contains(WorkerCapability.Backfill);
+
+    /// <summary>Records the search-only workers that have passed a shard's scrub.</summary>
+    public static void Record(PlacementDraft draft, ScrubbedShard scrubbed)
+    {
+        // A scrub lists a search-only worker as checked only if its sample was not empty.
+        foreach (var id in scrubbed.CheckedWorkerIds)
+        {
+            if (draft.FindWorker(id) is { IsSearchOnly: true, WasScrubbed: null } worker
+                && HasPassed(draft, id, scrubbed.Result))
+            {
+                draft.Put(worker with { WasScrubbed = true });
+            }
+        }
+    }
+
+    /// <summary>
+    /// Forgets all checks. Those of lower feature levels may have failed, and a restored state has missed restarts.
+    /// </summary>
+    public static void ForgetAll(PlacementDraft draft)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CheckedSearchCopies)
+        {
+            return;
+        }
+
+        foreach (var id in draft.SearchOnlyWorkerIds)
+        {
+            if (draft.FindWorker(id) is { WasScrubbed: true } worker)
+            {
+                draft.Put(worker with { WasScrubbed = null });
+            }
+        }
+    }
+
+    private static bool HasPassed(PlacementDraft draft, ulong workerId, ScrubResult? result)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CheckedSearchCopies)
+        {
+            return true;
+        }
+
+        if (result is null || result.Revision > draft.CurrentRevision)
+        {
+            return false;
+        }
+
+        // A copy that is marked already gets no new verdict, only its share.
+        var lacksVectors = result.Marks(workerId)
+            || result.Findings.Any(finding => finding.WorkerId == workerId && finding.HeldPercent < 100);
+        return !lacksVectors && !MayHaveRestartedSince(draft, workerId, result.Revision);
+    }
+
+    // Each registration has an entry in the history.
+    private static bool MayHaveRestartedSince(PlacementDraft draft, ulong workerId, long revision)
+    {
+        var entries = draft.History.Entries;
+        var reachesBack = !entries.IsEmpty && entries[0].Revision <= revision;
+        return !reachesBack || entries.Any(entry => entry.WorkerId == workerId && entry.Revision > revision);
+    }
+}

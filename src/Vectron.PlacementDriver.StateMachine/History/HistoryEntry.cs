@@ -1,0 +1,27 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.History;
+
+/// <summary>An event in the cluster, with its reason.</summary>
+/// <param name="Revision">The revision of the event. All entries of one command share it.</param>
+/// <param name="UnixMs">When the event happened, by the cluster clock.</param>
+/// <param name="Subject">The kind of entity that the event concerns.</param>
+/// <param name="WorkerId">The affected worker; 0 for none.</param>
+/// <param name="ShardId">The affected shard; 0 for none.</param>
+/// <param name="Collection">The affected collection; empty for none.</param>
+/// <param name="Text">The description of the event.</param>
+public sealed record HistoryEntry(
+    long Revision, long UnixMs, HistorySubject Subject, ulong WorkerId, ulong ShardId, string Collection,
+    CodedMessage Text)
+{
+    /// <summary>The caller whose request caused the event; null if there was none, or if it was not recorded.</summary>
+    [SinceLevel(FeatureLevels.HistoryActors)]
+    public string? By { get; init; }
+
+    /// <summary>
+    /// Returns the kind of change that the entry records, such as "collection-deleted". Empty for the driver's routine,
+    /// and null for plain text, which could say anything.
+    /// </summary>
+    public string? FindChangeKind() => Text.Code is { } code ? ChangeKinds.Of(code, hasCaller: By is not null) : null;
+}

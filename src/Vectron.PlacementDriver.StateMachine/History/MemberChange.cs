@@ -1,0 +1,17 @@
+namespace Vectron.PlacementDriver.StateMachine.History;
+
+/// <summary>What an operator did to one of the driver's nodes. Persisted by name: never rename a member.</summary>
+public enum MemberChange
+{
+    /// <summary>The node became a member.</summary>
+    Added,
+
+    /// <summary>The node is no longer a member.</summary>
+    Removed,
+
+    /// <summary>The node is a member again, with a new data directory.</summary>
+    Readmitted,
+
+    /// <summary>The node handed its leadership to another.</summary>
+    HandedOver,
+}

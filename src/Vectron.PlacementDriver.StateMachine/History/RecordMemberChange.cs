@@ -1,0 +1,29 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.History;
+
+/// <summary>Adds a change of the driver's nodes to the history. Raft has already carried it out.</summary>
+/// <param name="Change">What happened to the node.</param>
+/// <param name="NodeId">The node.</param>
+public sealed record RecordMemberChange(MemberChange Change, ulong NodeId) : Command
+{
+    /// <inheritdoc/>
+    public override string? Validate() => Enum.IsDefined(Change) ? null : "kind of member change is unknown";
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => FeatureLevels.HistoryActors;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var code = Change switch
+        {
+            MemberChange.Added => MessageCode.NodeAdded,
+            MemberChange.Removed => MessageCode.NodeRemoved,
+            MemberChange.Readmitted => MessageCode.NodeReadmitted,
+            _ => MessageCode.LeadershipHandedOver,
+        };
+        draft.AddHistoryEntry(HistorySubject.Cluster, code.With(NodeId));
+        return CommandOutcome.Accepted();
+    }
+}

@@ -1,0 +1,109 @@
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Moves;
+
+/// <summary>Counts moves by worker, by shard leader and by the zone of their target. Not thread-safe.</summary>
+internal sealed class MoveCounts(IPlacementState state)
+{
+    private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
+    private readonly SortedDictionary<ulong, LeaderCounts> countsByLeader = [];
+    private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone =
+        new(LocationComparer.ByZone(state.FeatureLevel));
+
+    public int Total { get; private set; }
+
+    /// <summary>Whether a move is only for balance or placement rules.</summary>
+    public static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
+
+    public WorkerCounts GetWorkerCounts(ulong workerId) => countsByWorker.GetValueOrDefault(workerId);
+
+    public LeaderCounts GetLeaderCounts(ulong leaderId) => countsByLeader.GetValueOrDefault(leaderId);
+
+    public int CountIntoZone(WorkerLocation location) => movesByTargetZone.GetValueOrDefault(location);
+
+    public void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
+    {
+        Total++;
+        AddMoveOfLeader(shard, kind);
+        if (state.FindWorker(sourceId) is { } source)
+        {
+            AddMoveFrom(source, isLeaving);
+        }
+
+        if (state.FindWorker(targetId) is { } target)
+        {
+            AddMoveTo(target, shard, isArriving);
+        }
+    }
+
+    private void AddMoveOfLeader(Shard shard, MoveKind kind)
+    {
+        var counts = GetLeaderCounts(shard.LeaderId);
+        counts.Moves++;
+        if (IsOptional(kind))
+        {
+            counts.OptionalMoves++;
+            if (IsWellUnderWay(shard.Move))
+            {
+                counts.OptionalMovesWellUnderWay++;
+            }
+        }
+
+        countsByLeader[shard.LeaderId] = counts;
+    }
+
+    private bool IsWellUnderWay(ShardMove? move) => move switch
+    {
+        null => false, // The move has not begun yet.
+        { Phase: MovePhase.Starting or MovePhase.Adding } => false,
+        _ => !StalledMoves.IsStalled(state, move),
+    };
+
+    private void AddMoveFrom(Worker source, bool isLeaving)
+    {
+        var counts = GetWorkerCounts(source.Id);
+
+        // A move puts load on its source only if that worker is healthy.
+        if (source.Healthy)
+        {
+            counts.Moves++;
+        }
+
+        if (isLeaving)
+        {
+            counts.Leaving++;
+        }
+
+        countsByWorker[source.Id] = counts;
+    }
+
+    private void AddMoveTo(Worker target, Shard shard, bool isArriving)
+    {
+        var counts = GetWorkerCounts(target.Id);
+        counts.Moves++;
+        if (isArriving)
+        {
+            counts.Arriving++;
+        }
+
+        var isDiskSizeKnown = target.Resources.DiskBytes > 0;
+        if (isDiskSizeKnown)
+        {
+            counts.IncomingSize = counts.IncomingSize.Add(ReplicaSize.Of(state, shard));
+        }
+
+        countsByWorker[target.Id] = counts;
+        movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
+    }
+
+    /// <summary>The moves to or from one worker.</summary>
+    internal record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
+
+    /// <summary>
+    /// The moves of the shards that one worker leads. Each optional move that is well under way earns the leader an
+    /// extra slot in <see cref="MoveSlots"/>.
+    /// </summary>
+    internal record struct LeaderCounts(int Moves, int OptionalMoves, int OptionalMovesWellUnderWay);
+}

@@ -1,0 +1,13 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
+
+namespace Vectron.PlacementDriver.StateMachine.Moves;
+
+/// <summary>The decision about a move that is overdue or can no longer succeed.</summary>
+/// <param name="Action">What to do.</param>
+/// <param name="Reason">
+/// The reason in one sentence; null for <see cref="MoveAction.Wait"/> and <see cref="MoveAction.Retry"/>.
+/// </param>
+/// <param name="DeadWorkerId">
+/// If the action is <see cref="MoveAction.RemoveInstead"/>, the worker whose dead replica must be removed; otherwise 0.
+/// </param>
+public readonly record struct MoveVerdict(MoveAction Action, CodedMessage? Reason = null, ulong DeadWorkerId = 0);

@@ -1,0 +1,48 @@
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Shards;
+
+namespace Vectron.PlacementDriver.StateMachine.Moves;
+
+/// <summary>Checks whether removing a move's source now could cost the shard its majority or its data.</summary>
+internal static class RemovalRisk
+{
+    /// <summary>Explains the risk; null if the removal is safe.</summary>
+    public static CodedMessage? Find(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var replicas = shard.Replicas;
+        if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
+        {
+            // The source has no replica of this shard, or has the only one.
+            return MessageCode.NoReplicaToSpare.With(move.SourceId);
+        }
+
+        var isSourceLive = state.IsLive(shard, move.SourceId);
+        return FindSourceObstacle(state, shard, move, isSourceLive)
+            ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive);
+    }
+
+    private static CodedMessage? FindSourceObstacle(
+        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
+    {
+        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
+        {
+            // Only a dead source may be removed before its replacement is added.
+            return isSourceLive
+                ? MessageCode.SourceBack.With(move.SourceId)
+                : MessageCode.SourceNotDown.With(move.SourceId);
+        }
+
+        if (!isSourceLive)
+        {
+            var followerId = MoveObstacle.FindWorkerStillFollowing(state, move.SourceId);
+            if (followerId != 0)
+            {
+                // Another worker still follows the source as a leader, so the source is only cut off from the driver.
+                return MessageCode.SourceCutOff.With(followerId, move.SourceId);
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,93 @@
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Legacy;
+
+namespace Vectron.PlacementDriver.StateMachine.Moves;
+
+/// <summary>
+/// Decides whether a replica can be removed without losing vectors. Repairs, drains, balancing, trims, manual moves and
+/// rollbacks all ask this table. A <em>proven</em> replica is known to hold all vectors. <see cref="RemovalVerdict"/>
+/// describes each row, and DESIGN.md gives the reasons.
+/// </summary>
+/// <remarks>
+/// The removed replica may get a replacement. A <see cref="Replacement.Proven"/> one is proven and live before the
+/// removal. An <see cref="Replacement.Assured"/> one is added after the removal, but is certain to get all vectors.
+/// </remarks>
+internal static class RemovalTable
+{
+    /// <summary>Finds the first row that applies.</summary>
+    public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
+    {
+        { IsDiskLost: true } => RemovalVerdict.AllowedForLostDisk,
+        _ when IsDiscardableInRollBack(replica) => RemovalVerdict.AllowedForRollBack,
+        _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.AllowedByAcceptedLoss,
+        _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
+        _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.AllowedByTrust,
+        _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
+
+        // From here on, a removal relies on other replicas that are proven and live.
+        { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.AllowedForNewcomer,
+        _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) =>
+            RemovalVerdict.AllowedByProvenOthers,
+        _ when replacement == Replacement.Proven => RemovalVerdict.AllowedByProvenReplacement,
+        _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) =>
+            RemovalVerdict.AllowedByAssuredReplacement,
+
+        // Nothing proves that the other replicas hold all vectors.
+        _ => RemovalVerdict.KeptForLackOfProof,
+    };
+
+    /// <summary>Whether the replica may be removed.</summary>
+    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict switch
+    {
+        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptForLackOfProof => false,
+        _ => true,
+    };
+
+    /// <summary>
+    /// Counts the other replicas that are proven and live. A replica that is not live may be missing writes.
+    /// </summary>
+    public static int CountProvenOthers(in Replica replica)
+    {
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        return replicas.Count(other => other.IsProven && other.IsLive, exceptId: replica.WorkerId);
+    }
+
+    private static bool IsDiscardableInRollBack(in Replica replica)
+    {
+        // The source of a rollback is the replica that the move had added.
+        var move = replica.Shard.Move;
+        var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
+        return isBeingRolledBack && replica.State.CopyRules.MayRollBack(replica);
+    }
+
+    private static bool IsKeptForMark(in Replica replica)
+    {
+        var hasShardMarkedReplica = replica.Shard.FindMarkedReplica() != 0;
+        if (!hasShardMarkedReplica)
+        {
+            return false;
+        }
+
+        // Only a marked copy may leave such a shard, and only while another replica is proven and live.
+        var isExpendable = replica.IsMarked && HasProvenOthers(replica, atLeast: 1);
+        return !isExpendable;
+    }
+
+    // A surplus replica stays until a fresh scrub shows that the remaining replicas hold all its vectors. A proven
+    // replacement makes that scrub unnecessary.
+    private static bool IsKeptForScrub(in Replica replica, Replacement replacement) =>
+        replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null;
+
+    private static bool HasProvenOthers(in Replica replica, int atLeast)
+    {
+        // The first test is only a shortcut. It matters because health reports ask about every shard.
+        return CountAllOthers(replica) >= atLeast && CountProvenOthers(replica) >= atLeast;
+    }
+
+    private static int CountAllOthers(in Replica replica)
+    {
+        var replicaIds = replica.Shard.Replicas;
+        return replicaIds.Length - replicaIds.AsSpan().Count(replica.WorkerId);
+    }
+}

@@ -1,0 +1,37 @@
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
+
+namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+
+/// <summary>Enforces a collection's placement rules: required capabilities, zones to use and zones to avoid.</summary>
+/// <remarks>Like all shard deciders, it is asked only about requests that have a shard.</remarks>
+internal sealed class CollectionRulesDecider : IDecider
+{
+    /// <inheritdoc/>
+    public string Name => "collection-rules";
+
+    /// <inheritdoc/>
+    public CodedMessage ShortReason { get; } = MessageCode.WorkersAgainstRules.With();
+
+    /// <inheritdoc/>
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        var rules = GetCollectionRules(request);
+        return rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
+    }
+
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var worker = request.Worker;
+        var shard = request.Shard!;
+        var rules = GetCollectionRules(request);
+        return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
+            ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)
+            : MessageCode.DeciderHasAll.With(worker.Id, shard.Collection);
+    }
+
+    // The context caches each collection's rules together with the workers that match them.
+    private static CollectionPlacement GetCollectionRules(in PlacementRequest request) =>
+        request.Context.GetMatchingWorkers(request.Shard!).Rules;
+}

@@ -1,0 +1,89 @@
+using Vectron.PlacementDriver.StateMachine.Shards;
+
+namespace Vectron.PlacementDriver.StateMachine.Placement;
+
+/// <summary>
+/// The disk space that one or more replicas need. Workers report how many vectors a replica has, but not how much disk
+/// space it uses. So this type holds a lower bound and an estimate.
+/// </summary>
+/// <param name="ReportedBytes">
+/// The lower bound: the size of the vectors alone, calculated from the reported vector count. It is 0 if no replica
+/// reports a count.
+/// </param>
+/// <param name="EstimatedBytes">
+/// The estimate: a worker's used disk space divided by its number of replicas. The lowest value among the shard's
+/// workers is used, but the estimate is never less than <paramref name="ReportedBytes"/>.
+/// </param>
+internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
+{
+    private const int MaxReportsPerShard = 16;
+    private const int FullDiskMilliPercent = 100_000;
+
+    /// <summary>Calculates the size of one replica of a shard.</summary>
+    public static ReplicaSize Of(IPlacementState state, Shard shard)
+    {
+        var usedBytes = FindLowestUsedBytesPerReplica(state, shard) ?? 0;
+        var reportedBytes = GetReportedBytes(state, shard);
+        var estimatedBytes = Math.Clamp(usedBytes, min: reportedBytes, max: LoadMap.MaxBytes);
+        return new ReplicaSize(reportedBytes, estimatedBytes);
+    }
+
+    /// <summary>
+    /// Calculates only <see cref="ReportedBytes"/>. Like <see cref="LoadMap"/>, this method uses the lower median of the
+    /// vector counts that the replicas report.
+    /// </summary>
+    public static long GetReportedBytes(IPlacementState state, Shard shard)
+    {
+        Span<long> vectorCounts = stackalloc long[MaxReportsPerShard];
+        var reportCount = 0;
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            {
+                continue;
+            }
+
+            if (worker.CountVectors(shard.Id) is { } count && reportCount < MaxReportsPerShard)
+            {
+                vectorCounts[reportCount] = count;
+                reportCount++;
+            }
+        }
+
+        if (reportCount == 0)
+        {
+            return 0;
+        }
+
+        var medianCount = LoadMap.SortAndGetMedian(vectorCounts[..reportCount]);
+        return LoadMap.GetBytes(shard, medianCount);
+    }
+
+    /// <summary>Returns the sum of this size and another size.</summary>
+    public ReplicaSize Add(ReplicaSize other) =>
+        new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
+
+    private static long? FindLowestUsedBytesPerReplica(IPlacementState state, Shard shard)
+    {
+        long? lowest = null;
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            {
+                continue;
+            }
+
+            Int128 diskBytes = worker.Resources.DiskBytes;
+            var usedBytes = (long)(diskBytes * worker.Load.DiskMilliPercent / FullDiskMilliPercent);
+            var bytesPerReplica = usedBytes / worker.Shards.Count;
+            var isUsageKnown = bytesPerReplica > 0;
+            var isLowestSoFar = lowest is null || bytesPerReplica < lowest.Value;
+            if (isUsageKnown && isLowestSoFar)
+            {
+                lowest = bytesPerReplica;
+            }
+        }
+
+        return lowest;
+    }
+}

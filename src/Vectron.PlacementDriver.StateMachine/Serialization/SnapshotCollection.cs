@@ -1,0 +1,23 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.Serialization;
+
+/// <summary>A collection as stored in a snapshot. Its key ranges are stored with its shards, not here.</summary>
+internal sealed record SnapshotCollection(
+    string Name,
+    int Dimension,
+    Distance Distance,
+    int ReplicationFactor,
+    CollectionPlacement Placement,
+    long CreatedUnixMs,
+    ImmutableArray<ulong> ShardIds)
+{
+    /// <summary>The shard count that an operator chose; null to use the cluster's setting.</summary>
+    [SinceLevel(FeatureLevels.CollectionOptions)]
+    public int? ChosenShards { get; init; }
+
+    [SinceLevel(FeatureLevels.CollectionOptions)]
+    public bool? DeleteProtected { get; init; }
+}

@@ -1,0 +1,80 @@
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
+
+namespace Vectron.PlacementDriver.StateMachine.Shards;
+
+/// <summary>
+/// Records the replicas that their group has removed without this driver's order, as when the old driver finishes a
+/// move after an import. Such a replica names no leader, and its shard's leader does not list it as a member.
+/// </summary>
+/// <remarks>
+/// The record drops nothing, because a worker deletes a shard that leaves its list. An operator drops the replica with
+/// a freeze, whose end adopts the reported members.
+/// </remarks>
+internal static class RemovedReplicas
+{
+    /// <summary>Whether the shard still lists a replica that its group has removed.</summary>
+    public static bool Exist(Shard shard) => shard.Outsiders is not null && FindWorkerIds(shard).Any();
+
+    /// <summary>The workers of those replicas.</summary>
+    public static IEnumerable<ulong> FindWorkerIds(Shard shard) => shard.Replicas.Where(id => Include(shard, id));
+
+    /// <summary>Whether the group has removed a worker's replica. Allocates nothing.</summary>
+    public static bool Include(Shard shard, ulong workerId)
+    {
+        foreach (var outsider in shard.Outsiders ?? [])
+        {
+            if (outsider.WorkerId == workerId)
+            {
+                return outsider.IsRemoved == true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Applies the member lists of a heartbeat. The caller must first record its shard leaders.</summary>
+    public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        // A frozen state is expected to be outdated, and has its own record of the members.
+        if (draft.FeatureLevel < FeatureLevels.RemovedReplicas || draft.Freeze is not null)
+        {
+            return;
+        }
+
+        foreach (var report in heartbeat.Memberships)
+        {
+            // During a move, the members are expected to differ from the replicas.
+            if (draft.FindShard(report.ShardId) is { Outsiders: not null, Move: null } shard)
+            {
+                ApplyReport(draft, shard, heartbeat, report);
+            }
+        }
+    }
+
+    private static void ApplyReport(
+        PlacementDraft draft, Shard shard, RecordHeartbeat heartbeat, ShardMembershipReport report)
+    {
+        var stored = shard.Outsiders ?? [];
+        var updated = stored
+            .Select(outsider => outsider with { IsRemoved = report.Members.Contains(outsider.WorkerId) ? null : true })
+            .ToArray();
+        if (!updated.SequenceEqual(stored) && IsCurrent(shard, heartbeat, report))
+        {
+            draft.Put(shard with { Outsiders = [.. updated] });
+        }
+    }
+
+    private static bool IsCurrent(Shard shard, RecordHeartbeat heartbeat, ShardMembershipReport report)
+    {
+        var isFromLeader = shard.LeaderId == heartbeat.WorkerId && report.Members.Contains(heartbeat.WorkerId);
+        if (!isFromLeader || report.ConfigChangeId < shard.ConfigChangeId)
+        {
+            return false;
+        }
+
+        // A leader that has not got the current list may have yet to add the replica.
+        return ShardReport.Of(heartbeat, shard.Id).Progress.ShardEpoch >= shard.Epoch;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
+
+/// <summary>
+/// After a restore, finds the splits and merges that completed after the backup was taken. The restored state still
+/// shows them as in progress, but the workers have deleted the origins (the old shards), and the successors (the new
+/// shards) hold all the vectors. This class also recognizes the successors of a reshape that may have been aborted.
+/// </summary>
+/// <remarks>
+/// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
+/// at the same time. So if a worker runs other shards but not the origin, it has dropped the origin.
+/// </remarks>
+internal static class CompletedReshapes
+{
+    /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
+    public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze)
+    {
+        if (state.FeatureLevel < FeatureLevels.CompletedReshapes)
+        {
+            return [];
+        }
+
+        return [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))];
+    }
+
+    /// <summary>
+    /// Whether a shard is an unfinished successor whose origins still serve, as their leaders' reports show. If the
+    /// workers no longer have such a successor, the split or merge was aborted. No data is lost, because the origins
+    /// still hold it.
+    /// </summary>
+    public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) =>
+        state.FeatureLevel >= FeatureLevels.CompletedReshapes
+        && shard.IsForming
+        && shard.Origins.All(id => HasLeaderReportedSinceFreeze(state, id));
+
+    private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
+        reshape.Successors.All(id => HasLeaderReportedSinceFreeze(state, id))
+        && reshape.Origins.All(id => WasDroppedEverywhere(state, freeze, id));
+
+    private static bool HasLeaderReportedSinceFreeze(IPlacementState state, ulong shardId) =>
+        state.FindShard(shardId) is { } shard && HasLeaderReportedSinceFreeze(shard);
+
+    private static bool HasLeaderReportedSinceFreeze(Shard shard) => shard.Reported is not null;
+
+    private static bool WasDroppedEverywhere(IPlacementState state, ClusterFreeze freeze, ulong originId) =>
+        state.FindShard(originId) is { } origin
+        && !HasLeaderReportedSinceFreeze(origin)
+        && state.GetReplicas(origin).All(replica => WasDropped(replica, freeze));
+
+    private static bool WasDropped(in Replica replica, ClusterFreeze freeze)
+    {
+        if (!replica.IsStopped)
+        {
+            return false;
+        }
+
+        if (replica.Worker is not { IsServing: true } worker)
+        {
+            return false;
+        }
+
+        var hasReportedSinceFreeze = worker.LastHeartbeatUnixMs > freeze.SinceUnixMs;
+        var runsOtherShards = RunningReplicas.CountStoppedShards(worker) < worker.Shards.Count;
+        return hasReportedSinceFreeze && runsOtherShards;
+    }
+}

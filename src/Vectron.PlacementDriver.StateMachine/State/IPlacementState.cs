@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.State;
+
+/// <summary>
+/// The state that placement decisions read: either a published snapshot or a draft. This interface lets commands,
+/// plans and explanations share the same rules.
+/// </summary>
+public interface IPlacementState
+{
+    /// <summary>The cluster's clock, Unix milliseconds.</summary>
+    long ClockUnixMs { get; }
+
+    /// <summary>
+    /// The feature level that all driver nodes support. Each new feature requires a minimum level; see
+    /// <see cref="FeatureLevels"/>.
+    /// </summary>
+    int FeatureLevel { get; }
+
+    /// <summary>Settings that decisions depend on.</summary>
+    ClusterSettings Settings { get; }
+
+    /// <summary>All workers, in order of their ids.</summary>
+    IEnumerable<Worker> AllWorkers { get; }
+
+    /// <summary>Ids of the shards with a move in progress, ascending.</summary>
+    ImmutableSortedSet<ulong> MovingShards { get; }
+
+    /// <summary>Splits and merges in progress, by id.</summary>
+    ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; }
+
+    /// <summary>A worker by id; null when there is none.</summary>
+    Worker? FindWorker(ulong id);
+
+    /// <summary>A shard by id; null when there is none.</summary>
+    Shard? FindShard(ulong id);
+
+    /// <summary>A collection by name; null when there is none.</summary>
+    Collection? FindCollection(string name);
+}

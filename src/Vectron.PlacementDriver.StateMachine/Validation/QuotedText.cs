@@ -1,0 +1,34 @@
+using System.Globalization;
+using System.Text;
+
+namespace Vectron.PlacementDriver.StateMachine.Validation;
+
+/// <summary>Formats a received value for a message: short, on one line, in quotes.</summary>
+public static class QuotedText
+{
+    private const int MaxLength = 64;
+
+    /// <summary>Quotes a value. Control characters are escaped, unpaired surrogates are replaced, and long values are truncated.</summary>
+    public static string Of(string value)
+    {
+        var text = new StringBuilder("'");
+        foreach (var rune in value.EnumerateRunes())
+        {
+            if (text.Length >= MaxLength)
+            {
+                return text.Append("...'").ToString();
+            }
+
+            if (Rune.IsControl(rune))
+            {
+                text.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}");
+            }
+            else
+            {
+                text.Append(rune.ToString());
+            }
+        }
+
+        return text.Append('\'').ToString();
+    }
+}

@@ -1,0 +1,57 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+
+/// <summary>
+/// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected and its
+/// replicas are replaced. The next worker to register with the same Raft address gets a new id. The driver detects a
+/// wiped disk automatically only if the worker's <c>data_incarnation</c> changes. Otherwise the loss looks like an
+/// ordinary restart, and this command is needed.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
+/// <see cref="RejectionReason.FailedPrecondition"/> if <see cref="DiskLossGuard"/> objects. Has no effect if the disk
+/// is already declared lost.
+/// </remarks>
+public sealed record DeclareDiskLost(ulong WorkerId) : Command
+{
+    /// <summary>True to retire the worker even if <see cref="DiskLossGuard"/> objects; otherwise null.</summary>
+    public bool? Force { get; init; }
+
+    /// <summary>Returns the forced command for a feature level. A level without the guard needs no force.</summary>
+    public DeclareDiskLost ForcedAt(int featureLevel) =>
+        featureLevel >= FeatureLevels.GuardedDisks ? this with { Force = true } : this;
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => Force is null ? FeatureLevels.First : FeatureLevels.GuardedDisks;
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var worker = draft.FindWorker(WorkerId) ?? draft.FindAbsentWorker(WorkerId)?.Worker;
+        if (worker is null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
+        }
+
+        if (draft.Freeze is { } freeze)
+        {
+            // A disk cannot be declared lost while the cluster is frozen.
+            return freeze.Reject(MessageCode.DiskLossNotDeclared.With(WorkerId));
+        }
+
+        if (Force != true && DiskLossGuard.FindObjection(draft, worker) is { } objection)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, objection);
+        }
+
+        if (!worker.IsRetired)
+        {
+            // Clear the incarnation, so that the lost disk can never reclaim this id.
+            var withoutDisk = worker with { DataIncarnation = "" };
+            WorkerIdentity.Retire(draft, withoutDisk, MessageCode.DiskDeclaredLost.With(WorkerId));
+        }
+
+        return CommandOutcome.Accepted(WorkerId);
+    }
+}
