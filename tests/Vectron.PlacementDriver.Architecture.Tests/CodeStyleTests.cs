@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 

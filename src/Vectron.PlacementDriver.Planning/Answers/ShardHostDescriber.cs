@@ -25,7 +25,7 @@ internal static class ShardHostDescriber
             _ => "",
         };
         var hasCopyOnDisk = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
-        var copyNote = hasCopyOnDisk ? DescribeCopyOnDisk(snapshot, snapshot.GetReplica(shard, worker)) : "";
+        var copyNote = hasCopyOnDisk ? DescribeCopyOnDisk(snapshot.GetReplica(shard, worker)) : "";
         var health = DescribeReplicaHealth(snapshot, shard, worker);
         var lagNote = DescribeLag(snapshot.GetReplica(shard, worker));
 
@@ -74,7 +74,7 @@ internal static class ShardHostDescriber
         return InvariantText.Of($" It is {lag.EntryCount} log entries behind, so routes avoid it. {advice}");
     }
 
-    private static string DescribeCopyOnDisk(PlacementSnapshot snapshot, in Replica replica)
+    private static string DescribeCopyOnDisk(in Replica replica)
     {
         if (replica.Reason == CopyReason.Lacking)
         {

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;

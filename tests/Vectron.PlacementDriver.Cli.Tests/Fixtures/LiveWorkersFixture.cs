@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
 

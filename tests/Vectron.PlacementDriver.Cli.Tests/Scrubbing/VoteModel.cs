@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;

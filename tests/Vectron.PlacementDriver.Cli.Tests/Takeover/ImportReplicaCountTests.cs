@@ -1,8 +1,6 @@
 using System.Text.Json;
-using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Takeover;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing.Processes;
 

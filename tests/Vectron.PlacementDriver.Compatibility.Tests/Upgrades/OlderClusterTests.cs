@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Upgrades;
 /// settle the log under its old rules, raise the level, and serve every acknowledged write.
 /// </summary>
 [Trait("Category", "Long")]
-public sealed class OlderClusterTests : IAsyncLifetime
+public sealed class OlderClusterTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string RerankerAddress = "new.invalid:6301";
     private const string RestoredRecording = "level-11-restored";
@@ -24,7 +24,9 @@ public sealed class OlderClusterTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await cluster.DisposeAsync();
+    public ValueTask DisposeAsync() => cluster.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [MemberData(nameof(Recordings))]

@@ -8,7 +8,6 @@ using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
@@ -88,7 +87,7 @@ internal sealed class TakeoverScenario : IDriver, IDisposable
     private void TakeOver()
     {
         var source = ReadOldCluster();
-        var (blockers, _) = TakeoverChecks.Run(source, ReplicationFactor, FeatureLevels.Newest);
+        var (blockers, _) = TakeoverChecks.Run(source, ReplicationFactor);
         if (!blockers.IsEmpty)
         {
             run.Fail($"the cluster cannot be taken over: {string.Join("; ", blockers)}");
