@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -87,6 +88,7 @@ internal sealed class RouteReader(
 
         // If there is no leader, this read waits for one.
         state ??= await replication.ReadAsync(CallDeadline.Of(call), deadlineToken);
+        Credential.ThrowIfRevoked(call, state);
         if (awaitedCollection is not null)
         {
             state = await firstRoutes.WaitAsync(state, awaitedCollection, call);
