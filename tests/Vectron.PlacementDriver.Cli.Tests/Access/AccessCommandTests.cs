@@ -8,7 +8,7 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Cli.Tests.Access;
 
 /// <summary>Tests <c>access</c>, and which of the command line's credentials a revocation covers.</summary>
-public sealed class AccessCommandTests : IAsyncLifetime
+public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string Anna = "operator-anna.pem";
 
@@ -16,7 +16,9 @@ public sealed class AccessCommandTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await cli.DisposeAsync();
+    public ValueTask DisposeAsync() => cli.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData("table", "")]

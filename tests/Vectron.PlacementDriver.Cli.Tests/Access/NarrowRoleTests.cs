@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Access;
 
 /// <summary>Tests how a tenant-admin and the scrubber share work. The workers use a second, plain listener.</summary>
 [Trait("Category", "Long")]
-public sealed class NarrowRoleTests : IAsyncLifetime
+public sealed class NarrowRoleTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string TenantAdmin = "tenant-admin-ci.pem";
 
@@ -20,7 +20,9 @@ public sealed class NarrowRoleTests : IAsyncLifetime
         await cli.Certs.PrepareAsync("create-tenant-admin ci", "create-scrubber main");
     }
 
-    public async Task DisposeAsync()
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
+
+    public async ValueTask DisposeAsync()
     {
         await cli.DisposeAsync();
         await fixture.DisposeAsync();

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Planning.Health;
@@ -215,7 +216,8 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     private async Task StartAsync(int oldCount = 8, string distance = "cosine", WorkerKind kind = WorkerKind.Today)
     {
         fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, kind: kind);
-        follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);
+        follower = new ScrubFollower(
+            fixture.Client, LiveWorkersFixture.QuickScrub, new ScrubLog(asJson: false, time), time);
         oldIds = Write(oldCount);
         await VisitAsync();
     }

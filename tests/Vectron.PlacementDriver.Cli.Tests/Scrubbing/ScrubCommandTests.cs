@@ -192,7 +192,7 @@ public sealed class ScrubCommandTests
 
         var report = await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
 
-        report.ExitCode.Should().Be(ExitCode.No);
+        report.Clean.Should().BeFalse();
         report.GetProblems().Should().OnlyContain(copy => copy.WorkerId == 5 && copy.Status == CopyStatus.Lacking);
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3, 4);

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
@@ -25,7 +26,8 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
         fixture = await LiveWorkersFixture.StartInProcessAsync();
         fixture.Docs.Delete(fixture.Docs.Write(20)[..10]);
         await fixture.ReportWritesAsync();
-        follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);
+        follower = new ScrubFollower(
+            fixture.Client, LiveWorkersFixture.QuickScrub, new ScrubLog(asJson: false, time), time);
     }
 
     public async Task DisposeAsync() => await fixture.DisposeAsync();

@@ -42,6 +42,6 @@ public sealed class ScrubRaceTests
 
         var report = await fixture.ScrubListedAsync(oldList);
 
-        (report.ExitCode, report.Shards, report.SkippedShards).Should().Be((ExitCode.Done, 0, 2));
+        (report.Clean, report.Shards, report.SkippedShards).Should().Be((true, 0, 2));
     }
 }
