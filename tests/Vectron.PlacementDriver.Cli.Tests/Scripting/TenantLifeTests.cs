@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scripting;
 /// <summary>Runs <c>tenant-life.sh</c>, which needs only vectron-pd, jq and the role tenant-admin.</summary>
 public sealed class TenantLifeTests
 {
-    [Fact]
+    [LinuxFact("the script needs bash and jq")]
     [Trait("Category", "Long")]
     public async Task Script_RunTwice_ChangesNothingTheSecondTime()
     {

@@ -84,7 +84,10 @@ public sealed class NodeStopTests : IDisposable
     public async Task SendLoop_ThatFails_FailsTheNode()
     {
         var clock = new FailingLoopClock(nameof(ProposalBatcher)) { FailsAtOnce = true };
-        var host = ReplicationHost.Open(Options, log, clock);
+
+        // A node takes no proposal until its cluster is founded, which it can do alone only as the sole member.
+        var alone = Options with { InitialMembers = [CreateMember(1)] };
+        var host = ReplicationHost.Open(alone, log, clock);
         await host.StartAsync(CancellationToken.None);
         await TestWait.UntilAsync(() => host.Current.Identity is not null);
 
@@ -98,7 +101,7 @@ public sealed class NodeStopTests : IDisposable
         var failure = await host.Failure.WaitAsync(TestWait.Timeout);
         failure.Message.Should().Contain(nameof(ProposalBatcher)).And.Contain(FailingLoopClock.Reason);
         await Assert.ThrowsAsync<RpcException>(() => host.DisposeAsync().AsTask());
-        await ReopenAsync();
+        await ReplicationHost.Open(alone, log, TimeProvider.System).DisposeAsync();
     }
 
     [Fact]

@@ -45,8 +45,8 @@ public sealed class FailingLoopTests
             },
             services => CaptureLogs(services).PostConfigure<HealthCheckPublisherOptions>(DisablePeriodicChecks));
 
-        // Five loops have a periodic timer. StaleReads and WorkerHealthMonitor read at once, BackupSchedule at a tick.
-        await Eventually.TrueAsync(() => time.FailingTimerCount == 5);
+        // Four loops have a periodic timer. StaleReads and WorkerHealthMonitor read at once, BackupSchedule at a tick.
+        await Eventually.TrueAsync(() => time.FailingTimerCount == 4);
         time.Advance(TimeSpan.FromSeconds(1));
         await Eventually.TrueAsync(() => replication is { ReadCount: >= 3, ProposalCount: >= 1 });
 
