@@ -32,7 +32,9 @@ internal sealed class ScrubFollower(
     private readonly Revisits revisits = new(client, time);
     private readonly ScrubMemory memory = new(time);
 
-    /// <summary>Throws if the cluster must not be scrubbed. It runs before each round until one has succeeded.</summary>
+    /// <summary>
+    /// Throws if the cluster must not be scrubbed. It runs before each round until one has succeeded.
+    /// </summary>
     public Func<CancellationToken, Task> CheckCluster { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>

@@ -40,7 +40,8 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// Scrubs several shards at once, and reports them in the given order. Stops if a connection breaks during a
     /// search, because the search may have crashed the worker.
     /// </summary>
-    public async Task<ScrubOutcome> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
+    public async Task<ScrubOutcome> RunAsync(
+        ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         var recorder = new ScrubRecorder(client.Admin);
 

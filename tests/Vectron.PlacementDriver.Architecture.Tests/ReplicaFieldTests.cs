@@ -27,7 +27,8 @@ public sealed class ReplicaFieldTests
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
-                "FormerReplica.cs", "CopyRules.Events.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
+                "FormerReplica.cs", "CopyRules.Events.cs", "Level4Distrust.cs", "Level4Evidence.cs",
+                    "Level4RestartCheck.cs",
                 "Level4Records.cs", "Level4Upgrade.cs", "SteadyHeartbeatShortcut.cs",
                 "HypotheticalState.cs", "RecordSize.cs");
 

@@ -45,6 +45,8 @@ internal enum WaitReason
     /// </summary>
     NoWorkerForThirdReplica,
 
-    /// <summary>A worker has only just changed its location or size, see <see cref="StateMachine.Workers.WorkerChange"/>.</summary>
+    /// <summary>
+    /// A worker has only just changed its location or size, see <see cref="StateMachine.Workers.WorkerChange"/>.
+    /// </summary>
     WorkerChanged,
 }

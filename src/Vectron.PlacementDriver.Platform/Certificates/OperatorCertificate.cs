@@ -10,7 +10,9 @@ namespace Vectron.PlacementDriver.Platform.Certificates;
 /// </summary>
 internal static class OperatorCertificate
 {
-    /// <summary>Whether a PEM file's own certificate has a role of vectron-pd. Only a node checks its validity.</summary>
+    /// <summary>
+    /// Whether a PEM file's own certificate has a role of vectron-pd. Only a node checks its validity.
+    /// </summary>
     public static bool IsInFile(string? file)
     {
         if (string.IsNullOrEmpty(file))

@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Size and load totals of a snapshot. For its health, see <see cref="Planning.Health.HealthReport"/>.</summary>
+/// <summary>
+/// Size and load totals of a snapshot. For its health, see <see cref="Planning.Health.HealthReport"/>.
+/// </summary>
 internal sealed record StateSummary
 {
     /// <summary>

@@ -38,7 +38,8 @@ public sealed class StatusReportTests
     [Fact]
     public void Report_WithOnlyRisks_IsHealthy()
     {
-        var report = CreateReport(new ClusterHealth { Status = "healthy", Findings = { Findings.Warning("no spare", "") } });
+        var report = CreateReport(
+            new ClusterHealth { Status = "healthy", Findings = { Findings.Warning("no spare", "") } });
 
         (report.Health, report.Problems.Length, report.Findings.Length).Should().Be(("healthy", 0, 1));
     }

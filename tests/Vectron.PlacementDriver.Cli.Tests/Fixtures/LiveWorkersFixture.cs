@@ -52,7 +52,8 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         var cluster = await ProcessCluster.StartLightweightAsync(
             1, "-unhealthy-after", "1h", "-shards-per-collection", "2");
         var fixture = new LiveWorkersFixture(cluster, cluster.Nodes[0].Addresses.Grpc);
-        await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status => status.Value.FeatureLevel == FeatureLevels.Newest);
+        await Eventually.ResultAsync(() => fixture.Client.Admin.GetClusterStatusAsync(), status =>
+            status.Value.FeatureLevel == FeatureLevels.Newest);
         await fixture.Workers.AddAsync(3);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs");
         return fixture;

@@ -37,7 +37,8 @@ public sealed class TextTableTests
     {
         const int entryCount = 2_000;
         const int maxBytesPerEntry = 5_000;
-        var entry = new HistoryReport.HistoryRow(7, 1, "worker", 1, 0, "", "worker 1 registered: gRPC w:1, raft w:2", "");
+        var entry = new HistoryReport.HistoryRow(
+            7, 1, "worker", 1, 0, "", "worker 1 registered: gRPC w:1, raft w:2", "");
         var report = new HistoryReport([.. Enumerable.Repeat(entry, entryCount)], More: false);
         var before = GC.GetAllocatedBytesForCurrentThread();
 

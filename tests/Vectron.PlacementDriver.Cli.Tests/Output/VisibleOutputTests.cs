@@ -22,7 +22,8 @@ public sealed class VisibleOutputTests : IDisposable
     public void History_CollectionNameWithControlCharacters_EscapesThem()
     {
         var text = RenderToString(console => new HistoryReport(
-            [new HistoryReport.HistoryRow(1, 1, "collection", 0, 0, UnsafeName, $"collection '{UnsafeName}' was created", "")], More: false).Render(console));
+            [new HistoryReport.HistoryRow(1, 1, "collection", 0, 0, UnsafeName,
+                $"collection '{UnsafeName}' was created", "")], More: false).Render(console));
 
         text.Should().Contain($"collection '{EscapedName}' was created").And.NotContainAny("\u2028", "\u202e", "\u001b");
     }

@@ -105,7 +105,8 @@ public sealed class ScrubAllTests
     [InlineData("scrub --all --follow", 200)]
     [InlineData("scrub --all --follow --rate 1000", 1_000)]
     public void Rate_IsLowerByDefaultWhenFollowing(string line, int rate) =>
-        ScrubCommandLine.Read(new Session(CommandTree.Build().Parse(line), null!), follows: line.Contains("--follow", StringComparison.Ordinal)).Rate.Should().Be(rate);
+        ScrubCommandLine.Read(new Session(CommandTree.Build().Parse(line), null!),
+            follows: line.Contains("--follow", StringComparison.Ordinal)).Rate.Should().Be(rate);
 
     [Theory]
     [InlineData("scrub", "name a collection or add --all")]

@@ -135,7 +135,8 @@ public sealed class ScrubCommandTests
         (await fixture.RunAsync("scrub", "docs")).Output.Should()
             .Contain("If they were deleted, refill worker 3 from worker 1.");
         var route = (await fixture.RunAsync("route", "docs", id)).Output;
-        fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal)).Select(worker => worker.Id).Should().BeSubsetOf([1UL, 2UL]);
+        fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal))
+            .Select(worker => worker.Id).Should().BeSubsetOf([1UL, 2UL]);
         (await fixture.GetCopiesAsync()).Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(3UL);
     }
 

@@ -72,7 +72,8 @@ public sealed class FirstPlacementTests
     [InlineData(3, "a a", 3)]
     [InlineData(2, "a", 2)]
     [Trait("Category", "Long")]
-    public void FillUp_GrowsOneVoterOnlyIfAThirdCanFollowOrTheFactorIs2(int factor, string newWorkers, int expectedReplicas)
+    public void FillUp_GrowsOneVoterOnlyIfAThirdCanFollowOrTheFactorIs2(
+        int factor, string newWorkers, int expectedReplicas)
     {
         var fleet = new Fleet("a").CreateCollection();
         fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true)).IsAccepted.Should().BeTrue();

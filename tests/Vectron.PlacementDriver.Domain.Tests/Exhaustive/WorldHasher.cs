@@ -24,7 +24,8 @@ internal sealed class WorldHasher
         var content = new { world.Group, world.Rules, world.Shard, Workers = world.State.Workers.Values, IsScrubFresh = SurplusRule.HasFreshScrub(world.State, world.Shard) };
         var backup = new { Shards = world.Backup?.Shards.Values, Workers = world.Backup?.Workers.Values };
         object[] parts = [content, backup, world.State.Freeze is null];
-        return BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts, options)));
+        return BinaryPrimitives.ReadUInt128LittleEndian(
+            SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts, options)));
     }
 
     private void Normalize(JsonTypeInfo type)

@@ -131,7 +131,8 @@ public sealed class RandomClusterTests
         Worker[] members = [.. shard.Replicas.Select(id => state.Workers[id])];
         Worker[] allowedWorkers = [.. state.Workers.Values.Where(worker => !avoidedZones.Contains(worker.Location.Zone))];
         Worker[] nonHosts = [.. allowedWorkers.Where(worker => !shard.IsHost(worker.Id))];
-        Worker[] targets = [.. nonHosts.Where(worker => worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWaterMilliPercent }
+        Worker[] targets = [.. nonHosts.Where(worker =>
+            worker is { IsServing: true, IsDraining: false, Load.DiskMilliPercent: < HighWaterMilliPercent }
             && (worker.SupportsRejoin || !shard.IsFormerHost(worker.Id)) && !worker.IsUnstableAt(state.ClockUnixMs))];
         Worker[] targetsWithSpace = [.. targets.Where(worker => worker.Load.DiskMilliPercent < LowWaterMilliPercent && worker.DiskWasFull is null && worker.StartFailedUnixMs == 0)];
         var liveCount = members.Count(worker => worker.IsServing);

@@ -129,9 +129,11 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             RunningShards = [.. running.Select(entry => entry.Shard)],
             Leaders = [.. running.Where(entry => entry.Group.Leader != 0).Select(entry => new ShardLeaderReport(entry.Shard, entry.Group.GetLeaderSeenBy(id)))],
             Memberships = [.. running.Where(entry => isMembershipReportDue && entry.Group.Leader == id).Select(
-                entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId, [.. entry.Group.Members.Select(entry.Group.GetMemberNodeId)]))],
+                entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId,
+                    [.. entry.Group.Members.Select(entry.Group.GetMemberNodeId)]))],
             Progress = [.. running.Select(
-                entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) && IsStuck(id, entry.Group) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
+                entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) && IsStuck(id,
+                    entry.Group) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
             ShardLoads = ShardLoadProvider is null ? [] : [.. running.Select(entry => ShardLoadProvider(id, entry.Shard))],
         };
         cluster.Apply(AreBasic ? TestCluster.Heartbeat(id) with { Leaders = heartbeat.Leaders } : heartbeat);

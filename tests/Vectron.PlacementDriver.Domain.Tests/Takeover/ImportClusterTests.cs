@@ -251,6 +251,7 @@ public sealed class ImportClusterTests
         cluster.Current.Rerankers.Should().BeEmpty();
         cluster.Current.WorkerIdsByRaftAddress.Should().ContainSingle();
         var bytes = SampleSnapshot.Serialize(cluster.Current);
-        SampleSnapshot.Serialize(StateMachine.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should().Equal(bytes);
+        SampleSnapshot.Serialize(StateMachine.Serialization.SnapshotCodec.Read(new MemoryStream(bytes))).Should()
+            .Equal(bytes);
     }
 }

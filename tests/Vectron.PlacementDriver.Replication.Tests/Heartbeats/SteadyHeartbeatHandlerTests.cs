@@ -31,7 +31,8 @@ public sealed class SteadyHeartbeatHandlerTests
     public SteadyHeartbeatHandlerTests()
     {
         machine.Restore(PlacementSnapshot.Empty with { FeatureLevel = FeatureLevels.Newest });
-        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new StateMachine.Commands.Proposal(Guid.Empty, Registration), new StateMachine.Commands.Proposal(Guid.Empty, heartbeat)]), 1);
+        _ = machine.Apply(new CommandBatch(LastHeartbeatUnixMs, [new StateMachine.Commands.Proposal(
+            Guid.Empty, Registration), new StateMachine.Commands.Proposal(Guid.Empty, heartbeat)]), 1);
     }
 
     [Theory]
@@ -145,7 +146,8 @@ public sealed class SteadyHeartbeatHandlerTests
     private static Task<ProposeResponse> ForwardAsync(ForwardedProposalHandler leader, params Command[] commands)
     {
         var proposals = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals([.. commands.Select(command => new StateMachine.Commands.Proposal(Guid.NewGuid(), command))], FeatureLevels.Newest, proposals);
+        CommandBatchCodec.WriteProposals([.. commands.Select(command =>
+            new StateMachine.Commands.Proposal(Guid.NewGuid(), command))], FeatureLevels.Newest, proposals);
         return leader.HandleAsync(new ProposeRequest { Proposals = ByteString.CopyFrom(proposals.WrittenSpan) }, CancellationToken.None);
     }
 

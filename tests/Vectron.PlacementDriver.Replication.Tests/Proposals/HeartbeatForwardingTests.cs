@@ -124,7 +124,8 @@ public sealed class HeartbeatForwardingTests : IAsyncDisposable
 
     private static RecordHeartbeat CreateHeartbeat(ulong workerId) => new(workerId, WorkerLoad.None, [], [], [], []);
 
-    private PendingProposal Enqueue(Command command) => queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+    private PendingProposal Enqueue(Command command) =>
+        queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
     /// <summary>A batch that the leader has received. The test decides when to answer it.</summary>
     private sealed record Batch(ImmutableArray<StateMachine.Commands.Proposal> Proposals)

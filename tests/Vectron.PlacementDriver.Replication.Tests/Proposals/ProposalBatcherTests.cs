@@ -22,8 +22,10 @@ public sealed class ProposalBatcherTests
         var queue = new ProposalQueue(10, TimeProvider.System);
         await using var batcher = node.CreateBatcher(queue, leaderMonitor, TimeProvider.System);
         var command = new RecordHeartbeat(1, WorkerLoad.None, [], [], [], []);
-        using var first = queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
-        using var second = queue.Enqueue(new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+        using var first = queue.Enqueue(
+            new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
+        using var second = queue.Enqueue(
+            new StateMachine.Commands.Proposal(Guid.NewGuid(), command), CancellationToken.None);
 
         batcher.Start();
 

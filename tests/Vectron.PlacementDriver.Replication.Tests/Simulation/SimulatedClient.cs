@@ -86,7 +86,8 @@ internal sealed class SimulatedClient(EventLoop loop, SimulatedCluster cluster, 
         var timeoutEvent = loop.Schedule(loop.NextBool(0.1) ? loop.NextDuration(1, 300) : TimeSpan.FromSeconds(20), null, "client timeout", clientId, cancellation.Cancel);
         try
         {
-            using var pending = node.Queue.Enqueue(new StateMachine.Commands.Proposal(id, command, key), cancellation.Token);
+            using var pending = node.Queue.Enqueue(
+                new StateMachine.Commands.Proposal(id, command, key), cancellation.Token);
             _ = await Task.WhenAny(pending.Completion, node.Process.Exited);
             if (!node.Process.IsAlive)
             {

@@ -103,7 +103,8 @@ internal sealed class SimulatedNode : IConsensus
         _ = batcher.DisposeAsync().AsTask();
     }
 
-    public Task<StateMachine.State.PlacementSnapshot> ReadAsync(CancellationToken cancellationToken) => barrier.ReadAsync(DateTime.MaxValue, cancellationToken).AsTask();
+    public Task<StateMachine.State.PlacementSnapshot> ReadAsync(CancellationToken cancellationToken) =>
+        barrier.ReadAsync(DateTime.MaxValue, cancellationToken).AsTask();
 
     public Task<ReplicationOutcome> ReplicateAsync(ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
     {

@@ -71,7 +71,8 @@ public sealed class StateArchiveTests
     public async Task Find_PastRevision_KeepsNoIdempotencyKeys()
     {
         var key = new IdempotencyKey("key", new string('a', 64));
-        await replication.ProposeAsync(new PauseScheduling(SchedulingKind.Drain, "keyed"), key, by: null, DateTime.MaxValue, CancellationToken.None);
+        await replication.ProposeAsync(new PauseScheduling(SchedulingKind.Drain, "keyed"), key, by: null,
+            DateTime.MaxValue, CancellationToken.None);
         var pastRevision = PauseSchedulingAndArchive("one");
         PauseSchedulingAndArchive("two");
 

@@ -71,7 +71,8 @@ public sealed class CertificateChainTests : IAsyncLifetime
     public async Task Client_WithoutItsIntermediate_IsToldWhatIsMissing()
     {
         var (certificate, key) = await root.IssueChainFilesAsync("anna", "vectron://1/operator/anna");
-        await using var client = CreateClient((root.WriteFile("leaf.pem", PemFile.ReadChain(certificate)[0].ExportCertificatePem()), key));
+        await using var client = CreateClient(
+            (root.WriteFile("leaf.pem", PemFile.ReadChain(certificate)[0].ExportCertificatePem()), key));
 
         await FluentActions.Awaiting(() => client.ListCollectionsAsync(new ListCollectionsRequest()))
             .Should().ThrowAsync<PlacementDriverException>().WithMessage("*intermediate authority, append its certificate*");

@@ -121,7 +121,8 @@ public sealed class WorkerBindingTests : IAsyncLifetime
     {
         var otherWorker = server.Replication.Apply(new StateMachine.Workers.Lifecycle.RegisterWorker(
             "w2.test:9090", "w2.test:9191", [], new(0, 0, 0), new("", "", ""), ""));
-        server.Replication.Apply(new StateMachine.Workers.Lifecycle.RemoveWorker(otherWorker.Id)).IsAccepted.Should().BeTrue();
+        server.Replication.Apply(new StateMachine.Workers.Lifecycle.RemoveWorker(otherWorker.Id)).IsAccepted.Should()
+            .BeTrue();
 
         var call = () => CreateClient("worker").HeartbeatAsync(new HeartbeatRequest { WorkerId = $"{otherWorker.Id}" }).ResponseAsync;
 
@@ -151,7 +152,8 @@ public sealed class WorkerBindingTests : IAsyncLifetime
         new() { GrpcAddress = grpcAddress, RaftAddress = raftAddress };
 
     private ulong AddWorkerToState(string grpcAddress, string raftAddress) => server.Replication.Apply(
-        new StateMachine.Workers.Lifecycle.RegisterWorker(grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
+        new StateMachine.Workers.Lifecycle.RegisterWorker(
+            grpcAddress, raftAddress, [], new(0, 0, 0), new("", "", ""), "")).Id;
 
     private PlacementService.PlacementServiceClient CreateClient(string caller) => new(server.GetChannel(caller, server.Server.Grpc));
 }

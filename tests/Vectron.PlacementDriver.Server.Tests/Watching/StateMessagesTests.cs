@@ -26,7 +26,8 @@ public sealed class StateMessagesTests
     [Fact]
     public void RouteView_ShardWithAnUnpublishedEpoch_UsesThePublishedEpoch()
     {
-        var route = StateMessages.ToRouteView(new Planning.Shards.ShardStatus(ShardWithUnpublishedEpoch, Leader: null, Targets: [], IsReady: true));
+        var route = StateMessages.ToRouteView(
+            new Planning.Shards.ShardStatus(ShardWithUnpublishedEpoch, Leader: null, Targets: [], IsReady: true));
 
         (route.Epoch, string.Join(' ', route.Replicas)).Should().Be((4, "1 2 3"));
     }

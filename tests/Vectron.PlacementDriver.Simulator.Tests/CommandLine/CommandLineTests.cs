@@ -33,5 +33,6 @@ public sealed class CommandLineTests
         CreateRootCommand().Parse(arguments).Errors.Should().ContainSingle()
             .Which.Message.Should().Match("the file name *is empty*");
 
-    private static RootCommand CreateRootCommand() => new() { new SimulateCommand().Build(), new ServeCommand().Build() };
+    private static RootCommand CreateRootCommand() =>
+        new() { new SimulateCommand().Build(), new ServeCommand().Build() };
 }

@@ -69,7 +69,8 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <param name="firstRoutesWait">The value of <c>-first-routes-wait</c>; null for the default.</param>
     /// <param name="prepare">Called before the start, for example to add checks or an operator.</param>
     public static ScenarioReport Play(
-        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null, int featureLevel = FeatureLevels.Newest,
+        Scenario scenario, Action<TimeSpan, PlacementSnapshot>? onStateChanged = null,
+            int featureLevel = FeatureLevels.Newest,
         TimeSpan? firstRoutesWait = null, Action<VirtualScenario>? prepare = null)
     {
         using var instance = new VirtualScenario(scenario, featureLevel, firstRoutesWait);

@@ -17,7 +17,8 @@ internal static class ScrubCommand
 
     private static readonly Option<bool> Follow = new("--follow")
     {
-        Description = $"Keep scrubbing until interrupted, by default at --rate {ScrubCommandLine.FollowRate}; with --output json, one report per line",
+        Description = $"Keep scrubbing until interrupted, by default at --rate {ScrubCommandLine.FollowRate}; "
+            + "with --output json, one report per line",
     };
 
     /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>

@@ -71,7 +71,9 @@ internal static class RpcMetadata
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
 
-    /// <summary>Tells the caller of a successful write whether it changed anything. A dry run is told nothing.</summary>
+    /// <summary>
+    /// Tells the caller of a successful write whether it changed anything. A dry run is told nothing.
+    /// </summary>
     public static void ReportChanged(ServerCallContext call, bool hasChanged)
     {
         if (!DryRunContext.IsDryRun(call))

@@ -87,7 +87,8 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
         ImmutableArray<string>? vectorIds = request.VectorIds.Count == 0 ? null : [.. request.VectorIds];
-        var command = validator.EnsureValid(new StateMachine.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
+        var command = validator.EnsureValid(
+            new StateMachine.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were marked.
@@ -113,7 +114,8 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
         var shards = request.Shards.Select(shard => new StateMachine.Copies.CheckedShard(shard.ShardId, shard.Epoch));
-        var command = validator.EnsureValid(new StateMachine.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
+        var command = validator.EnsureValid(
+            new StateMachine.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were confirmed.
