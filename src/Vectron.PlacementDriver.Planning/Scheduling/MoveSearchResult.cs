@@ -23,7 +23,5 @@ internal readonly struct MoveSearchResult
 
     public bool IsThrottled { get; }
 
-    public bool IsNone => Move is null && !IsThrottled;
-
     public static MoveSearchResult Found(Shard shard, Candidate target) => new((shard, target), isThrottled: false);
 }

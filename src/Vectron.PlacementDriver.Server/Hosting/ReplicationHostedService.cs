@@ -10,12 +10,10 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// if the log, the state machine or one of Raft's loops fails.
 /// </summary>
 internal sealed partial class ReplicationHostedService(
-    ReplicationHost replication, PlacementDriverOptions options, IHostApplicationLifetime lifetime, LogQueue logQueue, ILoggerFactory loggerFactory)
+    ReplicationHost replication, PlacementDriverOptions options, IHostApplicationLifetime lifetime, LogQueue logQueue,
+        ILogger<ReplicationHostedService> logger)
     : LifecycleService
 {
-    // Keep the log category name from the first release, because operators filter by it.
-    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Hosting.ReplicaLife");
-
     /// <inheritdoc/>
     public override async Task StartedAsync(CancellationToken cancellationToken)
     {

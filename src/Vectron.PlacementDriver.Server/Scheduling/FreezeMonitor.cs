@@ -7,12 +7,10 @@ using Vectron.PlacementDriver.StateMachine.State;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>Logs an error on every node, once a minute, while the cluster is frozen.</summary>
-internal sealed partial class FreezeMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggerFactory) : IScheduledTask
+internal sealed partial class FreezeMonitor(
+    IReplicationHost replication, TimeProvider time, ILogger<FreezeMonitor> logger) : IScheduledTask
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
-
-    // Keeps the category name from earlier releases, because operators filter by it.
-    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.FreezeWatch");
 
     private readonly LogThrottle throttle = new(LogInterval, time);
     private bool hasLoggedFreeze;

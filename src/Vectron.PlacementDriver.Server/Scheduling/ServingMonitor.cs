@@ -8,13 +8,11 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Logs why this node cannot serve requests. The message is first logged when the outage has lasted longer than a
 /// normal election, and is then repeated periodically.
 /// </summary>
-internal sealed partial class ServingMonitor(IReplicationHost replication, TimeProvider time, ILoggerFactory loggerFactory) : IScheduledTask
+internal sealed partial class ServingMonitor(
+    IReplicationHost replication, TimeProvider time, ILogger<ServingMonitor> logger) : IScheduledTask
 {
     private static readonly TimeSpan FirstLogDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(10);
-
-    // Keeps the category name from earlier releases, because operators filter by it.
-    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
 
     private readonly LogThrottle throttle = new(LogInterval, time);
 

@@ -7,9 +7,6 @@ namespace Vectron.PlacementDriver.StateMachine.Shards;
 // the size of a shard. Size matters because each change copies the shard, and the collector then moves the copy twice.
 public sealed partial record Shard
 {
-    /// <summary>Whether one of the rarely set members differs from its initial value.</summary>
-    internal bool HasRareMembers => !ReferenceEquals(Rare, RareMembers.None);
-
     private RareMembers Rare
     {
         get;

@@ -88,17 +88,6 @@ public static class FeatureLevels
     /// </summary>
     public const int CompletedReshapes = 2;
 
-    /// <summary>
-    /// The driver can have five nodes. Below this level, a node can be added only to replace another.
-    /// </summary>
-    public const int FiveNodes = 2;
-
-    /// <summary>
-    /// Nodes keep their log in segments. Once the cluster has reached this level, each node converts its log at its
-    /// next restart.
-    /// </summary>
-    public const int SegmentLog = 2;
-
     /// <summary>A scrub can mark replicas that lack vectors, and an operator can confirm the copies of one worker.</summary>
     public const int MarkedCopies = 3;
 
@@ -250,9 +239,6 @@ public static class FeatureLevels
 
     /// <summary>Workers with hung replicas get a new shard if it would otherwise have too few replicas.</summary>
     internal const int ImpairedFallbacks = 10;
-
-    /// <summary>A move that waits for its shard's majority is not expected to free space on a full disk.</summary>
-    internal const int StuckDiskMoves = 10;
 
     /// <summary>
     /// A used disk at a known address is a sign of a lost state, and so are two unknown workers on the first day. The

@@ -110,6 +110,19 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task CreateToken_WhileAnotherIsBeingMade_IsRefusedAndWritesNothing()
+    {
+        await using (File.Open(cli.Certs["tokens.lock"], FileMode.Create, FileAccess.Write, FileShare.None))
+        {
+            (await cli.CreateTokenAsync("viewer", "tom")).ExitCode.Should().Be((int)ExitCode.Refused);
+            File.Exists(cli.Certs["viewer-tom.token"]).Should().BeFalse();
+        }
+
+        (await cli.CreateTokenAsync("viewer", "tom")).ExitCode.Should().Be(0);
+        File.Exists(cli.Certs["tokens.lock"]).Should().BeFalse();
+    }
+
+    [Fact]
     public async Task CreateToken_WithOverwrite_ReplacesOnlyTheLinesOfItsHolder()
     {
         string[] kept = ["# Zoë's list", $"operator tom {new string('a', 64)}"];

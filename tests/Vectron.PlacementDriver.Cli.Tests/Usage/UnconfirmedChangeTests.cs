@@ -15,7 +15,11 @@ public sealed class UnconfirmedChangeTests
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         await fixture.RunAsync("scheduling", "pause", "repair", "drain", "rebalance");
-        await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
+        if (!line.Contains("trust_replicas", StringComparison.Ordinal))
+        {
+            await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
+        }
+
         await fixture.Workers.AddAsync(1);
         fixture.Docs.Write(20);
         await fixture.ReportWritesAsync();
@@ -30,5 +34,16 @@ public sealed class UnconfirmedChangeTests
         var confirmed = await fixture.RunAsync([.. line.Split(' '), "--yes"]);
         confirmed.ExitCode.Should().Be(0, confirmed.ToString());
         confirmed.Errors.Should().Contain("warning: ");
+    }
+
+    [Fact]
+    public async Task RiskySetting_ThatIsAlreadySet_NeedsNoConfirmation()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await fixture.RunAsync("settings", "set", "trust_replicas=1", "--yes");
+
+        var repeated = await fixture.RunAsync("settings", "set", "trust_replicas=1");
+
+        repeated.ExitCode.Should().Be(0, repeated.ToString());
     }
 }

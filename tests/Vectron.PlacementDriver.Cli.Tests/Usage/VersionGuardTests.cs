@@ -16,6 +16,7 @@ public sealed class VersionGuardTests
     [InlineData("can-stop 1")]
     [InlineData("explain 1")]
     [InlineData("plan")]
+    [InlineData("moves")]
     [InlineData("haproxy-config")]
     [InlineData("scrub docs")]
     [InlineData("scrub --all --follow")]

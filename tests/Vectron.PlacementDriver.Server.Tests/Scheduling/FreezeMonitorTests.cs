@@ -25,7 +25,7 @@ public sealed class FreezeMonitorTests
     public void GetNextCommand_OnAFollowerOfAFrozenCluster_LogsOnceAMinuteAndWhenTheFreezeEnds()
     {
         replication.UpdateStatus(status => status with { Role = RaftRole.Follower });
-        var monitor = new FreezeMonitor(replication, time, log.Factory);
+        var monitor = new FreezeMonitor(replication, time, log);
         monitor.GetNextCommand().Should().BeNull();
         log.Lines.Should().BeEmpty();
 
@@ -45,7 +45,7 @@ public sealed class FreezeMonitorTests
     public void GetNextCommand_BeforeTheNodeHasAppliedItsLog_DoesNotLogAPossiblyOutdatedFreeze()
     {
         replication.Apply(new DeclareRestore("tape 7"));
-        var monitor = new FreezeMonitor(replication, time, log.Factory);
+        var monitor = new FreezeMonitor(replication, time, log);
 
         replication.UpdateStatus(status => status with { WaitingFor = "a leader" });
         PollFor(monitor, TimeSpan.FromSeconds(3));

@@ -14,7 +14,7 @@ public sealed class ServingMonitorTests
     public void GetNextCommand_OnANodeWithoutAMajority_WarnsAtLongIntervalsAndLogsTheRecovery()
     {
         var replication = new InMemoryReplicationHost(time);
-        var monitor = new ServingMonitor(replication, time, log.Factory);
+        var monitor = new ServingMonitor(replication, time, log);
 
         replication.UpdateStatus(status => status with { WaitingFor = "no leader is known" });
         PollFor(monitor, TimeSpan.FromSeconds(9));

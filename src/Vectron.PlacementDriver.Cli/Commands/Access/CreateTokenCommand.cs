@@ -48,6 +48,7 @@ internal static class CreateTokenCommand
         var tokenPath = Path.Combine(directory, Path.ChangeExtension(holder.FileName, ".token"));
         var listPath = Path.Combine(directory, "tokens");
         var mayOverwrite = parsed.GetValue(Overwrite);
+        using var listLock = LockList(directory, listPath);
         if (!mayOverwrite && Path.Exists(tokenPath))
         {
             throw new RefusedException($"{tokenPath} exists; nothing was written. To replace it, add --overwrite");
@@ -62,6 +63,23 @@ internal static class CreateTokenCommand
             new PemWriter.Content(tokenPath, token, IsSecret: true),
             new PemWriter.Content(ResolveLink(listPath), string.Join('\n', lines), IsSecret: false));
         return new TokenReport(holder.Role, holder.Name, tokenPath, listPath);
+    }
+
+    // Two commands that read the same list would each drop the other's line.
+    private static FileStream LockList(string directory, string listPath)
+    {
+        Directory.CreateDirectory(directory);
+        try
+        {
+            return new FileStream(
+                listPath + ".lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0,
+                FileOptions.DeleteOnClose);
+        }
+        catch (IOException failure)
+        {
+            throw new RefusedException(
+                $"{listPath} cannot be locked, so nothing was written. Make one token at a time. {failure.Message}");
+        }
     }
 
     private static CertificateHolder GetHolder(ParseResult parsed)

@@ -13,6 +13,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// </summary>
 internal static class SettingsCommand
 {
+    private const string TrustReplicas = "trust_replicas";
+
     private const string TrustReplicasWarning =
         "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may delete complete copies in favour of those replicas.";
 
@@ -137,7 +139,8 @@ internal static class SettingsCommand
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
         request.Values.Add(await ResolveDefaultsAsync(session, assignments, cancellationToken));
-        var trustsReplicas = request.Values.GetValueOrDefault("trust_replicas") == 1;
+        var trustsReplicas = request.Values.GetValueOrDefault(TrustReplicas) == 1
+            && !await AreReplicasTrustedAsync(session, cancellationToken);
         if (trustsReplicas)
         {
             Confirmation.Warn(session, TrustReplicasWarning, shouldPrompt: !dryRun);
@@ -146,6 +149,12 @@ internal static class SettingsCommand
         var response = await session.Admin.UpdateSettingsAsync(request, null, cancellationToken);
         var report = SettingsChangeReport.Of(response.Value, dryRun);
         return trustsReplicas ? report.WithEarlierWarning(TrustReplicasWarning) : report;
+    }
+
+    private static async Task<bool> AreReplicasTrustedAsync(Session session, CancellationToken cancellationToken)
+    {
+        var response = await session.Admin.GetSettingsAsync(null, cancellationToken);
+        return response.Value.Settings.Any(setting => setting is { Name: TrustReplicas, Value: 1 });
     }
 
     private static async Task<Dictionary<string, long>> ResolveDefaultsAsync(

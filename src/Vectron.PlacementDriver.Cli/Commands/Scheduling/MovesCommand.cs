@@ -20,6 +20,7 @@ internal static class MovesCommand
 
     private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken)
     {
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var response = await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken);
         return MovesReport.Of(response.Value);
     }

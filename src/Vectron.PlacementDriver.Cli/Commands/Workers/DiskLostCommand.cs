@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
@@ -9,6 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 internal static class DiskLostCommand
 {
     // A retired worker needs a new id. It cannot start with a new id until its old data has been deleted.
+    private const int FirstGuardedLevel = 12;
+
     private const string RestartAdvice =
         "start it with an empty data directory to get a new id, unless a new worker has already taken its address";
 
@@ -41,6 +44,7 @@ internal static class DiskLostCommand
                 // The operator must see the driver's warnings before the prompt. DryRunsFirstForWarnings would print
                 // them only after it.
                 await ChangeCommand.DryRunAndShowWarningsAsync(session, BuildRequest(session), cancellationToken);
+                await WarnIfUnguardedAsync(session, cancellationToken);
                 return $"This retires worker {worker} permanently, "
                     + $"and any data that exists only on its disk is lost.{heartbeat}";
             },
@@ -69,6 +73,18 @@ internal static class DiskLostCommand
             ShowsEstimate = true,
         };
         return wait?.AddTo(result) ?? result;
+    }
+
+    // Silence from such a cluster must not read as a passed check.
+    private static async Task WarnIfUnguardedAsync(Session session, CancellationToken cancellationToken)
+    {
+        var status = await session.FetchStatusAsync(cancellationToken);
+        if (status.FeatureLevel < FirstGuardedLevel)
+        {
+            CommandOutput.WriteError(
+                $"warning: below feature level {FirstGuardedLevel}, the driver retires even a running worker "
+                + "that a shard needs, with or without --force. Check that with 'vectron-pd can-stop'");
+        }
     }
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the

@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 /// keeps changing its gRPC address, and routes alternate between the two workers. This class detects that situation and
 /// warns the operator.
 /// </summary>
-internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex, OperatorNotices notices, TimeProvider time, ILoggerFactory loggerFactory)
+internal sealed partial class WorkerAddressChecker(
+    RaftAddressIndex addressIndex, OperatorNotices notices, TimeProvider time, ILogger<WorkerAddressChecker> logger)
 {
     private const int MaxTrackedChanges = 10_000;
 
@@ -21,9 +22,6 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
 
     // A change of the gRPC address counts as a reversal only within this time of the previous change.
     private static readonly TimeSpan FlappingWindow = TimeSpan.FromMinutes(30);
-
-    // Keep the category name of earlier releases: operators filter by it.
-    private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Rpc.WorkerAddresses");
 
     private readonly Lock sync = new();
     private readonly Dictionary<string, AddressChange> lastChangeByRaftAddress = new(StringComparer.OrdinalIgnoreCase);
