@@ -13,7 +13,7 @@ public static class SpareWorkerWarnings
     public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard)
     {
         var context = new HealthContext(snapshot);
-        return context.HasSpareWorker(shard)
+        return context.WillHaveSpareWorker(shard)
             ? null
             : InvariantText.Of($"shard {shard.Id} has {context.Advice.DescribeNoSpare([shard.Id])}");
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Health.Checkers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -57,6 +58,12 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     /// <inheritdoc cref="MatchingWorkers.HasSpareWorker"/>
     public bool HasSpareWorker(Shard shard) => GetMatchingWorkers(shard).HasSpareWorker(shard);
+
+    /// <summary>Whether the shard has a spare worker, or gets one back when the source of its move has left.</summary>
+    public bool WillHaveSpareWorker(Shard shard) => HasSpareWorker(shard)
+        || (shard.Move is { Kind: not MoveKind.Rule } move
+            && snapshot.FindWorker(move.SourceId) is { IsServing: true, IsDraining: false } source
+            && ReturnRule.GetsOwnNodeId(snapshot, shard, source));
 
     /// <summary>The shards that serve a collection.</summary>
     public IEnumerable<Shard> GetShards(Collection collection) =>

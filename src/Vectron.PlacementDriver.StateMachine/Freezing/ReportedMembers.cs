@@ -44,6 +44,12 @@ internal static class ReportedMembers
                 continue;
             }
 
+            // A worker erases its copy for an adopted node id, so a list must be right about its own sender.
+            if (group.GetNodeId(heartbeat.WorkerId) != GetOwnNodeId(heartbeat, shard.Id))
+            {
+                continue;
+            }
+
             if (needsConfirmation && !IsMemberOrConfirmedStranger(shard, heartbeat.WorkerId))
             {
                 // An unconfirmed claim blocks the end of the freeze.
@@ -55,6 +61,11 @@ internal static class ReportedMembers
             }
         }
     }
+
+    private static ulong GetOwnNodeId(RecordHeartbeat heartbeat, ulong shardId) => (heartbeat.Nodes ?? [])
+        .Where(report => report.ShardId == shardId)
+        .Select(report => report.NodeId)
+        .FirstOrDefault(heartbeat.WorkerId);
 
     private static ReportedGroup ToGroup(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
     {

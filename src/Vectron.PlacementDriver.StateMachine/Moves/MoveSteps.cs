@@ -228,7 +228,8 @@ internal static class MoveSteps
         var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
 
         // A target that can return would otherwise be chosen again and again, although it always fails.
-        var hasTargetFailed = cause.Code != MessageCode.CancelledByOperator;
+        // A crash may be a single one, so it only starts the shard's cooldown.
+        var hasTargetFailed = cause.Code is not (MessageCode.CancelledByOperator or MessageCode.WorkerDied);
         if (hasTargetFailed && shard.HasOwnNodeId(move.TargetId) && draft.FindWorker(move.TargetId) is { } target)
         {
             draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing;
@@ -62,6 +63,16 @@ public sealed class DiskCommandTests
 
         run.ExitCode.Should().Be((int)ExitCode.Refused);
         run.Errors.Should().Contain(expected);
+    }
+
+    [Fact]
+    public async Task DiskLost_AtALevelWithoutTheGuard_SaysSo()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(FeatureLevels.OldestServed);
+
+        var run = await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
+
+        run.Errors.Should().Contain("the driver retires even a running worker");
     }
 
     private static async Task<LiveWorkersFixture> StartAsync()

@@ -71,6 +71,17 @@ public sealed class NodeIdAdoptionTests
     }
 
     [Fact]
+    public void Freeze_IgnoresAMemberListThatGivesItsSenderAnotherNodeId()
+    {
+        Cluster.Apply(new DeclareRestore(""));
+        ulong[] members = [.. Shard.Replicas.Select(id => NodeId.Create(Shard.Epoch + 1, id))];
+
+        Cluster.Apply(scenario.CreateHeartbeat(2, index: 9, leader: 2, members));
+
+        Shard.Reported.Should().BeNull();
+    }
+
+    [Fact]
     public void Heartbeat_OfAnUnknownReplica_StillShowsALaterState()
     {
         scenario.Move(from: 4, to: 1);

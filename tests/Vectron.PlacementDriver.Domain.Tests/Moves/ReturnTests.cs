@@ -221,7 +221,7 @@ public sealed class ReturnTests
     }
 
     [Fact]
-    public void Target_ThatDiedAfterItJoined_GetsNoBalancingMovesForAnHour()
+    public void Target_ThatDiedAfterItJoined_GetsTheShardAgainAfterACooldown()
     {
         scenario.Start(from: 3, to: 1);
         scenario.RunUntil(MovePhase.Adding);
@@ -229,9 +229,20 @@ public sealed class ReturnTests
         scenario.Finish();
         scenario.Workers.DeadWorkers.Clear();
 
-        scenario.Workers.RunFor(MoveLimits.FailureCooldownMs + 60_000);
+        scenario.Workers.RunFor(60_000);
 
-        scenario.Start(from: 3, to: 1).Message.Code.Should().Be(MessageCode.DeciderStartFailed);
+        scenario.Start(from: 3, to: 1).Message.Code.Should().Be(MessageCode.DeciderMoveEndedLately);
+        scenario.Workers.RunFor(MoveLimits.FailureCooldownMs);
+        scenario.Start(from: 3, to: 1).IsAccepted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void Move_WhoseSourceCanReturn_DoesNotUseUpTheSpareWorker()
+    {
+        scenario.Start(from: 3, to: 1);
+        scenario.RunUntil(MovePhase.CatchingUp);
+
+        SpareWorkerWarnings.DescribeShard(Cluster.Current, Shard).Should().BeNull();
     }
 
     [Fact]

@@ -185,8 +185,8 @@ public sealed class OperationsCallsTests : ServiceFixture
     {
         await SetUpClusterAsync(3);
         var created = Replication.Current.History.Entries.Single(entry => entry.Collection == "docs");
-        var plain = created with { UnixMs = 1,
-            Text = StateMachine.Messages.CodedMessage.FromText("collection was deleted") };
+        var text = StateMachine.Messages.CodedMessage.FromText("collection was deleted");
+        var plain = created with { UnixMs = 1, Text = text };
         Replication.Apply(new StateMachine.Upgrades.RaiseFeatureLevel(StateMachine.Upgrades.FeatureLevels.Newest));
         Replication.Restore(Replication.Current with { History = StateMachine.History.HistoryLedger.Of([plain]) });
         await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance" });

@@ -17,7 +17,7 @@ internal sealed class SpareChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
         var shard = tally.Shard;
-        if (shard.ReplicationFactor <= 1 || context.HasSpareWorker(shard))
+        if (shard.ReplicationFactor <= 1 || context.WillHaveSpareWorker(shard))
         {
             return false;
         }
