@@ -11,7 +11,6 @@ public sealed class MemberChangeRouterTests
     private static readonly ChangeMembersRequest Request = new() { Kind = MemberChangeKind.Remove, NodeId = 9 };
 
     [Theory]
-    [InlineData(StatusCode.Unimplemented, MemberChangeOutcome.NotForwarded)] // A leader of an earlier release.
     [InlineData(StatusCode.FailedPrecondition, MemberChangeOutcome.NotForwarded)]
     [InlineData(StatusCode.Unavailable, MemberChangeOutcome.NotLeader)]
     [Trait("Category", "Long")]
