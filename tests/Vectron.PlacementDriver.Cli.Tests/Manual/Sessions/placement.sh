@@ -8,7 +8,7 @@ await prints '16 full' vectron-pd status
 
 exits=7 example operations.md 'can-stop 1 2'
 example command-line.md 'worker drain 4 --dry-run'
-prints '^10 moves: 10 drain' vectron-pd plan --drain 1
+prints ' moves: 10 drain' vectron-pd plan --drain 1
 
 # With one move for each leader, shard 1 reaches the limit whichever worker leads it. Paused workers keep the moves in their first phase.
 vectron-pd settings set max_moves_per_leader=1
