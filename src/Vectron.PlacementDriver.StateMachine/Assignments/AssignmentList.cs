@@ -1,9 +1,7 @@
 using System.Buffers;
-using System.Collections.Immutable;
-using System.Globalization;
-using System.Text.Json;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -31,24 +29,25 @@ public static class AssignmentList
     /// <param name="output">Receives UTF-8 without a byte order mark.</param>
     public static void Write(PlacementSnapshot snapshot, Worker worker, IBufferWriter<byte> output)
     {
-        using var json = new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true });
-        json.WriteStartArray();
+        var json = new CanonicalJsonWriter(output);
+        json.Write("["u8);
+        var separator = ""u8;
         foreach (var shard in FindListedShards(snapshot, worker))
         {
-            json.WriteStartObject();
+            json.Write(separator);
+            separator = ","u8;
             if (worker.IsSearchOnly)
             {
-                WriteSearchOnlyCopy(json, snapshot, shard);
+                WriteSearchOnlyCopy(ref json, snapshot, shard);
             }
             else
             {
-                WriteReplica(json, snapshot, shard, worker.Id);
+                WriteReplica(ref json, snapshot, shard, worker.Id);
             }
-
-            json.WriteEndObject();
         }
 
-        json.WriteEndArray();
+        json.Write("]"u8);
+        json.Flush();
     }
 
     private static IEnumerable<Shard> FindListedShards(PlacementSnapshot snapshot, Worker worker)
@@ -109,17 +108,19 @@ public static class AssignmentList
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 
-    private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    private static void WriteReplica(
+        ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        WriteShardInfo(json, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
+        WriteShardInfo(ref json, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
         if (shard.FindNode(workerId) is { } node)
         {
-            json.WriteNumber("node_id"u8, node.Id);
+            json.WriteNumber(",\"node_id\":"u8, node.Id);
         }
 
-        WriteMemberAddresses(json, snapshot, shard);
+        WriteMemberAddresses(ref json, snapshot, shard);
         var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
-        json.WriteBoolean("bootstrap"u8, mustBootstrap);
+        json.WriteBoolean(",\"bootstrap\":"u8, mustBootstrap);
+        json.Write("}"u8);
     }
 
     // The result is only for writing, because its ids are not those of workers.
@@ -130,18 +131,21 @@ public static class AssignmentList
     };
 
     // Despite its name, initial_members maps the ids of the current replicas to their Raft addresses.
-    private static void WriteMemberAddresses(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    private static void WriteMemberAddresses(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        json.WriteStartObject("initial_members"u8);
+        json.Write(",\"initial_members\":{"u8);
+        var prefix = "\""u8;
         foreach (var memberId in shard.Replicas.Sort())
         {
             if (FindMember(snapshot, memberId) is { } worker)
             {
-                json.WriteString(shard.GetNodeId(memberId).ToString(CultureInfo.InvariantCulture), worker.RaftAddress);
+                json.WriteNumber(prefix, shard.GetNodeId(memberId));
+                json.WriteString("\":"u8, worker.RaftAddress);
+                prefix = ",\""u8;
             }
         }
 
-        json.WriteEndObject();
+        json.Write("}"u8);
     }
 
     // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still list it.
@@ -150,54 +154,41 @@ public static class AssignmentList
 
     // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
     // the leader_id field names.
-    private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    private static void WriteSearchOnlyCopy(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        WriteShardInfo(json, shard, leaderId: snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
-        json.WriteStartObject("initial_members"u8);
-        json.WriteEndObject();
-        json.WriteBoolean("bootstrap"u8, false);
+        WriteShardInfo(ref json, shard, leaderId: snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
+        json.Write(",\"initial_members\":{},\"bootstrap\":false}"u8);
     }
 
-    private static void WriteShardInfo(Utf8JsonWriter json, Shard shard, ulong leaderId)
+    // Opens a shard's entry, and writes its first member.
+    private static void WriteShardInfo(ref CanonicalJsonWriter json, Shard shard, ulong leaderId)
     {
-        json.WriteStartObject("shard_info"u8);
-        json.WriteNumber("shard_id"u8, shard.Id);
-        json.WriteString("collection"u8, shard.Collection);
-        json.WriteNumber("key_range_start"u8, shard.Range.Start);
-        json.WriteNumber("key_range_end"u8, shard.Range.End);
-        WriteIds(json, "replicas"u8, shard.Replicas);
-        json.WriteNumber("leader_id"u8, leaderId);
+        json.WriteNumber("{\"shard_info\":{\"shard_id\":"u8, shard.Id);
+        json.WriteString(",\"collection\":"u8, shard.Collection);
+        json.WriteNumber(",\"key_range_start\":"u8, shard.Range.Start);
+        json.WriteNumber(",\"key_range_end\":"u8, shard.Range.End);
+        json.WriteIds(",\"replicas\":"u8, shard.Replicas.AsSpan());
+        json.WriteNumber(",\"leader_id\":"u8, leaderId);
         if (shard.PreferredLeaderId != 0)
         {
-            json.WriteNumber("preferred_leader"u8, shard.PreferredLeaderId);
+            json.WriteNumber(",\"preferred_leader\":"u8, shard.PreferredLeaderId);
         }
 
         if (shard.IsForming)
         {
-            WriteIds(json, "origins"u8, shard.Origins);
+            json.WriteIds(",\"origins\":"u8, shard.Origins.AsSpan());
         }
 
         if (shard.Sealed)
         {
-            json.WriteBoolean("sealed"u8, true);
+            json.Write(",\"sealed\":true"u8);
         }
 
-        json.WriteNumber("epoch"u8, shard.Epoch);
-        json.WriteNumber("dimension"u8, shard.Dimension);
-        json.WriteString("distance"u8, DistanceName.Of(shard.Distance));
-        json.WriteBoolean("bootstrapped"u8, shard.Bootstrapped);
-        WriteIds(json, "bootstrap_members"u8, shard.BootstrapMembers);
-        json.WriteEndObject();
-    }
-
-    private static void WriteIds(Utf8JsonWriter json, ReadOnlySpan<byte> name, ImmutableArray<ulong> ids)
-    {
-        json.WriteStartArray(name);
-        foreach (var id in ids)
-        {
-            json.WriteNumberValue(id);
-        }
-
-        json.WriteEndArray();
+        json.WriteNumber(",\"epoch\":"u8, shard.Epoch);
+        json.WriteNumber(",\"dimension\":"u8, shard.Dimension);
+        json.WriteString(",\"distance\":"u8, DistanceName.Of(shard.Distance));
+        json.WriteBoolean(",\"bootstrapped\":"u8, shard.Bootstrapped);
+        json.WriteIds(",\"bootstrap_members\":"u8, shard.BootstrapMembers.AsSpan());
+        json.Write("}"u8);
     }
 }

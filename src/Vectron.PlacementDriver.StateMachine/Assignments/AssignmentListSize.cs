@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -19,9 +20,6 @@ public static partial class AssignmentListSize
 {
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
     private const int ClientLimitBytes = 4 * 1024 * 1024;
-
-    private static readonly SearchValues<char> NeverEscaped =
-        SearchValues.Create("-._:0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     /// <summary>A list of fewer shards than this always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
@@ -166,7 +164,7 @@ public static partial class AssignmentListSize
     }
 
     private static int CountJsonBytes(string name) =>
-        name.AsSpan().ContainsAnyExcept(NeverEscaped)
+        CanonicalJsonWriter.MayNeedEscaping(name)
             ? JsonEncodedText.Encode(name).EncodedUtf8Bytes.Length
             : name.Length;
 }
