@@ -38,11 +38,11 @@ x-settings: &settings
   VECTRON_PD_RAFT_ADDR: 0.0.0.0:7001
   VECTRON_PD_HTTP_ADDR: 0.0.0.0:8001
   # Nodes refuse unencrypted traffic beyond loopback unless the network is declared trusted. Here the nodes use only the
-  # compose network, and their ports are published only on loopback. docs/getting-started.md shows how to turn TLS on.
+  # compose network, and their ports are published only on loopback. docs/start/try-it.md shows how to turn TLS on.
   VECTRON_PD_INSECURE: "true"
-  # Keeps gateways going while the majority is lost: docs/connect.md.
+  # Keeps gateways going while the majority is lost: docs/start/connect.md.
   VECTRON_PD_STALE_ROUTES: 10m
-  # Hourly backups of the placement, not of the vectors: docs/recovery.md.
+  # Hourly backups of the placement, not of the vectors: docs/operate/backups.md.
   VECTRON_PD_BACKUP_DIR: /backups
   # Passed through from the host's environment, if set. See docs/upgrading.md, "Keep the way back open".
   VECTRON_PD_MAX_FEATURE_LEVEL:
@@ -88,7 +88,7 @@ services:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
 
-  # Keeps workers and gateways on a node that works: docs/connect.md. It does not depend on the nodes, so it stays up without them.
+  # Keeps workers and gateways on a node that works: docs/start/connect.md. It does not depend on the nodes, so it stays up without them.
   pd:
     image: haproxy:3.2.26
     restart: unless-stopped
@@ -108,7 +108,7 @@ services:
     security_opt:
       - no-new-privileges:true
 
-  # Compares the copies on the workers all the time: docs/scrub.md. It dials each worker's -grpc-addr from
+  # Compares the copies on the workers all the time: docs/operate/scrub.md. It dials each worker's -grpc-addr from
   # this container, so workers on this machine must use the machine's IP address, not localhost.
   scrub:
     <<: *node

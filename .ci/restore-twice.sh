@@ -1,6 +1,6 @@
-# Sourced by .ci/compose as its last part. Runs the Compose commands of docs/container-recovery.md twice on a new
+# Sourced by .ci/compose as its last part. Runs the Compose commands of docs/start/containers.md twice on a new
 # cluster. The second restore finds the files of the first, and must not lose what was created in between.
-# Before it, TLS is turned on with the commands of docs/getting-started.md.
+# Before it, TLS is turned on with the commands of docs/start/try-it.md.
 say "restored twice, with the manual's commands"
 $compose --profile demo --profile monitoring down --volumes --timeout 1 >"$work/down.log" 2>&1 ||
   fail "$(<"$work/down.log")"
@@ -36,7 +36,7 @@ block() { # PAGE TEXT
     /```/ && index(lines, text) { printf "%s", lines; found = 1; exit }
     /```/ { inside = !inside; lines = ""; next }
     inside { lines = lines $0 "\n" }
-    END { exit !found }' "docs/$1"
+    END { exit !found }' docs/*/"$1"
 }
 follow() { # PAGE TEXT
   local commands
@@ -62,10 +62,10 @@ worker_is_up() { in_container pd1 workers | grep ' up ' | grep -v suspect; }
 turn_tls_on() {
   say "TLS is turned on"
   follow installation.md 'docker run'
-  follow getting-started.md 'pd localhost'
+  follow try-it.md 'pd localhost'
   follow secure-cluster.md 'create-token'
-  follow getting-started.md 'tls/scrub'
-  follow getting-started.md 'compose-tls.yml'
+  follow try-it.md 'tls/scrub'
+  follow try-it.md 'compose-tls.yml'
   vectron-pd certs create-worker worker-1.seed-1.simulated:7201
   vectron-pd certs create-viewer prometheus
   metrics=(--cacert tls/ca.pem --cert tls/viewer-prometheus.pem https://localhost:8001/metrics)
@@ -82,7 +82,7 @@ turn_tls_on() {
     "$(image_of prom/prometheus)" --config.file=/tls/prometheus.yml
 
   vectron-pd access create-token viewer tom --overwrite
-  follow getting-started.md 'tls/scrub'
+  follow try-it.md 'tls/scrub'
   for port in 8001 8002 8003; do
     until_true 60 "a new token opens the web page on port $port" curl --silent --fail --max-time 3 \
       --cacert tls/ca.pem --user "tom:$(<tls/viewer-tom.token)" "https://localhost:$port/ui/"
@@ -110,8 +110,8 @@ until_true 120 "the worker runs a collection" has_full_shards 1
 
 # The manual has its own variable "nodes".
 unset nodes
-page=container-recovery.md
-eval "$(grep -o 'nodes="[^`]*' docs/$page | sed 's/vectron_/vectron-check_/g')"
+page=containers.md
+eval "$(grep -o 'nodes="[^`]*' docs/*/$page | sed 's/vectron_/vectron-check_/g')"
 follow $page '--no-deps cli'
 
 for round in 1 2; do

@@ -1,4 +1,4 @@
-# Runs an operator's commands inside the cluster's network. Replace the registry, and follow docs/hosts.md.
+# Runs an operator's commands inside the cluster's network. Replace the registry, and follow docs/start/containers.md.
 apiVersion: v1
 kind: Pod
 metadata:

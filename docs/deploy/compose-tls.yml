@@ -1,4 +1,4 @@
-# Turns TLS on for docker-compose.yml. Copy it there as docker-compose.override.yml, and follow docs/getting-started.md.
+# Turns TLS on for docker-compose.yml. Copy it there as docker-compose.override.yml, and follow docs/start/try-it.md.
 x-tls: &tls
   VECTRON_PD_INSECURE: "false"
   VECTRON_PD_TLS_CERT: /tls/node.pem

@@ -1,4 +1,4 @@
-# Three nodes and a scrubber with TLS, for Kubernetes 1.31 or later. Replace the registry, and follow docs/hosts.md.
+# Three nodes and a scrubber with TLS, for Kubernetes 1.31 or later. Replace the registry, and follow docs/start/containers.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Mounts the volumes of node 1 while that node is down. Replace the registry, and follow docs/container-recovery.md.
+# Mounts the volumes of node 1 while that node is down. Replace the registry, and follow docs/start/containers.md.
 apiVersion: v1
 kind: Pod
 metadata:

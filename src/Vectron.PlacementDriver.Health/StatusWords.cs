@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Health;
 
 /// <summary>
 /// The words for statuses that a node sends and the command line reads. Scripts match them, so they never change.
-/// docs/health.md explains them.
+/// docs/reference/health.md explains them.
 /// </summary>
 internal static class StatusWords
 {

@@ -27,5 +27,5 @@ internal sealed record CopySearch(ShardCopies Shard, CopyDescription Copy, IEnum
     public string DescribeBreak() =>
         $"the connection to worker {Copy.WorkerId} ({Copy.GrpcAddress}) broke during a search of shard {Shard.ShardId} "
         + $"in '{Shard.Collection}'. The search may have crashed the worker, as can happen after a delete. "
-        + "Read the worker's log, start it if it is down, and see docs/vectron-workers.md";
+        + "Read the worker's log, start it if it is down, and see docs/appendices/vectron-workers.md";
 }

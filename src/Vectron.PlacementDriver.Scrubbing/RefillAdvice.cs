@@ -59,7 +59,7 @@ internal static class RefillAdvice
             .. WarnOfHarmfulRefills(report),
             .. TrustAdvice.Describe(report),
             "Let a worker with a new disk register while it is still empty, before you copy a store to it.",
-            "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
+            "docs/operate/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
         ];
     }
 

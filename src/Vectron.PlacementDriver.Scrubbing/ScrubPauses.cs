@@ -51,7 +51,7 @@ internal sealed class ScrubPauses(PlacementDriverClient client, ScrubOptions opt
         if (PausesAll)
         {
             yield return "paused in all collections while two are paused, so that searches crash no more workers. "
-                + "Repair the workers as docs/vectron-workers.md says, and then restart the scrubber. "
+                + "Repair the workers as docs/appendices/vectron-workers.md says, and then restart the scrubber. "
                 + "Until then, check collections without deletes with 'vectron-pd scrub COLLECTION'";
         }
 

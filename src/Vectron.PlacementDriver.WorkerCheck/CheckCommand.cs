@@ -14,7 +14,7 @@ internal sealed class CheckCommand
     private const string Name = "vectron-worker-check";
 
     private const string Description = """
-        Checks a build of Vectron's worker for the recommended changes of docs/worker-changes.md.
+        Checks a build of Vectron's worker for the recommended changes of docs/appendices/worker-changes.md.
         It plays the driver for throw-away workers on loopback, and provokes each symptom.
         A full run takes about two minutes.
 

@@ -11,7 +11,7 @@ public sealed partial class KubernetesTests
     [InlineData("deploy/kubernetes.yml", "kind: Deployment", 10001)]
     [InlineData("deploy/cli.yml", "kind: Pod", 10001)]
     [InlineData("deploy/rescue.yml", "kind: Pod", 10001)]
-    [InlineData("hosts.md", "initContainers:", 99)]
+    [InlineData("start/containers.md", "initContainers:", 99)]
     public void Pod_HasTheSettingsOfTheRestrictedSecurityLevel(string file, string marker, int user) =>
         ReadPart(file, marker).Should().ContainAll(
             "runAsNonRoot: true",

@@ -25,7 +25,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
 
         await fixture.NavigateAsync(view);
 
-        await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("docs/getting-started.md");
+        await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("docs/start/try-it.md");
     }
 
     [SkippableFact]

@@ -19,10 +19,10 @@ public sealed class SummaryTests
         lines[0].Should().StartWith("This build is not safe to use yet: it announces full_snapshots");
         lines[1..].Should().Equal(
             "These changes fail. Compare your code with the manual:",
-            "  1, 3: docs/worker-changes.md#prevent-lost-vectors",
-            "  9: docs/worker-changes.md#prevent-stalls",
+            "  1, 3: docs/appendices/worker-changes.md#prevent-lost-vectors",
+            "  9: docs/appendices/worker-changes.md#prevent-stalls",
             "These changes are not tested. Remove the cause, and check again:",
-            "  2: docs/worker-changes.md#prevent-lost-vectors",
+            "  2: docs/appendices/worker-changes.md#prevent-lost-vectors",
             "The logs of the checks that did not pass are in logs",
             "This program cannot check your workers' settings. Start every worker with these two:",
             "  VECTRON_SEGMENT_ASYNC_INDEX=0 VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0");

@@ -14,7 +14,7 @@ internal static class GivenAddressCheck
     private const string Advice =
         "run doctor with each address alone, and take the wrong cluster out of --address and the proxies. "
         + "If a node has founded it after losing its data, stop that node, and correct its -initial-members: "
-        + "see 'A second cluster' in docs/operations.md";
+        + "see 'A second cluster' in docs/operate/nodes.md";
 
     /// <summary>Asks the addresses, and adds a finding to the status if they lead to different clusters.</summary>
     public static async Task RunAsync(

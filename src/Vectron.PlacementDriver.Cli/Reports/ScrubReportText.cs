@@ -184,7 +184,7 @@ internal sealed class ScrubReportText(ScrubOutcome report)
             var collections = report.DescribeCollections(poorCopies.Select(copy => copy.ShardId));
             yield return $"{effect} Its vectors are not lost. "
                 + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
-                + $"{otherCauses} Repair the index of {collections} as docs/scrub.md describes, then scrub again.";
+                + $"{otherCauses} Repair the index of {collections} as docs/operate/scrub.md describes, then scrub again.";
         }
     }
 

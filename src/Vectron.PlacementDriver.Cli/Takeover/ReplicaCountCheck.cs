@@ -83,7 +83,7 @@ internal sealed class ReplicaCountCheck(OldClusterState cluster, int? namedFacto
         if (shards.Any(shard => CountOriginalMembers(shard) > lowestCount))
         {
             return "A lower --replication-factor can cost other shards a complete replica: "
-                + "see docs/migration.md#shards-with-too-few-replicas";
+                + "see docs/appendices/migration.md#shards-with-too-few-replicas";
         }
 
         return $"If the old driver's factor is {lowestCount}, pass --replication-factor {lowestCount} to the import, "

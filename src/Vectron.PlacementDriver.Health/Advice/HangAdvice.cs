@@ -31,6 +31,6 @@ internal static class HangAdvice
 
     private static AdviceText GetCaution(bool isUnchanged) => isUnchanged
         ? ". Without full_snapshots, its searches can find nothing after a restart, so make the changes of "
-            + "docs/worker-changes.md at the same restart, and then run " + ShellCommand.Of("scrub --all")
+            + "docs/appendices/worker-changes.md at the same restart, and then run " + ShellCommand.Of("scrub --all")
         : "";
 }

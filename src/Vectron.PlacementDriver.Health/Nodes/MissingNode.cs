@@ -77,6 +77,6 @@ internal static class MissingNode
         }
 
         return (Problem, $"{Remount}. If the old directories are gone, no leader can be elected: keep the data of "
-            + "the other nodes, and salvage it; see 'A majority is lost for good' in docs/recovery.md");
+            + "the other nodes, and salvage it; see 'A majority is lost for good' in docs/reference/disasters.md");
     }
 }

@@ -66,7 +66,7 @@ internal sealed class MoveBacklog
         var settings = string.Join(" and ", bottleneck.FindExhaustedSettings());
         return settings.Length == 0
             ? null
-            : $"The pace is limited by {settings}; see 'How fast replicas move' in docs/placement.md.";
+            : $"The pace is limited by {settings}; see 'How fast replicas move' in docs/operate/placement.md.";
     }
 
     private static bool IsUnpausedRepairOrDrain(PlacementSnapshot snapshot, MoveKind kind) => kind switch

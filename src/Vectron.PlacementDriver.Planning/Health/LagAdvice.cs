@@ -37,7 +37,7 @@ internal static class LagAdvice
         {
             return "pause the writes until it has caught up: the log may move on faster than it installs snapshots. "
                 + "To prevent this, give the workers a longer log: a CompactionOverhead of 10,000 or more. "
-                + "See docs/worker-changes.md";
+                + "See docs/appendices/worker-changes.md";
         }
 
         // By now a replica without an index would count as caught up, so this one reports an old index.

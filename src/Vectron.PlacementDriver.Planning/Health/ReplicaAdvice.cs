@@ -14,16 +14,16 @@ namespace Vectron.PlacementDriver.Planning.Health;
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
     /// <summary>Where the manual describes basic workers.</summary>
-    internal const string SeeBasicManual = "see 'The programs of the specification' in docs/connect.md";
+    internal const string SeeBasicManual = "see 'The programs of the specification' in docs/start/connect.md";
 
     /// <summary>Why a former member cannot get a shard back, and what lifts that limit.</summary>
     internal const string ReturnNeedsRejoin =
-        "former members can return only with the capability 'rejoin' (change 16 in docs/worker-changes.md)";
+        "former members can return only with the capability 'rejoin' (change 16 in docs/appendices/worker-changes.md)";
 
     /// <summary>How a cluster gets its first workers.</summary>
     internal const string FirstWorkers =
-        "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones. "
-        + "If these nodes replace an earlier cluster, first read docs/recovery.md#a-lost-state";
+        "start workers: see docs/start/connect.md for real ones, or docs/start/try-it.md for simulated ones. "
+        + "If these nodes replace an earlier cluster, first read docs/reference/disasters.md#a-lost-state";
 
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
 
@@ -66,7 +66,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         Obstacle.NoFullSnapshots =>
             "first use workers that announce full_snapshots, and only then " + advice
             + ". Until then, new replicas start empty, and more workers can leave a refill without a donor; "
-            + "see docs/vectron-workers.md",
+            + "see docs/appendices/vectron-workers.md",
         _ => advice,
     };
 
@@ -141,7 +141,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     {
         Obstacle.BasicWorker => "workers that report only shard leaders get no new replicas; " + SeeBasicManual,
         Obstacle.NoFullSnapshots =>
-            "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md",
+            "without full_snapshots, new replicas start empty and need a refill; see docs/appendices/vectron-workers.md",
         _ => null,
     };
 

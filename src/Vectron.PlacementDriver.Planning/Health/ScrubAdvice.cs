@@ -48,7 +48,7 @@ internal static class ScrubAdvice
             + "run " + BuildCommand("worker confirm", workerIds, "--allow-empty");
         return Array.TrueForAll(shards, shard => IsStillEmpty(state, shard))
             ? "the last scrub found no vectors, which proves nothing. " + confirm
-                + ". Otherwise see docs/scrub.md#results"
+                + ". Otherwise see docs/operate/scrub.md#results"
             : advice + ". A scrub that finds no vectors proves nothing. " + confirm;
     }
 

@@ -96,7 +96,7 @@ internal static class SettingEffects
         var ids = new ReplicaAdvice(state).FindUnmovable(state.Shards.Keys).Select(shard => shard.Id).ToArray();
         return ids.Length == 0
             ? null
-            : $"the replicas of {Wording.FormatShards(ids)} cannot be moved; see docs/vectron-workers.md";
+            : $"the replicas of {Wording.FormatShards(ids)} cannot be moved; see docs/appendices/vectron-workers.md";
     }
 
     private static IEnumerable<Worker> GetStorageWorkers(PlacementSnapshot state) =>

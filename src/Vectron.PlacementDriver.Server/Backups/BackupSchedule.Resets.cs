@@ -134,7 +134,7 @@ internal sealed partial class BackupSchedule
             : "Create no collection, because the workers' disks may hold the next shard ids. ";
         return $"the backup {file} is newer than the nodes' data, so the nodes were probably reset to an older copy. "
             + $"{caution}Restore that backup, or give up the newer changes: "
-            + "see docs/recovery.md#the-nodes-were-reset-to-older-data";
+            + "see docs/reference/disasters.md#the-nodes-were-reset-to-older-data";
     }
 
     [LoggerMessage(3512, LogLevel.Error, "Changes may be lost: {Problem}")]

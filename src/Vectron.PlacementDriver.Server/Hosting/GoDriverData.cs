@@ -29,7 +29,7 @@ internal static class GoDriverData
                 $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver " +
                 $"({Path.GetFullPath(goDataPath)}), which this program cannot read. Nothing was changed. " +
                 "Restart the Go driver on its data, start this program with another -data-dir and other " +
-                "ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
+                "ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/appendices/migration.md)");
         }
     }
 

@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: "vectron-pd has no leader: writes and linearizable reads fail"
               description: "A majority of the nodes must run and reach one another on their raft addresses. Each node's /readyz gives the reason."
-              runbook_url: docs/troubleshooting.md#vectronnoleader
+              runbook_url: docs/reference/alerts.md#vectronnoleader
 
   - name: shards that two nodes count are counted once
     interval: 15s
@@ -52,7 +52,7 @@ tests:
             exp_annotations:
               summary: "5 shards have lost the majority of their replicas"
               description: "Bring their workers back: the driver cannot repair a shard without a majority."
-              runbook_url: docs/troubleshooting.md#vectronshardscannotwrite
+              runbook_url: docs/reference/alerts.md#vectronshardscannotwrite
 
   - name: a leader that cannot reach another node
     interval: 15s
@@ -67,7 +67,7 @@ tests:
             exp_annotations:
               summary: "The leader pd1:8001 cannot reach node 3"
               description: "The node is down, or its raft address is unreachable."
-              runbook_url: docs/troubleshooting.md#vectronpeerunreachable
+              runbook_url: docs/reference/alerts.md#vectronpeerunreachable
 
   - name: server-side errors
     interval: 15s
@@ -84,7 +84,7 @@ tests:
             exp_annotations:
               summary: "10% of the calls to pd1:8001 fail"
               description: "These are server-side errors. The node logs each one at level debug."
-              runbook_url: docs/troubleshooting.md#vectroncallsfailing
+              runbook_url: docs/reference/alerts.md#vectroncallsfailing
 
   - name: a cluster that was restored, or met a worker that knows better
     interval: 15s
@@ -99,8 +99,8 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
               summary: "vectron-pd is frozen: nothing is placed, moved or removed"
-              description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/recovery.md."
-              runbook_url: docs/troubleshooting.md#vectronfrozen
+              description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/operate/backups.md."
+              runbook_url: docs/reference/alerts.md#vectronfrozen
 
   - name: disk and queue
     interval: 15s
@@ -118,7 +118,7 @@ tests:
             exp_annotations:
               summary: "5% of the disk of pd1:8001 is free"
               description: "A node whose disk is full stops rather than lose anything."
-              runbook_url: docs/troubleshooting.md#vectrondiskfilling
+              runbook_url: docs/reference/alerts.md#vectrondiskfilling
       - eval_time: 3m
         alertname: VectronQueueFilling
         exp_alerts:
@@ -126,7 +126,7 @@ tests:
             exp_annotations:
               summary: "90% of the write queue of pd1:8001 is in use"
               description: "Writes arrive faster than they are committed; they are refused when the queue is full."
-              runbook_url: docs/troubleshooting.md#vectronqueuefilling
+              runbook_url: docs/reference/alerts.md#vectronqueuefilling
 
   - name: a node that is down
     interval: 15s
@@ -140,8 +140,8 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd, instance: "pd1:8001"}
             exp_annotations:
               summary: "pd1:8001 does not answer: a cluster of three cannot tolerate another failure"
-              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
-              runbook_url: docs/troubleshooting.md#vectronnodedown
+              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/reference/disasters.md."
+              runbook_url: docs/reference/alerts.md#vectronnodedown
 
   - name: a member is down, leaves service discovery, and is then removed from the cluster
     interval: 15s
@@ -165,7 +165,7 @@ tests:
             exp_annotations:
               summary: "Service discovery lacks 1 of the members of pods"
               description: "'vectron-pd members' shows which. Make Prometheus scrape it, or start it if it has stopped."
-              runbook_url: docs/troubleshooting.md#vectronnodemissing
+              runbook_url: docs/reference/alerts.md#vectronnodemissing
       - {eval_time: 12m, alertname: VectronNodeMissing, exp_alerts: []}
 
   - name: a total outage under another job name, beside a cluster that runs
@@ -184,15 +184,15 @@ tests:
             exp_annotations:
               summary: "No node of pods answers"
               description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
-              runbook_url: docs/troubleshooting.md#vectronclusterdown
+              runbook_url: docs/reference/alerts.md#vectronclusterdown
       - eval_time: 3m
         alertname: VectronNodeDown
         exp_alerts:
           - exp_labels: {severity: critical, job: pods, instance: "10.0.0.1:8001"}
             exp_annotations:
               summary: "10.0.0.1:8001 does not answer: a cluster of three cannot tolerate another failure"
-              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/recovery.md."
-              runbook_url: docs/troubleshooting.md#vectronnodedown
+              description: "If it has stopped, start it on its own data directory. If the directory is lost, see 'A node lost its data directory' in docs/reference/disasters.md."
+              runbook_url: docs/reference/alerts.md#vectronnodedown
 
   - name: no node was ever scraped
     interval: 15s
@@ -206,7 +206,7 @@ tests:
             exp_annotations:
               summary: "No node of the placement driver answers"
               description: "The driver is down, or Prometheus cannot scrape it. Start the nodes on their own data directories."
-              runbook_url: docs/troubleshooting.md#vectronclusterdown
+              runbook_url: docs/reference/alerts.md#vectronclusterdown
 
   - name: a node that runs and does not serve
     interval: 15s
@@ -221,7 +221,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 runs but does not serve"
               description: "Its /readyz gives the reason."
-              runbook_url: docs/troubleshooting.md#vectronnodenotserving
+              runbook_url: docs/reference/alerts.md#vectronnodenotserving
 
   - name: a state that differs, found for the first time
     interval: 15s
@@ -238,7 +238,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 reports a node whose state differs from the majority's"
               description: "The node that differs takes itself out of service. Keep its data directory, which may hold the only copy of some writes, and do what its log says."
-              runbook_url: docs/troubleshooting.md#vectronstatesdiffer
+              runbook_url: docs/reference/alerts.md#vectronstatesdiffer
 
   - name: a node far behind
     interval: 15s
@@ -253,7 +253,7 @@ tests:
             exp_annotations:
               summary: "pd2:8001 is far behind in receiving or applying the log"
               description: "Its disk, network or processor cannot keep up. It adds no fault tolerance until it has caught up."
-              runbook_url: docs/troubleshooting.md#vectronpeerlagging
+              runbook_url: docs/reference/alerts.md#vectronpeerlagging
 
   - name: leadership that moves again and again
     interval: 15s
@@ -268,7 +268,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 saw 15 changes of leader in 15 minutes"
               description: "Look for disk stalls, CPU starvation or packet loss. If you cannot fix the cause, raise -election-timeout-min and -election-timeout-max."
-              runbook_url: docs/troubleshooting.md#vectronleadershipunstable
+              runbook_url: docs/reference/alerts.md#vectronleadershipunstable
 
   - name: a slow disk
     interval: 15s
@@ -285,7 +285,7 @@ tests:
             exp_annotations:
               summary: "Flushing the log of pd1:8001 takes 497.5 ms at the 99th percentile"
               description: "Every write waits for it. vectron-pd doctor tells a slow disk from an overloaded node."
-              runbook_url: docs/troubleshooting.md#vectronflushslow
+              runbook_url: docs/reference/alerts.md#vectronflushslow
 
   - name: writes that are refused
     interval: 15s
@@ -300,7 +300,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 refuses 2 writes a second: its queue is full"
               description: "Find the client that sends the writes. -max-queue sets the queue's size."
-              runbook_url: docs/troubleshooting.md#vectronwritesrefused
+              runbook_url: docs/reference/alerts.md#vectronwritesrefused
 
   - name: more calls than can be carried out
     interval: 15s
@@ -316,7 +316,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
               description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
-              runbook_url: docs/troubleshooting.md#vectronoverloaded
+              runbook_url: docs/reference/alerts.md#vectronoverloaded
 
   - name: more calls than can be carried out, at the default scrape interval
     interval: 1m
@@ -330,7 +330,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 refuses 2 reads a second: it cannot keep up"
               description: "Its log names the heaviest callers. Slow them down, or give the nodes faster machines."
-              runbook_url: docs/troubleshooting.md#vectronoverloaded
+              runbook_url: docs/reference/alerts.md#vectronoverloaded
 
   - name: shards with fewer live replicas than asked for
     interval: 15s
@@ -345,7 +345,7 @@ tests:
             exp_annotations:
               summary: "7 shards have had reduced redundancy for 15 minutes"
               description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
-              runbook_url: docs/troubleshooting.md#vectronshardsreduced
+              runbook_url: docs/reference/alerts.md#vectronshardsreduced
 
   - name: shards without a leader
     interval: 15s
@@ -360,7 +360,7 @@ tests:
             exp_annotations:
               summary: "3 shards have no serving leader"
               description: "Their workers have not elected or reported one. Check the workers' logs."
-              runbook_url: docs/troubleshooting.md#vectronshardswithoutleader
+              runbook_url: docs/reference/alerts.md#vectronshardswithoutleader
 
   - name: tenants that sign up all the time
     interval: 1m
@@ -384,7 +384,7 @@ tests:
             exp_annotations:
               summary: "2 workers are silent, down or retired"
               description: "Run vectron-pd doctor before you restart them: they may run, and be cut off or overloaded."
-              runbook_url: docs/troubleshooting.md#vectronworkersunhealthy
+              runbook_url: docs/reference/alerts.md#vectronworkersunhealthy
 
   - name: workers that hang
     interval: 15s
@@ -399,7 +399,7 @@ tests:
             exp_annotations:
               summary: "1 workers are impaired: they have hung replicas or get empty lists"
               description: "vectron-pd doctor names them and says what to do."
-              runbook_url: docs/troubleshooting.md#vectronworkersimpaired
+              runbook_url: docs/reference/alerts.md#vectronworkersimpaired
 
   - name: an error that the driver does not repair, and one that it does
     interval: 1m
@@ -416,7 +416,7 @@ tests:
             exp_annotations:
               summary: "The check copies-marked has reported errors for 15 minutes, now 2"
               description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
-              runbook_url: docs/troubleshooting.md#vectronhealtherror
+              runbook_url: docs/reference/alerts.md#vectronhealtherror
 
   - name: a lasting warning, but none for a cluster of three workers
     interval: 1m
@@ -432,7 +432,7 @@ tests:
             exp_annotations:
               summary: "The check no-spare has reported warnings for an hour, now 5"
               description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
-              runbook_url: docs/troubleshooting.md#vectronhealthwarning
+              runbook_url: docs/reference/alerts.md#vectronhealthwarning
 
   - name: a snapshot that could not be written
     interval: 15s
@@ -447,7 +447,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 could not write a snapshot: its log grows until it can"
               description: "Its log says why; most often the disk is full."
-              runbook_url: docs/troubleshooting.md#vectronsnapshotfailing
+              runbook_url: docs/reference/alerts.md#vectronsnapshotfailing
 
   - name: scheduled backups stop on one node, and another takes none
     interval: 1m
@@ -465,7 +465,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 has missed a scheduled backup"
               description: "Its log says why; most often the disk is full or -backup-dir is not writable."
-              runbook_url: docs/troubleshooting.md#vectronbackupold
+              runbook_url: docs/reference/alerts.md#vectronbackupold
 
   - name: a log collector is stuck, and later an operator makes a change
     interval: 1m
@@ -481,7 +481,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 has dropped log lines"
               description: "Its standard output is not read or cannot be written. Check the log collector."
-              runbook_url: docs/troubleshooting.md#vectronloglinesdropped
+              runbook_url: docs/reference/alerts.md#vectronloglinesdropped
       - {eval_time: 10m, alertname: VectronAuditLinesDropped, exp_alerts: []}
       - eval_time: 16m
         alertname: VectronAuditLinesDropped
@@ -490,7 +490,7 @@ tests:
             exp_annotations:
               summary: "pd1:8001 served calls that are missing from its audit log"
               description: "Its standard output is not read or cannot be written. Check the log collector."
-              runbook_url: docs/troubleshooting.md#vectronauditlinesdropped
+              runbook_url: docs/reference/alerts.md#vectronauditlinesdropped
 
   - name: an upgrade that was never finished
     interval: 15s
@@ -506,7 +506,7 @@ tests:
             exp_annotations:
               summary: "The nodes of vectron-pd have run 2 different versions for an hour"
               description: "Finish the upgrade, or roll it back."
-              runbook_url: docs/troubleshooting.md#vectronversionsdiffer
+              runbook_url: docs/reference/alerts.md#vectronversionsdiffer
 
   - name: a scrubber that has stopped
     interval: 15s
@@ -522,7 +522,7 @@ tests:
             exp_annotations:
               summary: "16 shards of vectron-pd have had no clean scrub for two days"
               description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
-              runbook_url: docs/troubleshooting.md#vectronscruboverdue
+              runbook_url: docs/reference/alerts.md#vectronscruboverdue
 
   - name: a state that nears the nodes' memory, until collections are deleted
     interval: 1m
@@ -539,7 +539,7 @@ tests:
             exp_annotations:
               summary: "vectron-pd uses 85% of its limit memory"
               description: "At the limit, new collections or workers are refused. vectron-pd doctor says what to do."
-              runbook_url: docs/troubleshooting.md#vectronlimitnear
+              runbook_url: docs/reference/alerts.md#vectronlimitnear
 
   - name: clients whose certificates are expiring, until they are renewed
     interval: 1m
@@ -557,7 +557,7 @@ tests:
             exp_annotations:
               summary: "The certificates of 2 clients of vectron-pd expire soon"
               description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
-              runbook_url: docs/troubleshooting.md#vectronclientcertificateexpiring
+              runbook_url: docs/reference/alerts.md#vectronclientcertificateexpiring
 
   - name: clients whose certificates are refused, until they are renewed
     interval: 1m
@@ -574,4 +574,4 @@ tests:
             exp_annotations:
               summary: "2 clients of vectron-pd are refused, because their certificates have expired"
               description: "vectron-pd doctor names them. Renew their certificates, and reload their proxies."
-              runbook_url: docs/troubleshooting.md#vectronclientcertificaterefused
+              runbook_url: docs/reference/alerts.md#vectronclientcertificaterefused

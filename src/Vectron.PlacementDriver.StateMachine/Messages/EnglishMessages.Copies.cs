@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.StateMachine.Messages;
 internal static partial class EnglishMessages
 {
     /// <summary>Points operators to the manual when a new replica might be empty.</summary>
-    public const string EmptyReplicaAdvice = "See docs/vectron-workers.md";
+    public const string EmptyReplicaAdvice = "See docs/appendices/vectron-workers.md";
 
     private const string EmptyReplicaReason =
         "the workers do not announce full_snapshots, or no replica is known to be complete";

@@ -77,7 +77,7 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderNeverMember, "worker {0} was never a member of shard {1}"),
         (MessageCode.DeciderFormerMember,
             "worker {0} at {1} was a member of shard {2} before, and can return only with the capabilities rejoin and "
-            + "full_snapshots: see change 16 in docs/worker-changes.md. "
+            + "full_snapshots: see change 16 in docs/appendices/worker-changes.md. "
             + "To let it join with an empty disk and a new id, "
             + "drain it and then run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.DeciderMayReturn, "worker {0} was a member of shard {1} before, and can return"),

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
-/// <summary>One of the changes of docs/worker-changes.md.</summary>
+/// <summary>One of the changes of docs/appendices/worker-changes.md.</summary>
 /// <param name="Number">Its number on that page.</param>
 /// <param name="Section">The anchor of the section that lists it.</param>
 /// <param name="Effect">What holds if it works.</param>
@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.WorkerCheck.Verdicts;
 internal sealed record RecommendedChange(int Number, string Section, string Effect, bool IsInspected = false)
 {
     /// <summary>The page's path, in a checkout and in the release's archive.</summary>
-    public const string Page = "docs/worker-changes.md";
+    public const string Page = "docs/appendices/worker-changes.md";
 
     private const string LostVectors = "prevent-lost-vectors";
     private const string Crashes = "prevent-crashes";

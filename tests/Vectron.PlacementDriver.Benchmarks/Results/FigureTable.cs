@@ -5,7 +5,7 @@ internal static class FigureTable
 {
     private const string BeginMarker = "<!-- figures: written by `scenario`, not by hand -->";
     private const string EndMarker = "<!-- end of figures -->";
-    private const string GoalsFromManual = "../tests/Vectron.PlacementDriver.Benchmarks/results/goals.md";
+    private const string GoalsFromManual = "../../tests/Vectron.PlacementDriver.Benchmarks/results/goals.md";
 
     /// <summary>Replaces the marked block of a page in <c>docs/</c>, and that of the goals in its checkout.</summary>
     /// <exception cref="InvalidDataException">One of the files has no such block.</exception>

@@ -11,7 +11,7 @@ using TestAuthority = Vectron.PlacementDriver.Testing.TestAuthority;
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 
 /// <summary>
-/// Runs the commands in <c>docs/recovery.md</c>. They restore a scheduled backup of a cluster that uses TLS into a new
+/// Runs the commands in <c>docs/operate/backups.md</c>. They restore a scheduled backup of a cluster that uses TLS into a new
 /// cluster.
 /// </summary>
 public sealed partial class ScheduledBackupTests : IAsyncLifetime
@@ -28,7 +28,7 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task DocumentedCommands_RestoreAScheduledBackupIntoAWorkingCluster()
     {
-        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "recovery.md"));
+        var manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "backups.md"));
         var scripts = ShellBlockPattern().Matches(manual).Select(match => match.Groups[1].Value).ToArray();
         scripts.Should().HaveCount(2);
         await using (var oldNode = await StartNodeAsync("old"))

@@ -8,50 +8,50 @@ public sealed class CodeBlockTests
         ["needs Docker; .ci/compose starts and upgrades this cluster"] =
         [
             ("README.md", "docker compose --profile demo up"),
-            ("getting-started.md", "docker compose --profile demo up"),
-            ("operations.md", "docker compose build"),
+            ("try-it.md", "docker compose --profile demo up"),
+            ("nodes.md", "docker compose build"),
         ],
         ["needs Docker; is run by .ci/restore-twice.sh"] =
         [
-            ("container-recovery.md", "docker compose stop"),
-            ("container-recovery.md", "list_backups"),
-            ("container-recovery.md", "docker volume rm"),
-            ("container-recovery.md", "healthcheck"),
-            ("container-recovery.md", "pd verify"),
-            ("container-recovery.md", "--no-deps cli"),
+            ("containers.md", "docker compose stop"),
+            ("containers.md", "list_backups"),
+            ("containers.md", "docker volume rm"),
+            ("containers.md", "healthcheck"),
+            ("containers.md", "pd verify"),
+            ("containers.md", "--no-deps cli"),
             ("installation.md", "docker run"),
             ("secure-cluster.md", "scrape_configs"),
         ],
         ["needs a registry, three hosts or Kubernetes"] =
         [
-            ("getting-started.md", "mkdir tls/proxy"),
+            ("try-it.md", "mkdir tls/proxy"),
             ("README.md", "kubectl create secret"),
             ("README.md", "kubectl patch statefulset"),
-            ("hosts.md", "docker push"),
-            ("hosts.md", "localhost:8001/readyz"),
-            ("hosts.md", "cli.yml"),
-            ("hosts.md", "kubectl apply"),
-            ("hosts.md", "/eviction"),
-            ("hosts.md", "spec.nodeName"),
-            ("hosts.md", "initContainers"),
-            ("hosts.md", "scrape_configs"),
-            ("container-recovery.md", "rescue.yml"),
-            ("container-recovery.md", "kubectl delete pvc"),
+            ("containers.md", "docker push"),
+            ("containers.md", "localhost:8001/readyz"),
+            ("containers.md", "cli.yml"),
+            ("containers.md", "kubectl apply"),
+            ("containers.md", "/eviction"),
+            ("containers.md", "spec.nodeName"),
+            ("containers.md", "initContainers"),
+            ("containers.md", "scrape_configs"),
+            ("containers.md", "rescue.yml"),
+            ("containers.md", "kubectl delete pvc"),
         ],
         ["needs Vectron's own programs"] =
         [
-            ("first-vector.md", "bin/worker"),
-            ("first-vector.md", "bin/apigateway"),
-            ("first-vector.md", "/v1/collections"),
+            ("try-it.md", "bin/worker"),
+            ("try-it.md", "bin/apigateway"),
+            ("try-it.md", "/v1/collections"),
             ("worker-changes.md", "PlacementDriver.WorkerCheck"),
         ],
         ["is run by .ci/packages"] =
-            [("api.md", "dotnet add"), ("api.md", "nuget.config"), ("installation.md", "dotnet tool install")],
+            [("dotnet.md", "dotnet add"), ("dotnet.md", "nuget.config"), ("installation.md", "dotnet tool install")],
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),
             ("secure-cluster.md", "sudo tar -xzf"),
-            ("operations.md", "sudo systemctl stop"),
+            ("nodes.md", "sudo systemctl stop"),
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =
         [
@@ -61,14 +61,14 @@ public sealed class CodeBlockTests
             ("CONTRIBUTING.md", ".ci/native"),
             ("installation.md", ".ci/archive"),
         ],
-        ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
-        ["is run by IdleShardLoopTests"] = [("placement.md", "no-such-vector")],
+        ["is run by ScheduledBackupTests, with TLS"] = [("backups.md", "backup list ."), ("backups.md", "freeze leave --yes")],
+        ["is run by IdleShardLoopTests"] = [("scheduling.md", "no-such-vector")],
         ["is a diagram or a pattern"] =
         [
             ("architecture.md", "one of them leads"),
             ("how-it-works.md", "flowchart"),
             ("how-it-works.md", "stateDiagram"),
-            ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME"),
+            ("access.md", "CLUSTER_ID/ROLE/NAME"),
         ],
     };
 

@@ -35,7 +35,7 @@ public sealed class IdleShardLoopTests
 
     private static async Task<string[]> RunLoopAsync(int shardCount, int curlExitCode = 0)
     {
-        var loop = CodeBlock.Find("placement.md", "no-such-vector").Text
+        var loop = CodeBlock.Find("scheduling.md", "no-such-vector").Text
             .Replace("shards=16", $"shards={shardCount}", StringComparison.Ordinal);
         var script = $"curl() {{ echo \"${{@: -1}}\"; return {curlExitCode}; }}\n{loop}";
 

@@ -12,6 +12,6 @@ public sealed class SecureClusterPageTests
         var suffixes = CodeBlock.Find("secure-cluster.md", "export ").Text.Split(Prefix)[1..]
             .Select(rest => rest.Split('=')[0]);
 
-        CodeBlock.InlineCode.Should().Contain(("tls-and-access.md", $"unset {Prefix}{{{string.Join(',', suffixes)}}}"));
+        CodeBlock.InlineCode.Should().Contain(("certificates.md", $"unset {Prefix}{{{string.Join(',', suffixes)}}}"));
     }
 }

@@ -13,11 +13,12 @@ public sealed partial class TroubleshootingTests
 
     [Fact]
     public void EveryAlert_HasAnEntry() =>
-        ShouldHaveEntries(ReadPage("troubleshooting.md"), HeadingRegex(), Alerts.Select(GetName));
+        ShouldHaveEntries(ReadPage("alerts.md"), HeadingRegex(), Alerts.Select(GetName));
 
     [Fact]
     public void EveryAlert_LinksToItsEntry() => Alerts
-        .Where(alert => !alert.Contains($"runbook_url: docs/troubleshooting.md#{GetName(alert).ToLowerInvariant()}\n", StringComparison.Ordinal))
+        .Where(alert => !alert.Contains(
+            $"runbook_url: docs/reference/alerts.md#{GetName(alert).ToLowerInvariant()}\n", StringComparison.Ordinal))
         .Select(GetName)
         .Should().BeEmpty();
 
@@ -52,7 +53,7 @@ public sealed partial class TroubleshootingTests
 
     private static string GetName(string alert) => alert.Split('\n')[0].Trim();
 
-    [GeneratedRegex(@"^### (\w+)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^## (\w+)$", RegexOptions.Multiline)]
     private static partial Regex HeadingRegex();
 
     [GeneratedRegex(@"^\|(?:,? `([\w-]+)`)+ \|", RegexOptions.Multiline)]

@@ -67,7 +67,7 @@ public sealed class ProxyTimingTests
 
     // The server's tests keep this table equal to the real defaults.
     private static string GetDefault(string flag) =>
-        File.ReadLines(Path.Combine(Repository.Root, "docs", "configuration.md"))
+        File.ReadLines(Path.Combine(Repository.Root, "docs", "reference", "configuration.md"))
             .Single(line => line.StartsWith($"| `{flag}` |", StringComparison.Ordinal))
             .Split('|')[3].Trim(' ', '`');
 

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 
 /// <summary>
 /// In a node's container, the CLI inherits the node's certificate. The CLI also needs an operator's token, as
-/// <c>docs/tls-and-access.md</c> describes.
+/// <c>docs/reference/access.md</c> describes.
 /// </summary>
 public sealed class NodeEnvironmentTests
 {

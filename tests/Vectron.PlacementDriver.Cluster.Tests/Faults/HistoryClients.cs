@@ -300,7 +300,7 @@ internal sealed class HistoryClients : IAsyncDisposable
 
     private void CountAnsweredCall() => Interlocked.Increment(ref answeredCount);
 
-    // docs/api.md promises that an error from a node means that nothing was written, unless the error reports an
+    // docs/clients/api.md promises that an error from a node means that nothing was written, unless the error reports an
     // unknown outcome. The history check verifies that promise. A call that was never sent also wrote nothing.
     private static bool IsKnownNotWritten(RpcException error) =>
         (error.StatusCode != StatusCode.DeadlineExceeded

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Answers;
 /// </summary>
 public sealed class EmptyReplicaWarningTests
 {
-    private const string DocsLink = "See docs/vectron-workers.md";
+    private const string DocsLink = "See docs/appendices/vectron-workers.md";
 
     private readonly TestCluster cluster = TestCluster.WithWorkers(4, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 });
 
@@ -73,7 +73,7 @@ public sealed class EmptyReplicaWarningTests
 
     [Fact]
     public void Progress_WhileMovesAreBlocked_GivesTheReasonAndADocsLink() =>
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*might be empty*see docs/vectron-workers.md.");
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*might be empty*see docs/appendices/vectron-workers.md.");
 
     private IReadOnlyList<string> Explain() => [.. ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Freezing;
 /// <summary>What operators are told about workers that restart while the cluster is frozen.</summary>
 public sealed class RestartedWorkersTests
 {
-    private const string Page = "docs/recovery.md#all-workers-are-down";
+    private const string Page = "docs/reference/disasters.md#all-workers-are-down";
 
     [Theory]
     [InlineData(FleetKind.Today, new ulong[] { 1, 2 })]

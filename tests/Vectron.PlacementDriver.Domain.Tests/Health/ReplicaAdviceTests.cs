@@ -18,7 +18,7 @@ public sealed class ReplicaAdviceTests
     {
         var cluster = RestoreSteps.CreateCluster(featureLevel);
         var creation = new CreateCollection("docs", 4, Distance.Cosine);
-        Create().Should().ContainAll("no worker has registered; start workers", "connect.md", "getting-started.md");
+        Create().Should().ContainAll("no worker has registered; start workers", "connect.md", "try-it.md");
 
         cluster.SendHeartbeat(3);
 
@@ -57,7 +57,7 @@ public sealed class ReplicaAdviceTests
         void AssertFits(string text)
         {
             text.Contains("start empty", StringComparison.Ordinal).Should().Be(kind == FleetKind.Today, text);
-            text.Contains("docs/connect.md", StringComparison.Ordinal).Should().Be(kind == FleetKind.Basic, text);
+            text.Contains("docs/start/connect.md", StringComparison.Ordinal).Should().Be(kind == FleetKind.Basic, text);
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class ReplicaAdviceTests
         var state = new Fleet("a", kind: FleetKind.Basic).CreateCollection().State;
 
         state.GetFindingsText("basic-workers")
-            .Should().Contain("'The programs of the specification' in docs/connect.md");
+            .Should().Contain("'The programs of the specification' in docs/start/connect.md");
         state.GetFindingsText("replication-factor").Should().Contain("factor=1").And.NotContain("start more");
     }
 

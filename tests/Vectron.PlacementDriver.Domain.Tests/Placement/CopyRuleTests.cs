@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Placement;
 /// </summary>
 public sealed class CopyRuleTests
 {
-    private const string Advice = "See docs/vectron-workers.md";
+    private const string Advice = "See docs/appendices/vectron-workers.md";
 
     private readonly TestCluster cluster = CreateCluster(FeatureLevels.Newest);
 

@@ -92,7 +92,7 @@ public sealed class DeciderTests
             5,
             "former-member",
             "worker 5 at worker-5:9191 was a member of shard 1 before, and can return only with the capabilities "
-            + "rejoin and full_snapshots: see change 16 in docs/worker-changes.md. "
+            + "rejoin and full_snapshots: see change 16 in docs/appendices/worker-changes.md. "
             + "To let it join with an empty disk and a new id, drain it and then run 'vectron-pd worker disk-lost 5'",
             shard);
     }

@@ -173,17 +173,17 @@ public sealed partial class LostStateEvidenceTests
         Call("disk7 disk8 disk9");
 
         Loss!.Severity.Should().Be(Severity.Error);
-        Loss.Advice.Should().Match("first compare*Raft addresses*recovery.md*before you use the collection 'docs'");
+        Loss.Advice.Should().Match("first compare*Raft addresses*disasters.md*before you use the collection 'docs'");
 
         Wait(cluster.Current.Settings.UnhealthyAfterMs);
         RegisterUsedDisk(1).Id.Should().Be(1);
 
         Loss!.Severity.Should().Be(Severity.Warning);
-        Loss.Advice.Should().Match("if*own workers*nothing is lost*recovery.md*before you use the collection 'docs'");
+        Loss.Advice.Should().Match("if*own workers*nothing is lost*disasters.md*before you use the collection 'docs'");
         (Loss.Problem + Loss.Advice).Should().NotContainAny("foreign vectors", "empty the nodes");
 
         cluster.DeleteCollection("docs");
-        Loss!.Advice.Should().EndWith("Otherwise, read docs/recovery.md#a-lost-state");
+        Loss!.Advice.Should().EndWith("Otherwise, read docs/reference/disasters.md#a-lost-state");
 
         Wait(TimeSpan.MillisecondsPerDay);
         Loss.Should().BeNull();

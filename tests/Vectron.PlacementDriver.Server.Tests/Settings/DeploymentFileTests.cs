@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>The files that operators copy give each node valid settings, and follow <c>docs/connect.md</c>.</summary>
+/// <summary>The files that operators copy give each node valid settings, and follow <c>docs/start/connect.md</c>.</summary>
 public sealed partial class DeploymentFileTests
 {
     [Theory]
@@ -28,7 +28,7 @@ public sealed partial class DeploymentFileTests
     [Fact]
     public void Settings_OfTheSystemdService_AreValid()
     {
-        var block = Read("docs/installation.md").Split("```")
+        var block = Read("docs/start/installation.md").Split("```")
             .Single(text => text.Contains("VECTRON_PD_NODE_ID=", StringComparison.Ordinal));
 
         ReadValidSettings(block).GrpcAdvertised.Host.Should().Be("pd2");
@@ -39,7 +39,7 @@ public sealed partial class DeploymentFileTests
     [InlineData("docs/deploy/kubernetes.yml")]
     [InlineData("docs/deploy/cli.yml")]
     [InlineData("docs/deploy/rescue.yml")]
-    [InlineData("docs/hosts.md")]
+    [InlineData("docs/start/containers.md")]
     public void Images_HaveThisVersion(string path) =>
         ImageRegex().Matches(Read(path)).Select(match => match.Groups[1].Value).Distinct()
             .Should().Equal(typeof(SettingErrors).Assembly.GetName().Version!.ToString(3));

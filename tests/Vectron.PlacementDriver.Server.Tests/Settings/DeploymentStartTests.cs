@@ -45,7 +45,7 @@ public sealed partial class DeploymentStartTests : IDisposable
     {
         const string Unit = "src/Vectron.PlacementDriver.Server/Packaging/vectron-placementdriver.service";
         Read(Unit).Should().NotContain("WorkingDirectory=");
-        var variables = hasEnvironmentFile ? ReadVariables(Unit, "docs/installation.md") : ReadVariables(Unit);
+        var variables = hasEnvironmentFile ? ReadVariables(Unit, "docs/start/installation.md") : ReadVariables(Unit);
 
         AssertCleanStart(await node.RunAsync(ReadWords(Unit, "ExecStart="), variables, workingDirectory: "/"));
     }

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Server.Tests.Settings;
 /// <summary>Checks that the tables in the manual list every setting and exit code.</summary>
 public sealed class ManualTests
 {
-    private const string ConfigurationPage = "configuration.md";
-    private const string OperationsPage = "operations.md";
+    private const string ConfigurationPage = "reference/configuration.md";
+    private const string NodesPage = "operate/nodes.md";
 
     public static TheoryData<string> Flags => [.. NodeSettings.All.Select(setting => setting.Flag)];
 
@@ -43,7 +43,7 @@ public sealed class ManualTests
     [Theory]
     [MemberData(nameof(ExitCodes))]
     public void ExitCodeTable_EveryCode_IsExplained(int code) =>
-        ReadTableRows(OperationsPage).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
+        ReadTableRows(NodesPage).Should().ContainSingle(cells => cells[0] == $"{code}").Which[1].Should().NotBeEmpty();
 
     private static IEnumerable<string[]> ReadTableRows(string page) => File
         .ReadLines(Path.Combine(Repository.Root, "docs", page))

@@ -125,7 +125,7 @@ internal sealed class RandomIncident
         return scenario;
     }
 
-    // The operator follows "The nodes were reset to older data" in docs/recovery.md.
+    // The operator follows "The nodes were reset to older data" in docs/reference/disasters.md.
     private Scenario ReturnOlderState(Scenario scenario)
     {
         Wait(10, 60);

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
 /// Fails a run in which a scrub, a confirmation or an advised refill does harm. Each id is judged by its latest value
-/// or deletion. The exemptions are the cases under "Where the vote fails" in <c>docs/scrub.md</c>.
+/// or deletion. The exemptions are the cases under "Where the vote fails" in <c>docs/operate/scrub.md</c>.
 /// </summary>
 internal sealed class RepairCheck(VirtualScenario run)
 {

@@ -63,7 +63,7 @@ internal static class BackupWarnings
 
         return $"{last.File} has the highest log index, but {other.File} has higher worker or shard ids. "
             + "The nodes were probably reset to older data, so choose the file yourself: "
-            + "see docs/recovery.md#the-nodes-were-reset-to-older-data";
+            + "see docs/reference/disasters.md#the-nodes-were-reset-to-older-data";
     }
 
     // Each format also lacks everything that the next format lacks.

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
-    private const string NoWayBack = "Without the capability 'rejoin' (change 16 in docs/worker-changes.md), "
+    private const string NoWayBack =
+        "Without the capability 'rejoin' (change 16 in docs/appendices/worker-changes.md), "
         + "a worker never gets back a shard that it has left, even after 'undrain'. "
         + "To restart a worker, use 'vectron-pd worker maintenance' instead.";
 

@@ -34,7 +34,7 @@ internal sealed class DifferingCopyChecker : ShardChecker
                 + $"{Wording.FormatWorkers(workerIds)}, and could not tell which are right",
             "refill nothing yet: a lost insert and a missed delete look the same. Run " + ShellCommand.Of("scrub --all")
                 + ", which says what to do in each case, for example in collection "
-                + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/scrub.md describes, then scrub again"
+                + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/operate/scrub.md describes, then scrub again"
                 + RefillLosses.Describe(context.Snapshot, workerIds));
     }
 

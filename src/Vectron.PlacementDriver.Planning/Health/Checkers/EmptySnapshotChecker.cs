@@ -39,7 +39,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
-            + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
+            + "so the current replicas stay where they are, even if their worker is down; see docs/appendices/vectron-workers.md",
         GetAdvice(context, shardIds))
     {
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",

@@ -46,6 +46,6 @@ internal sealed class IgnoredListChecker : WorkerChecker
                 + "so gets and writes can fail with 'stale shard epoch'",
             "if the driver was restored or reset, run " + ShellCommand.Of("freeze declare") + " and then "
                 + ShellCommand.Of("freeze leave") + "; "
-                + "otherwise check the worker's log, and restart it as docs/operations.md describes");
+                + "otherwise check the worker's log, and restart it as docs/operate/workers.md describes");
     }
 }

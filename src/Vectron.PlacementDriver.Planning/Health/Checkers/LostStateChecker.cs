@@ -60,7 +60,7 @@ internal sealed class LostStateChecker : ClusterChecker
 
     private static Violation DescribeRefusedDisks(PlacementSnapshot state, CodedMessage sign, Severity severity)
     {
-        const string Guide = "docs/recovery.md#a-lost-state";
+        const string Guide = "docs/reference/disasters.md#a-lost-state";
         var early = DescribeEarlyCollections(state);
         var readGuide = early is null ? $"read {Guide}" : $"read {Guide} before you use the {early}";
         if (severity == Severity.Error)

@@ -21,13 +21,13 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
     private static readonly AdviceText RefillAdvice = "run " + ShellCommand.Of("scrub --all")
         + " to find a donor. If it names one, "
-        + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
+        + "refill the worker as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
     private static readonly AdviceText NoRefillYetAdvice =
         "refill nothing yet: a marked worker may hold vectors that others have "
         + "lost. Run " + ShellCommand.Of("scrub --all")
         + ", which says what to do if they should exist, and if they were deleted. "
-        + "Repair as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
+        + "Repair as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
     public override CheckDefinition Definition => Checks.CopiesMarked;
 

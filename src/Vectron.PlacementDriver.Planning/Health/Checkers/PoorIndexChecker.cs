@@ -45,6 +45,6 @@ internal sealed class PoorIndexChecker : ShardChecker
             : "Mass deletes cause this too, and a restart repairs that";
         return "set VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0 on the workers that lack it, "
             + $"and restart them in turn{caution}. {otherCauses}. "
-            + "First read 'Repair a poor index' in docs/scrub.md";
+            + "First read 'Repair a poor index' in docs/operate/scrub.md";
     }
 }

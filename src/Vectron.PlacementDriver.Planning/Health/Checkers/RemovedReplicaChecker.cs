@@ -25,7 +25,7 @@ internal sealed class RemovedReplicaChecker : ShardChecker
             $"{Wording.FormatShards(shardIds, "lists", "each list")} a replica that its group has removed, "
                 + $"on {workers}. Such a replica never runs again",
             "to drop it and keep every other copy, run " + ShellCommand.Of("freeze declare") + ", wait 20 s, and run "
-                + ShellCommand.Of("freeze leave") + "; see docs/migration.md");
+                + ShellCommand.Of("freeze leave") + "; see docs/appendices/migration.md");
     }
 
     private static string FormatWorkers(IEnumerable<Shard> shards) =>

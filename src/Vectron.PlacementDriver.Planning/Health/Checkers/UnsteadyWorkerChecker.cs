@@ -35,7 +35,7 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
     private static AdviceText Advise(HealthContext context, Worker worker, string id)
     {
         AdviceText advice = "see its log for the cause: Vectron's workers can crash after a vector was deleted, "
-            + "or on a query of the wrong length (docs/vectron-workers.md). ";
+            + "or on a query of the wrong length (docs/appendices/vectron-workers.md). ";
         if (!worker.Shards.IsEmpty)
         {
             advice += "An empty disk can be the cause too, so check that its volume is mounted. "

@@ -6,14 +6,14 @@ await_ready pd{1,2,3}:8001
 await prints ^pd vectron-pd leader --address pd:6001
 docker compose up demo
 await_leaders demo 96
-example getting-started.md 'export COMPOSE_PROFILES'
-example roughly getting-started.md '$ pd route'
+example try-it.md 'export COMPOSE_PROFILES'
+example roughly try-it.md '$ pd route'
 await prints '112 full\); 0 without leader' pd status
 
 # Move all replicas in one round, and none afterwards.
 pd scheduling pause rebalance
 pd settings set max_moves_per_leader=16 max_moves_per_worker=100
-example roughly getting-started.md 'worker drain 4'
+example roughly try-it.md 'worker drain 4'
 example connect.md 'haproxy-config --address'
 haproxy -c -f haproxy.cfg
 grep -q '^ *user haproxy$' haproxy.cfg
@@ -24,7 +24,7 @@ pd() {
   if [ "$1" = status ]; then await prints '^pd[13]:' pd leader && await_ready pd{1,3}:8001; fi
   docker compose exec -T pd1 vectron-pd "$@"
 }
-example roughly getting-started.md 'pd leader'
+example roughly try-it.md 'pd leader'
 await_ready pd2:8001
 
-prints '^passed' example getting-started.md 'docker compose stop demo'
+prints '^passed' example try-it.md 'docker compose stop demo'

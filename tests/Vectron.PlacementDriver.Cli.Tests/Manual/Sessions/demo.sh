@@ -67,7 +67,7 @@ with_own_variables() {
 }
 (with_own_variables vectron-pd-demo | head -n 1) &
 piped=$!
-as=kept with_own_variables example getting-started.md '-- --keep' >>kept.log &
+as=kept with_own_variables example try-it.md '-- --keep' >>kept.log &
 kept=$!
 wait $piped
 await grep 'Press Ctrl-C' kept.log

@@ -17,7 +17,7 @@ add_worker 2 b
 add_worker 3 c
 example api.md '/CreateCollection'
 call Heartbeat '{"worker_id": "1"}' | sed 's/\\"/"/g' | grep -oP '\{"shard_info":\{"shard_id":2,.*?"bootstrap":\w+\}' | sed 's/.*/[&]/' |
-  shows api.md 'shard_info'
+  shows worker.md 'shard_info'
 
 for id in 4 5 6; do add_worker $id a; done
 example placement.md 'collections create products'

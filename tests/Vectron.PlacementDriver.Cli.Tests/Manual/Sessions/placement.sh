@@ -6,7 +6,7 @@ as=simulator vectron-simulator simulate --workers 5 --beat 500ms --duration 10m 
 await_leaders simulator 16
 await prints '16 full' vectron-pd status
 
-exits=7 example operations.md 'can-stop 1 2'
+exits=7 example workers.md 'can-stop 1 2'
 example command-line.md 'worker drain 4 --dry-run'
 prints ' moves: 10 drain' vectron-pd plan --drain 1
 

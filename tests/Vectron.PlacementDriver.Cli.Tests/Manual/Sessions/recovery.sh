@@ -7,17 +7,17 @@ await_ready localhost:800{1,2,3}
 as=simulator vectron-simulator simulate --address localhost:6001,localhost:6002,localhost:6003 --workers 4 --beat 500ms --duration 10m >>simulator.log &
 await_leaders simulator 16
 stop simulator
-example recovery.md 'backup check saved.jsonl'
+example backups.md 'backup check saved.jsonl'
 
 stop node3
 await_ready localhost:8001
-example recovery.md 'third.jsonl'
+example disasters.md 'third.jsonl'
 prints 'Nothing was written' vectron-placementdriver salvage pd-data/node-3 salvaged.jsonl
 
 stop node2
 cli_timeout=10s
 await prints 'no leader' vectron-pd status
-exits=3 example recovery.md 'status --address localhost:6001'
+exits=3 example disasters.md 'status --address localhost:6001'
 
 cli_timeout=1m
 stop node1 KILL

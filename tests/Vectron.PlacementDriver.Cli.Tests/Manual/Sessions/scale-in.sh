@@ -11,7 +11,7 @@ vectron-pd() {
   if [ "$2" = remove ]; then stop worker; fi
   command vectron-pd "$@"
 }
-example operations.md 'worker drain 4'
+example workers.md 'worker drain 4'
 unset -f vectron-pd
 
 as=worker vectron-pd-samples worker localhost:6001 >>worker.log &

@@ -3,4 +3,4 @@ unset VECTRON_PD_UNHEALTHY_AFTER
 start_node node
 await_ready localhost:8001
 vectron-pd settings set max_moves_per_leader=16 max_moves_per_worker=100
-example getting-started.md '--scenario'
+example try-it.md '--scenario'

@@ -244,11 +244,11 @@ stop impostor KILL
 step 'a revocation and a renewal of every certificate fail no call of the others'
 for client in "${clients[@]}"; do : >"$client.log"; done
 await_newest_level
-example tls-and-access.md 'access revoke'
+example certificates.md 'access revoke'
 for host in "${nodes[@]}"; do await prints 401 http_status /ui/ --user "any:$(cat tls/viewer-tom.token)"; done
 vectron-pd access create-token viewer tom --overwrite
 cp -r tls old-tls
-example tls-and-access.md 'certs renew' >/dev/null
+example certificates.md 'certs renew' >/dev/null
 for file in tls/*-*.pem; do [ "$(cat "$file")" != "$(cat "old-$file")" ]; done
 hand_out_files
 
@@ -256,15 +256,15 @@ hand_out_files
 stop scrubber
 
 step 'a new authority fails no call, and shuts out the old certificates'
-example tls-and-access.md 'create-ca --dir' >/dev/null
+example certificates.md 'create-ca --dir' >/dev/null
 hand_out_files
-example tls-and-access.md 'mv tls/next/ca.key'
+example certificates.md 'mv tls/next/ca.key'
 vectron-pd() { [ "$2" = create-ca ] || command vectron-pd "$@" --overwrite; }
 create_certificates
 unset -f vectron-pd
 hand_out_files
 for host in "${nodes[@]}"; do await prints 200 http_status /metrics --cert old-tls/operator-anna.pem; done
-example tls-and-access.md 'rm -r tls/next' >/dev/null
+example certificates.md 'rm -r tls/next' >/dev/null
 hand_out_files
 for host in "${nodes[@]}"; do
   await prints 401 http_status /metrics --cert old-tls/operator-anna.pem
@@ -320,13 +320,13 @@ step 'a node moves to Compose'
 stop pd3
 rm -r pd3/etc/vectron
 copy_files pd3 tls/{tokens,node-3.pem,operator-anna.pem,scrubber-main.pem}
-on pd3 example hosts.md '/etc/vectron/node.pem'
+on pd3 example containers.md '/etc/vectron/node.pem'
 on pd3 docker compose up --detach
 await_nodes
 host=pd3 prints 200 http_status /ui/ --user "tom:$(cat tls/viewer-tom.token)"
-on pd3 example hosts.md 'COMPOSE_PROFILES'
+on pd3 example containers.md 'COMPOSE_PROFILES'
 on pd3 run_service scrub members
-on pd3 example hosts.md '/etc/vectron-cli'
+on pd3 example containers.md '/etc/vectron-cli'
 on pd3 run_service cli backup - >/dev/null
 
 # Silence makes a worker suspect only after 200 s here, which is longer than any wait. So the route changes only if the

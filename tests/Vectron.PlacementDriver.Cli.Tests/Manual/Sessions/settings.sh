@@ -7,13 +7,13 @@ await_newest_level
 await grep 'Check the settings.*did you mean VECTRON_PD_DATA_DIR' node.log
 example configuration.md 'settings set'
 
-as=worker example api.md 'worker localhost:6001' >>worker.log &
+as=worker example worker.md 'worker localhost:6001' >>worker.log &
 await prints '1 up' vectron-pd status
 vectron-pd collections create docs --dimension 4 --replication-factor 1
 await grep 'now hosting: shard 1 of docs' worker.log
 
 await compgen -G 'backups/*.jsonl'
-basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.md '-cluster-1-'
+basename "$(vectron-pd backup list backups --newest)" | shows roughly backups.md '-cluster-1-'
 
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node

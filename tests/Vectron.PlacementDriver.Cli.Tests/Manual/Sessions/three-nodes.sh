@@ -1,9 +1,9 @@
 # Three nodes on one machine. One loses its data directory, and a fourth is added.
-example getting-started.md 'MEMBERS='
+example try-it.md 'MEMBERS='
 for id in 1 2 3; do as=node$id node $id >>node$id.log & done
 await_ready localhost:800{1,2,3}
 
-as=simulator extra='--beat 500ms' example getting-started.md '--address localhost:6001,' &
+as=simulator extra='--beat 500ms' example try-it.md '--address localhost:6001,' &
 simulation=$!
 await_leaders simulator 16
 stop simulator
@@ -18,7 +18,7 @@ message=$(sed -n 's/.*\(Node 2 was admitted.*\)/\1/p' node{1,3}.log | tail -n 1)
 # The manual's incarnation is an example, so replace it with the real one. On a slow machine, the leader may be readmitting the node itself.
 incarnation=${message##* }
 vectron-pd() { await command vectron-pd "${@/#4b273b5f*/$incarnation}"; }
-example recovery.md 'members readmit'
+example disasters.md 'members readmit'
 unset -f vectron-pd
 await_ready localhost:8002
 await vectron-placementdriver readmit -grpc-addr localhost:6001 2 "$incarnation"
@@ -26,4 +26,4 @@ await vectron-placementdriver readmit -grpc-addr localhost:6001 2 "$incarnation"
 start_node node4 -node-id 4 -grpc-addr pd4:6001 -raft-addr pd4:7001 -http-addr pd4:8001 -insecure \
   -initial-members 1:localhost:7001,2:localhost:7002,4:pd4:7001
 await curl --silent --fail pd4:8001/healthz
-example operations.md 'members add 4'
+example nodes.md 'members add 4'

@@ -11,7 +11,7 @@ prints 'vectron://1/worker/workers-2\.workers\.default' vectron-pd certs list
 test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/deploy/sidecar-tls.yml | sed 's/$(POD)/workers-2/')"
 rm -r tls
 
-example getting-started.md 'pd localhost'
+example try-it.md 'pd localhost'
 example secure-cluster.md 'create-token'
 
 # The service's settings for plain text. The node waits for the others.
@@ -23,8 +23,8 @@ example secure-cluster.md 'create-token'
 await curl --silent --fail pd2:8001/healthz
 stop service KILL
 
-example getting-started.md 'tls/scrub'
-example getting-started.md 'compose-tls.yml'
+example try-it.md 'tls/scrub'
+example try-it.md 'compose-tls.yml'
 await prints '"stateHash"' curl --silent --cacert tls/ca.pem --cert tls/operator-anna.pem \
   https://localhost:8001/debug/state
 await vectron-pd leader --address pd:6001 --ca tls/ca.pem --token-file tls/viewer-tom.token
@@ -44,4 +44,4 @@ vectron-pd certs create-gateway edge
 # A node may deny the call before its body arrives, and then resets the stream. curl reports that with exit code 92.
 call DrainWorker '\0\0\0\0\3\n\0011' --cert tls/gateway-edge.pem || [ $? = 92 ]
 await grep 'Audit: gateway/edge .* was denied access to .*DrainWorker' pd1.log
-grep -o 'Audit: operator.*' pd1.log | shows tls-and-access.md 'Audit: operator/anna'
+grep -o 'Audit: operator.*' pd1.log | shows access.md 'Audit: operator/anna'

@@ -5,7 +5,7 @@ import { Grid, useIsNarrowScreen } from "./virtual.js";
 import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
-  + "See docs/connect.md for real ones, or docs/getting-started.md for simulated ones.";
+  + "See docs/start/connect.md for real ones, or docs/start/try-it.md for simulated ones.";
 
 /** A text that takes a second line if its column is too narrow. The tooltip has all of it. */
 function LongText({ text }) {
