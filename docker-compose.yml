@@ -88,7 +88,8 @@ services:
       - 127.0.0.1:6003:6001
       - 127.0.0.1:8003:8001
 
-  # Keeps workers and gateways on a node that works: docs/start/connect.md. It does not depend on the nodes, so it stays up without them.
+  # Keeps workers and gateways on a node that works: docs/start/connect.md. It does not depend on the nodes,
+  # so it stays up without them.
   pd:
     image: haproxy:3.2.26
     restart: unless-stopped

@@ -1,4 +1,5 @@
-# Three nodes and a scrubber with TLS, for Kubernetes 1.31 or later. Replace the registry, and follow docs/start/containers.md.
+# Three nodes and a scrubber with TLS, for Kubernetes 1.31 or later.
+# Replace the registry, and follow docs/start/containers.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,5 @@
-# One node of three with TLS, for Docker Compose. Replace the registry and the host names, and follow docs/start/containers.md.
+# One node of three with TLS, for Docker Compose.
+# Replace the registry and the host names, and follow docs/start/containers.md.
 services:
   pd:
     image: registry.example.com/vectron-placementdriver:2.0.0

@@ -63,7 +63,7 @@ internal static class TrustAdvice
 
     private static string DescribeEvidence(CopyDescription copy) => copy switch
     {
-        { Marked: true } => $"Worker {copy.WorkerId} was marked by an earlier scrub.",
+        { Marked: true } => $"An earlier scrub found the copy of worker {copy.WorkerId} incomplete.",
         { Newcomer: true, FullSnapshots: true } =>
             $"Worker {copy.WorkerId} joined later, and may only repeat the copy that filled it.",
         { Newcomer: true } => $"Worker {copy.WorkerId} joined later, and started empty.",

@@ -9,7 +9,13 @@ public sealed partial class ManualLinkTests
     private const string IndexPage = "docs/README.md";
 
     private static readonly string[] SourceFolders = ["src", "tests", "protos", "docs"];
-    private static readonly string[] SourcePatterns = ["*.cs", "*.proto", "*.yml", "*.sh", "*.service"];
+    private static readonly string[] SourcePatterns = ["*.cs", "*.js", "*.proto", "*.yml", "*.sh", "*.service"];
+
+    private static readonly string[] SourceFiles =
+    [
+        .. SourceFolders.SelectMany(folder => SourcePatterns.SelectMany(name => Repository.GetFiles(folder, name))),
+        Path.Combine(Repository.Root, "docker-compose.yml"),
+    ];
 
     [Fact]
     public void PageLinks_PointToExistingFilesAndHeadings() =>
@@ -20,12 +26,13 @@ public sealed partial class ManualLinkTests
 
     [Fact]
     public void PagePathsInCode_PointToExistingPages() =>
-        SourceFolders
-            .SelectMany(folder => SourcePatterns.SelectMany(pattern => Repository.GetFiles(folder, pattern)))
-            .Append(Path.Combine(Repository.Root, "docker-compose.yml"))
-            .SelectMany(file => PagePathRegex().Matches(File.ReadAllText(file))
-                .Where(match => !IsValidLink(ManualPage.All[0], match.Value))
-                .Select(match => $"{Repository.GetRelativePath(file)}: {match.Value}"))
+        FindBrokenInCode(PagePathRegex(), match => match.Value).Should().BeEmpty();
+
+    [Fact]
+    public void HeadingsThatMessagesName_AreOnThosePages() =>
+        FindBrokenInCode(
+            NamedHeadingRegex(),
+            match => $"{match.Groups["page"].Value}#{ManualPage.ToAnchor(match.Groups["title"].Value)}")
             .Should().BeEmpty();
 
     [Fact]
@@ -42,6 +49,11 @@ public sealed partial class ManualLinkTests
             .Should().BeEmpty();
     }
 
+    private static IEnumerable<string> FindBrokenInCode(Regex reference, Func<Match, string> getLink) => SourceFiles
+        .SelectMany(file => reference.Matches(File.ReadAllText(file))
+            .Where(match => !IsValidLink(ManualPage.All[0], getLink(match)))
+            .Select(match => $"{Repository.GetRelativePath(file)}: {match.Value}"));
+
     private static bool IsValidLink(ManualPage page, string link)
     {
         var parts = link.Split('#');
@@ -53,4 +65,7 @@ public sealed partial class ManualLinkTests
 
     [GeneratedRegex(@"\bdocs/[a-z/-]+\.md\b(?:#[a-z][a-z-]*)?")]
     private static partial Regex PagePathRegex();
+
+    [GeneratedRegex(@"'(?<title>[A-Z][^'\n]+)' in (?<page>docs/[a-z/-]+\.md)")]
+    private static partial Regex NamedHeadingRegex();
 }

@@ -29,7 +29,8 @@ internal sealed partial class ManualPage(string path)
     public bool HasAnchor(string anchor) =>
         HeadingRegex().Matches(text).Any(match => ToAnchor(match.Groups["title"].Value) == anchor);
 
-    private static string ToAnchor(string title) =>
+    /// <summary>Returns the anchor of a heading.</summary>
+    public static string ToAnchor(string title) =>
         InvalidAnchorCharacterRegex().Replace(title.Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
     [GeneratedRegex(@"^ *```.*?^ *```", RegexOptions.Multiline | RegexOptions.Singleline)]

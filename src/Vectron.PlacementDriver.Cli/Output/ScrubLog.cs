@@ -121,7 +121,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time) : IScrubLog
             var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
             if (isNew)
             {
-                var markNote = copy.Marked ? "; it is marked" : "";
+                var markNote = copy.Marked ? "; it is now incomplete" : "";
                 WriteWarning(copy.Describe() + markNote);
             }
         }

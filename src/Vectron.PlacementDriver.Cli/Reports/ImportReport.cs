@@ -174,14 +174,14 @@ internal sealed record ImportReport : Report
             all of this could be imported from {Source} now
             Move soon: with spare workers, the Go driver trades complete copies for empty ones while it runs.
             Before you import, prepare a proxy for each old address: 'vectron-pd haproxy-config --listen HOST:PORT'.
-            There is no way back, and a wrong order can delete shards, so follow the steps in docs/appendices/migration.md.
+            There is no way back, and a wrong order can delete shards, so follow docs/appendices/migration.md.
             """,
         _ => $"""
             imported from {Source}, revision {Revision}
             Kill the old nodes now, and never start them again: first the others, then the one that the workers use.
             Start the prepared proxies on their addresses at once. Keep the workers and gateways running.
             Then run 'vectron-pd scrub --all': the old driver may have left empty replicas.
-            If vectors were ever deleted, a scrub can crash unchanged workers, so read docs/appendices/migration.md first.
+            After deletes, a scrub can crash unchanged workers, so read docs/appendices/migration.md first.
             Scheduling is paused. Once all workers are up, run 'vectron-pd scheduling resume all'.
             New collections ignore zones and racks until all workers have restarted.
             If you cannot kill the old nodes right now, leave them running, wipe this cluster and import again.

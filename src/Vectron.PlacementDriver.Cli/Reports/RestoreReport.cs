@@ -28,7 +28,8 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
         console.WriteLine("The cluster is frozen: workers get empty assignment lists, which they ignore, and nothing is placed, moved or removed.");
         console.WriteLine($"Point workers and gateways at the cluster. When 'vectron-pd scheduling' says \"{SchedulingReport.FreezeMayEnd}\", run 'vectron-pd freeze leave'.");
         console.WriteLine(
-            "If most workers have restarted, the freeze needs --force: see docs/reference/disasters.md#all-workers-are-down.");
+            "If most workers have restarted, the freeze needs --force: "
+            + "see docs/reference/disasters.md#all-workers-are-down.");
         console.WriteLine(
             "Then run 'vectron-pd scrub --all': the backup does not know which copies were found incomplete after it "
             + "was taken.");

@@ -123,12 +123,13 @@ internal sealed class ScrubReportText(ScrubOutcome report)
     {
         if (report.DryRun)
         {
-            return "Dry run: nothing was marked.";
+            return "Dry run: no copy was marked as incomplete.";
         }
 
         if (report.MarkFailure is not null)
         {
-            return $"Not all of these copies could be marked, so gateways may still use them: {report.MarkFailure}";
+            return "Not all of these copies could be marked as incomplete, so gateways may still use them: "
+                + report.MarkFailure;
         }
 
         var anyLacking = report.Copies.Any(copy => copy.Status == CopyStatus.Lacking);
@@ -139,7 +140,8 @@ internal sealed class ScrubReportText(ScrubOutcome report)
             (true, false) => "lack vectors",
             _ => "are stale",
         };
-        return $"The copies that {fault} are marked. Routes avoid them as long as their shards have a better replica.";
+        return $"The copies that {fault} are marked as incomplete. "
+            + "Routes avoid them as long as their shards have a better replica.";
     }
 
     private IEnumerable<string> GetRepairAdvice()
@@ -184,7 +186,8 @@ internal sealed class ScrubReportText(ScrubOutcome report)
             var collections = report.DescribeCollections(poorCopies.Select(copy => copy.ShardId));
             yield return $"{effect} Its vectors are not lost. "
                 + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
-                + $"{otherCauses} Repair the index of {collections} as docs/operate/scrub.md describes, then scrub again.";
+                + $"{otherCauses} Repair the index of {collections} as docs/operate/scrub.md describes, "
+                + "then scrub again.";
         }
     }
 
@@ -238,8 +241,9 @@ internal sealed class ScrubReportText(ScrubOutcome report)
         var markedWorkerIds = report.Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct();
         foreach (var id in markedWorkerIds.Order())
         {
-            yield return $"Worker {id} is still marked by an earlier scrub. If it was the target or the donor of a "
-                + "refill, or if later writes have replaced all that it missed, "
+            yield return $"Worker {id} still has a copy that an earlier scrub found incomplete. "
+                + "If it was the target or the donor of a refill, "
+                + "or if later writes have replaced all that it missed, "
                 + $"run 'vectron-pd worker confirm {id}'.";
         }
     }

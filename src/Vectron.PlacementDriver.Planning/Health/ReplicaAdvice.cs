@@ -141,7 +141,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     {
         Obstacle.BasicWorker => "workers that report only shard leaders get no new replicas; " + SeeBasicManual,
         Obstacle.NoFullSnapshots =>
-            "without full_snapshots, new replicas start empty and need a refill; see docs/appendices/vectron-workers.md",
+            "without full_snapshots, new replicas start empty and need a refill; "
+            + "see docs/appendices/vectron-workers.md",
         _ => null,
     };
 

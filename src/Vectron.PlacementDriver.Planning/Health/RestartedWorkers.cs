@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Planning.Health;
 internal static class RestartedWorkers
 {
     public const string Advice =
-        "workers that have restarted run no shards until the freeze ends: see docs/reference/disasters.md#all-workers-are-down";
+        "workers that have restarted run no shards until the freeze ends: "
+        + "see docs/reference/disasters.md#all-workers-are-down";
 
     /// <summary>Whether any replica of the shard cannot start before the freeze ends.</summary>
     public static bool HoldReplica(PlacementSnapshot state, Shard shard) => CountWaitingReplicas(state, shard) > 0;

@@ -75,7 +75,7 @@ internal abstract class WorkerChecker : Checker
         }
 
         return InvariantText.Of($"keep whatever is left of its data directory: no replica of shard {shardId} ")
-            + "is proven to hold all vectors, so this may be the last copy. See docs/appendices/vectron-workers.md";
+            + "is known to be complete, so this may be the last copy. See docs/appendices/vectron-workers.md";
     }
 
     private static IEnumerable<Worker> FindWorkersOfShards(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)

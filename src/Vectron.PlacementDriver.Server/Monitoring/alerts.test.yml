@@ -99,7 +99,7 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
               summary: "vectron-pd is frozen: nothing is placed, moved or removed"
-              description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/operate/backups.md."
+              description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see docs/operate/backups.md#after-a-restore-the-freeze."
               runbook_url: docs/reference/alerts.md#vectronfrozen
 
   - name: disk and queue

@@ -246,7 +246,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} is frozen: nothing is placed, moved or removed"
-          description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see 'After a restore' in docs/operate/backups.md."
+          description: "Its state may be older than what the workers know. vectron-pd scheduling says why and what it waits for; see docs/operate/backups.md#after-a-restore-the-freeze."
           runbook_url: docs/reference/alerts.md#vectronfrozen
 
       - alert: VectronSnapshotFailing

@@ -23,21 +23,21 @@ internal static partial class EnglishMessages
         (MessageCode.CannotDrainCopies, "worker '{0}' cannot be drained: "
             + "new replicas for {1} of its {2} shards might be empty, starting with shard {3}: "
             + EmptyReplicaReason + ". " + EmptyReplicaAdvice + ". " + DeadWorkerAdvice),
-        (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not proven to hold all vectors of shard {1}. "
+        (MessageCode.NewCopyIncomplete, "the new replica on worker {0} is not known to hold all vectors of shard {1}. "
             + "Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
-        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not proven "
+        (MessageCode.ReplicaMightLackVectors, "the replica on worker {0} is not known "
             + "to hold all vectors of shard {1}, and a split or merge might copy data from this replica. "
             + "Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, "
             + "so the shard's other replicas must not be removed. "
             + "Repair it as 'vectron-pd doctor' advises, then run 'vectron-pd worker confirm {0}'"),
-        (MessageCode.AllReplicasMarked, "a scrub has marked every replica of shard {0}, and each may hold vectors "
+        (MessageCode.AllReplicasMarked, "every copy of shard {0} is incomplete, and each may hold vectors "
             + "that the others lack. Do not refill them: load the vectors into a new collection"),
         // {0} counts the members that have reported, {1} counts all that would remain, and {2} is the move's source.
         (MessageCode.MembersNotHeardSinceMove, "only {0} of the {1} members that would remain have reported "
             + "since the removal became due; a majority must, before the replica on worker {2} is removed"),
-        // {2} counts the proven replicas on other workers, and {3} is the replication factor.
-        (MessageCode.TooFewProvenCopies, "without worker {1}, shard {0} would have {2} of the {3} proven replicas "
+        // {2} counts the complete copies on other workers, and {3} is the replication factor.
+        (MessageCode.TooFewProvenCopies, "without worker {1}, shard {0} would have {2} of the {3} complete copies "
             + "that it needs; the others might be empty. "
             + "Check them with 'vectron-pd scrub', then run 'vectron-pd worker confirm ID'"),
         // {1} is the name of the shard's collection.
@@ -76,7 +76,7 @@ internal static partial class EnglishMessages
             + "the members of shard {1} changed during the scrub, or are changing now"),
         (MessageCode.ConfirmedShardUnchecked, "worker {0} is not confirmed: its copy of shard {1} was not checked"),
         (MessageCode.ConfirmedCopyOutdated, "worker {0} is not confirmed: "
-            + "its copy of shard {1} fell behind or was marked during the scrub"),
+            + "its copy of shard {1} fell behind or became incomplete during the scrub"),
         (MessageCode.ConfirmedShardStopped, "worker {0} is not confirmed: it does not serve shard {1}"),
     ];
 }

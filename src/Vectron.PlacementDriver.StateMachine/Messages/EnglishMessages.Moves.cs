@@ -138,9 +138,10 @@ internal static partial class EnglishMessages
             "the leader of shard {0}, worker {1}, has yet to report that it has all the data of {2}"),
         (MessageCode.LeaderReportsNoIndex,
             "shard {0} needs one write: its leader, worker {1}, reports no applied index, so a new replica would "
-            + "stay empty. Deleting an id that never existed is enough; see 'Idle shards' in docs/reference/scheduling.md"),
+            + "stay empty. Deleting an id that never existed is enough; "
+            + "see 'Idle shards' in docs/reference/scheduling.md"),
         (MessageCode.LeaderIndexUnknown, "the leader of shard {0}, worker {1}, has yet to report its applied index"),
-        (MessageCode.NewCopyAwaitsScrub, "the new replica of shard {1} on worker {0} is not proven to hold all "
+        (MessageCode.NewCopyAwaitsScrub, "the new replica of shard {1} on worker {0} is not known to hold all "
             + "vectors, so the old one stays. Run {2:vectron-pd scrub NAME}; after a clean scrub, the move goes on. "
             + "If it does not, 'vectron-pd doctor' says why"),
         (MessageCode.RemovalAwaitsUptime, "worker {0} has started recently, so the removal waits for up to {1} s more"),

@@ -9,7 +9,9 @@ using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 
-/// <summary>Follows <c>docs/operate/backups.md</c> after the loss of all nodes, while workers and a gateway run on.</summary>
+/// <summary>
+/// Follows <c>docs/operate/backups.md</c> after the loss of all nodes, while workers and a gateway run on.
+/// </summary>
 [Trait("Category", "Long")]
 public sealed class RecoveryUnderLoadTests : IAsyncLifetime
 {

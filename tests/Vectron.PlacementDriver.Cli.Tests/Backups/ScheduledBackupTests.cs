@@ -11,8 +11,8 @@ using TestAuthority = Vectron.PlacementDriver.Testing.TestAuthority;
 namespace Vectron.PlacementDriver.Cli.Tests.Backups;
 
 /// <summary>
-/// Runs the commands in <c>docs/operate/backups.md</c>. They restore a scheduled backup of a cluster that uses TLS into a new
-/// cluster.
+/// Runs the commands in <c>docs/operate/backups.md</c>. They restore a scheduled backup of a cluster that uses TLS
+/// into a new cluster.
 /// </summary>
 public sealed partial class ScheduledBackupTests : IAsyncLifetime
 {

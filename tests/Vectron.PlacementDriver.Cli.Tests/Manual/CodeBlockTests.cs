@@ -61,7 +61,8 @@ public sealed class CodeBlockTests
             ("CONTRIBUTING.md", ".ci/native"),
             ("installation.md", ".ci/archive"),
         ],
-        ["is run by ScheduledBackupTests, with TLS"] = [("backups.md", "backup list ."), ("backups.md", "freeze leave --yes")],
+        ["is run by ScheduledBackupTests, with TLS"] =
+            [("backups.md", "backup list ."), ("backups.md", "freeze leave --yes")],
         ["is run by IdleShardLoopTests"] = [("scheduling.md", "no-such-vector")],
         ["is a diagram or a pattern"] =
         [

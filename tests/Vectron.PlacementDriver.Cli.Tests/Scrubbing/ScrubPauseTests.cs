@@ -56,7 +56,8 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
     {
         fixture.Workers.All.ToList().ForEach(worker => worker.CrashAfterDeletes());
 
-        (await RunRoundAsync()).Should().ContainAll("paused until worker", "docs/appendices/vectron-workers.md", "scrubbed: 0");
+        (await RunRoundAsync()).Should()
+            .ContainAll("paused until worker", "docs/appendices/vectron-workers.md", "scrubbed: 0");
         var victim = Crashed.Single();
         await RestartAsync(victim);
         await fixture.Workers.CreateCollectionAsync("other");

@@ -328,7 +328,7 @@ public sealed class WaitTests
         runs.Should().AllSatisfy(run =>
         {
             run.ExitCode.Should().Be(7, run.ToString());
-            run.Output.Should().ContainAll("cannot go on without you", "on worker 4 is not proven");
+            run.Output.Should().ContainAll("cannot go on without you", "on worker 4 is not known");
         });
     }
 

@@ -68,12 +68,14 @@ public sealed class EmptyReplicaWarningTests
 
         cluster.Current.GetFindingsText("copies").Should().StartWith(
             "shard 1 has an unverified replica that might lack vectors (on worker 3): check collection 'docs' with 'vectron-pd scrub', then run 'vectron-pd worker confirm 3'");
-        Explain().Should().Contain("Worker 3 (follower) is live. Its copy is unverified and might lack vectors: it has a gap.");
+        Explain().Should().Contain(
+            "Worker 3 (follower) is live. Its copy is unverified and might lack vectors: it may have missed writes.");
     }
 
     [Fact]
     public void Progress_WhileMovesAreBlocked_GivesTheReasonAndADocsLink() =>
-        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should().ContainMatch("*might be empty*see docs/appendices/vectron-workers.md.");
+        MoveProgress.Of(cluster.Current).Describe(cluster.Current).Should()
+            .ContainMatch("*might be empty*see docs/appendices/vectron-workers.md.");
 
     private IReadOnlyList<string> Explain() => [.. ShardExplainer.Explain(cluster.Current, cluster.Shard(1)).Sentences];
 

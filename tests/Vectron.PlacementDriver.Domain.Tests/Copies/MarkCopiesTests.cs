@@ -28,7 +28,8 @@ public sealed class MarkCopiesTests
 
         fixture.MarkIncomplete(1, 3);
         fixture.RouteTargets.Should().Equal(1, 2, 3);
-        fixture.State.GetFinding("copies-marked")!.Problem.Should().EndWith("shard 1 has no complete replica, so gateways use marked ones");
+        fixture.State.GetFinding("copies-marked")!.Problem.Should()
+            .EndWith("shard 1 has no complete replica, so gateways use incomplete ones");
     }
 
     [Fact]

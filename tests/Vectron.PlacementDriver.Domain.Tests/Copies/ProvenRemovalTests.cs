@@ -62,7 +62,7 @@ public sealed class ProvenRemovalTests
     {
         AddReplica(sourceId: 1, targetId: 4, index: 10);
         Report(index: 10, 1, 3, 4, 2);
-        MoveObstacle.Find(cluster.Current, Shard)!.ToString().Should().Contain("worker 4 is not proven");
+        MoveObstacle.Find(cluster.Current, Shard)!.ToString().Should().Contain("worker 4 is not known");
 
         cluster.UnixMs = Shard.Move!.DeadlineUnixMs;
         cluster.Apply(new ReviewMoves([1]));
@@ -108,7 +108,8 @@ public sealed class ProvenRemovalTests
 
         SetFactor(1);
 
-        StartMove(MoveKind.Trim, sourceId: 1, targetId: 0).Message.ToString().Should().Contain("0 of the 1 proven replicas");
+        StartMove(MoveKind.Trim, sourceId: 1, targetId: 0).Message.ToString().Should()
+            .Contain("0 of the 1 complete copies");
         cluster.Apply(new ConfirmCopies(3, cluster.Current.Revision, [new CheckedShard(1, Shard.Epoch)])).IsAccepted.Should().BeTrue();
         StartMove(MoveKind.Trim, sourceId: 1, targetId: 0).IsAccepted.Should().BeTrue();
     }

@@ -122,7 +122,8 @@ public sealed class SplitTests
 
         var outcome = scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, CodedMessage.FromText("because"))]));
         scenario.PlanReshapes().Should().BeEmpty();
-        outcome.Message.ToString().Should().StartWith("the replica on worker 2 is not proven to hold all vectors of shard 1");
+        outcome.Message.ToString().Should()
+            .StartWith("the replica on worker 2 is not known to hold all vectors of shard 1");
     }
 
     [Fact]

@@ -30,7 +30,8 @@ public sealed class ReplicaAddedAfterImportTests
         GetListedShards(4).Should().BeEmpty("workers ignore an empty list");
         GetListedShards(1).Should().Equal(1, 2);
         cluster.Shard(1).Replicas.Should().Equal(1UL, 2UL, 3UL);
-        cluster.Current.GetFindingsText("worker-disk").Should().Contain("after the import, see docs/appendices/migration.md");
+        cluster.Current.GetFindingsText("worker-disk").Should()
+            .Contain("after the import, see docs/appendices/migration.md");
     }
 
     [Fact]

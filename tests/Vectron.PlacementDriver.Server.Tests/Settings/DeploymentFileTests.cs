@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Settings;
 
-/// <summary>The files that operators copy give each node valid settings, and follow <c>docs/start/connect.md</c>.</summary>
+/// <summary>
+/// The files that operators copy give each node valid settings, and follow <c>docs/start/connect.md</c>.
+/// </summary>
 public sealed partial class DeploymentFileTests
 {
     [Theory]

@@ -5,7 +5,9 @@ using Vectron.PlacementDriver.Simulator.Scenarios;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
-/// <summary>Follows the steps of a refill in <c>docs/operate/scrub.md</c>. Each takes one round of the operator.</summary>
+/// <summary>
+/// Follows the steps of a refill in <c>docs/operate/scrub.md</c>. Each takes one round of the operator.
+/// </summary>
 internal sealed class SimulatedRefill(VirtualScenario run, SimulatedScrubber scrubber)
 {
     private static readonly TimeSpan Downtime = TimeSpan.FromSeconds(10);

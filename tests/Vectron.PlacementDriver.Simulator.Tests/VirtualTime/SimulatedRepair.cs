@@ -171,6 +171,6 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     [GeneratedRegex("^[Ff]ind a donor")]
     private static partial Regex WaitStep();
 
-    [GeneratedRegex(@"^Worker (?<id>\d+) is still marked")]
+    [GeneratedRegex(@"^Worker (?<id>\d+) still has a copy that an earlier scrub")]
     private static partial Regex StillMarked();
 }

@@ -71,7 +71,7 @@ internal static class BackupWarnings
     {
         1 => $"records of unverified copies, {DescribeFormatLimits(2)}",
         2 => $"marks on incomplete copies, delete protection, {DescribeFormatLimits(3)}",
-        3 => "records of poor indexes, of proven copies and of what search-only workers have missed, "
+        3 => "records of poor indexes, of complete copies and of what search-only workers have missed, "
             + DescribeFormatLimits(4),
         4 => "scrub records, the kinds of marks and newer settings such as route_grace_ms",
         _ => null,

@@ -39,7 +39,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
-            + "so the current replicas stay where they are, even if their worker is down; see docs/appendices/vectron-workers.md",
+            + "so the current replicas stay where they are, even if their worker is down; "
+            + "see docs/appendices/vectron-workers.md",
         GetAdvice(context, shardIds))
     {
         Brief = $"new replicas of {CountShards(shardIds)} might be empty",
@@ -57,7 +58,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
             context,
             shardIds,
             "run " + ShellCommand.Of("scrub --all")
-                + ", because only a leader whose copy is proven can fill a new replica");
+                + ", because only a leader whose copy is complete can fill a new replica");
     }
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.

@@ -64,7 +64,8 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 
         if (MayHaveGotReplicaFromOldDriver(snapshot, worker))
         {
-            return $"if the old driver added that replica after the import, see docs/appendices/migration.md; if not, {WrongDisk}";
+            return "if the old driver added that replica after the import, see docs/appendices/migration.md; "
+                + $"if not, {WrongDisk}";
         }
 
         if (MayComeFromForgottenMove(snapshot, worker))

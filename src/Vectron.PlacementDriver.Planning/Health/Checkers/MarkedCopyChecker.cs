@@ -16,7 +16,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
 {
     private const int MaxListedCollections = 5;
 
-    private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill "
+    private const string NoDonorAdvice = "where all copies are incomplete, each may hold vectors that a refill "
         + "would remove, so load the vectors from their source into a new collection";
 
     private static readonly AdviceText RefillAdvice = "run " + ShellCommand.Of("scrub --all")
@@ -24,7 +24,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         + "refill the worker as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
     private static readonly AdviceText NoRefillYetAdvice =
-        "refill nothing yet: a marked worker may hold vectors that others have "
+        "refill nothing yet: an incomplete copy may hold vectors that others have "
         + "lost. Run " + ShellCommand.Of("scrub --all")
         + ", which says what to do if they should exist, and if they were deleted. "
         + "Repair as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
@@ -63,7 +63,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         if (fullyMarkedShardIds.Length > 0)
         {
             problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "
-                + "so gateways use marked ones";
+                + "so gateways use incomplete ones";
         }
 
         var searchOnlyIds = workerIds.Where(snapshot.SearchOnlyWorkerIds.Contains).ToArray();

@@ -31,7 +31,7 @@ internal sealed class UnprovenTargetChecker : ShardChecker
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "keeps its old replica", "keep their old replicas")}, "
-                + "because a new one is not proven to hold all vectors",
+                + "because a new one is not known to be complete",
             advice)
         {
             Essential = advice.Text,
