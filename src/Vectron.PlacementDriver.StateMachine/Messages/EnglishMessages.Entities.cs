@@ -41,7 +41,8 @@ internal static partial class EnglishMessages
         (MessageCode.PlacementNotInZones, ", not in zones {0}"),
         (MessageCode.CollectionProtected, "collection {0:q} is protected from deletion"),
         (MessageCode.CollectionUnprotected, "collection {0:q} is no longer protected from deletion"),
-        (MessageCode.CollectionIsProtected, "collection {0:q} is protected from deletion: an operator must first run 'vectron-pd collections unprotect' on it"),
+        (MessageCode.CollectionIsProtected, "collection {0:q} is protected from deletion: "
+            + "first run 'vectron-pd collections unprotect' on it"),
         (MessageCode.TooFewWorkersForCollection, "collection {0:q} needs {1:replica} of each shard, but its rules allow only {2} of the {3:eligible worker}"),
 
         // Unknown and absent workers.

@@ -301,7 +301,8 @@ internal sealed class HistoryClients : IAsyncDisposable
     private void CountAnsweredCall() => Interlocked.Increment(ref answeredCount);
 
     // docs/clients/api.md promises that an error from a node means that nothing was written, unless the error
-    // reports an unknown outcome. The history check verifies that promise. A call that was never sent also wrote nothing.
+    // reports an unknown outcome. The history check verifies that promise. A call that was never sent also wrote
+    // nothing.
     private static bool IsKnownNotWritten(RpcException error) =>
         (error.StatusCode != StatusCode.DeadlineExceeded
             && error.Trailers.GetValue("vectron-role") is not null
