@@ -1,4 +1,5 @@
 using System.Text;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Routing.Tests;
 
@@ -9,6 +10,13 @@ public sealed class KeyHashTests
     [InlineData("a", 12638187200555641996)]
     [InlineData("hello", 11831194018420276491)]
     public void Of_KnownText_ReturnsTheReferenceHash(string text, ulong expectedHash) => KeyHash.Of(text).Should().Be(expectedHash);
+
+    [Theory]
+    [InlineData("my-vector")]
+    [InlineData("café")]
+    public void Of_TestValueOfTheManual_ReturnsTheHashThatThePageShows(string vectorId) =>
+        File.ReadAllText(Path.Combine(Repository.Root, "docs/clients/gateway.md"))
+            .Should().Contain(FormattableString.Invariant($"| `{vectorId}` | {KeyHash.Of(vectorId)} |"));
 
     [Theory]
     [InlineData("é")]

@@ -22,3 +22,12 @@ call Heartbeat '{"worker_id": "1"}' | sed 's/\\"/"/g' | grep -oP '\{"shard_info"
 for id in 4 5 6; do add_worker $id a; done
 example placement.md 'collections create products'
 example placement.md 'placement set products'
+example api.md '/CreateCustomCollection'
+stop node
+
+vectron-pd certs create-ca
+vectron-pd certs create-node 1 localhost
+vectron-pd certs create-operator anna
+start_node secure -data-dir secure -tls-ca tls/ca.pem -tls-cert tls/node-1.pem -tls-key tls/node-1.pem
+await_ready localhost:8001
+example api.md '/DescribeCaller'

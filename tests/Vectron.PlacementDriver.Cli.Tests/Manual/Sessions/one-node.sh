@@ -1,5 +1,5 @@
 # The first steps with one node, and what its data directory then holds.
-as=node example try-it.md 'dotnet run --project src/Vectron.PlacementDriver.Server' >>node.log &
+as=node example try-it.md '-shards-per-collection 16' >>node.log &
 await_newest_level
 http_proxy=http://127.0.0.1:9 example try-it.md 'Cli -c Release -- status'
 example command-line.md 'completion bash'
