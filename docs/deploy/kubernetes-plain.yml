@@ -1,5 +1,5 @@
 # Turns TLS off for kubernetes.yml. Whoever passes the NetworkPolicy may then delete every collection.
-# Save it beside that file as kustomization.yml, and follow docs/start/containers.md.
+# Save it beside that file as kustomization.yml, and follow docs/deploy/README.md.
 resources: [kubernetes.yml]
 patches:
   - patch: |

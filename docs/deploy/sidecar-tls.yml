@@ -1,4 +1,4 @@
-# A patch for a StatefulSet of workers that has the sidecar of docs/start/containers.md. Follow docs/deploy/README.md.
+# A patch for a StatefulSet of workers that has the sidecar of docs/start/containers.md. Follow that page.
 spec:
   template:
     metadata:

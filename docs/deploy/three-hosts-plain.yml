@@ -1,5 +1,5 @@
 # Turns TLS off for three-hosts.yml. Whoever reaches a node may then delete every collection.
-# Save it as compose.override.yml, and follow docs/start/containers.md.
+# Save it as compose.override.yml, and follow docs/deploy/README.md.
 services:
   pd:
     environment:

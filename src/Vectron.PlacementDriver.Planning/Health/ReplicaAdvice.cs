@@ -14,7 +14,8 @@ namespace Vectron.PlacementDriver.Planning.Health;
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
     /// <summary>Where the manual describes basic workers.</summary>
-    internal const string SeeBasicManual = "see 'The programs of the specification' in docs/start/connect.md";
+    internal const string SeeBasicManual =
+        "see 'The programs of the specification' in docs/appendices/vectron-workers.md";
 
     /// <summary>Why a former member cannot get a shard back, and what lifts that limit.</summary>
     internal const string ReturnNeedsRejoin =

@@ -25,12 +25,12 @@ public sealed class CodeBlockTests
         ["needs a registry, three hosts or Kubernetes"] =
         [
             ("try-it.md", "mkdir tls/proxy"),
-            ("README.md", "kubectl create secret"),
-            ("README.md", "kubectl patch statefulset"),
+            ("containers.md", "vectron-pd-$name"),
+            ("containers.md", "kubectl patch statefulset"),
             ("containers.md", "docker push"),
             ("containers.md", "localhost:8001/readyz"),
             ("containers.md", "cli.yml"),
-            ("containers.md", "kubectl apply"),
+            ("README.md", "kubectl apply"),
             ("containers.md", "/eviction"),
             ("containers.md", "spec.nodeName"),
             ("containers.md", "initContainers"),
@@ -50,7 +50,6 @@ public sealed class CodeBlockTests
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),
-            ("secure-cluster.md", "sudo tar -xzf"),
             ("nodes.md", "sudo systemctl stop"),
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =
@@ -68,7 +67,6 @@ public sealed class CodeBlockTests
         [
             ("architecture.md", "one of them leads"),
             ("how-it-works.md", "flowchart"),
-            ("how-it-works.md", "stateDiagram"),
             ("access.md", "CLUSTER_ID/ROLE/NAME"),
         ],
     };

@@ -57,7 +57,8 @@ public sealed class ReplicaAdviceTests
         void AssertFits(string text)
         {
             text.Contains("start empty", StringComparison.Ordinal).Should().Be(kind == FleetKind.Today, text);
-            text.Contains("docs/start/connect.md", StringComparison.Ordinal).Should().Be(kind == FleetKind.Basic, text);
+            text.Contains("The programs of the specification", StringComparison.Ordinal)
+                .Should().Be(kind == FleetKind.Basic, text);
         }
     }
 
@@ -88,7 +89,7 @@ public sealed class ReplicaAdviceTests
         var state = new Fleet("a", kind: FleetKind.Basic).CreateCollection().State;
 
         state.GetFindingsText("basic-workers")
-            .Should().Contain("'The programs of the specification' in docs/start/connect.md");
+            .Should().Contain("'The programs of the specification' in docs/appendices/vectron-workers.md");
         state.GetFindingsText("replication-factor").Should().Contain("factor=1").And.NotContain("start more");
     }
 
