@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.WorkerCheck;
 
@@ -58,13 +60,16 @@ internal static class ProgramFile
     {
         Span<byte> header = stackalloc byte[MachineOffset + sizeof(ushort)];
         using var stream = file.OpenRead();
+        if (stream.Length > FileSizeLimit.WorkerProgram.MaxBytes)
+        {
+            return $"is larger than {ByteSize.Format(FileSizeLimit.WorkerProgram.MaxBytes)}, so it is not a worker";
+        }
+
         stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false);
         if (header.StartsWith("#!"u8))
         {
             // The system would report that the interpreter does not exist.
-            stream.Position = 0;
-            using var reader = new StreamReader(stream);
-            var firstLine = reader.ReadToEnd().Split('\n')[0];
+            var firstLine = FileSizeLimit.WorkerProgram.ReadText(file.FullName).Split('\n', count: 2)[0];
             return firstLine.EndsWith('\r') ? "has Windows line endings; save it with LF" : null;
         }
 

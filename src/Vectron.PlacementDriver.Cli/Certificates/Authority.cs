@@ -89,7 +89,7 @@ internal sealed class Authority : IDisposable
         var match = CertificateFile.Read(certificatePath).Certificates
             .Where(PemFile.IsAuthority)
             .OrderByDescending(candidate => candidate.NotAfter)
-            .Select(candidate => CertificateFile.TryAttachKey(candidate, keyPem))
+            .Select(candidate => PemFile.TryAttachKey(candidate, keyPem))
             .FirstOrDefault(withKey => withKey is not null)
             ?? throw new UsageException(
                 $"{keyPath} does not hold the unencrypted private key of an authority in {certificatePath}");

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Platform.Connections;
@@ -65,19 +64,6 @@ internal sealed record CertificateFile(
         return new CertificateFile(path, [.. certificates], hasKey, hasMatchingKey);
     }
 
-    /// <summary>Returns a certificate with its private key from a PEM text; null if the text has none for it.</summary>
-    public static X509Certificate2? TryAttachKey(X509Certificate2 certificate, string keyPem)
-    {
-        try
-        {
-            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), keyPem);
-        }
-        catch (Exception failure) when (failure is CryptographicException or ArgumentException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Whether signatures lead from the first certificate, expired or not, to one in another file.</summary>
     public bool LeadsTo(CertificateFile authorities)
     {
@@ -99,7 +85,7 @@ internal sealed record CertificateFile(
 
     private static bool HasKeyFor(X509Certificate2 certificate, string text)
     {
-        using var withKey = TryAttachKey(certificate, text);
+        using var withKey = PemFile.TryAttachKey(certificate, text);
         return withKey is not null;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class MetricsClient
         this.timeout = timeout;
         if (security?.TokenFile is { } tokenFile)
         {
-            authorization = new("Bearer", File.ReadAllText(tokenFile).Trim());
+            authorization = new("Bearer", FileSizeLimit.Token.ReadText(tokenFile).Trim());
         }
     }
 

@@ -105,7 +105,7 @@ internal static class CommandOutput
             return true;
         }
 
-        var flagsLine = File.ReadLines(infoPath)
+        var flagsLine = FileSizeLimit.SystemTable.ReadLines(infoPath)
             .FirstOrDefault(line => line.StartsWith(flagsPrefix, StringComparison.Ordinal));
         if (flagsLine is null)
         {

@@ -94,7 +94,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private string ReadTokenFile()
     {
-        var content = File.ReadAllText(security.TokenFile!).Trim();
+        var content = FileSizeLimit.Token.ReadText(security.TokenFile!).Trim();
         var isVisibleAscii = content.All(character => character is > ' ' and <= '~');
         if (content.Length == 0 || !isVisibleAscii)
         {

@@ -12,12 +12,10 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// <param name="name">The backup's name, for error messages.</param>
 internal sealed class BackupLineReader(Stream source, string name)
 {
-    public const int DefaultMaxLineBytes = 64 * 1024 * 1024;
-
     private const string FormatName = "vectron placement driver snapshot";
     private const int BlockChars = 16 * 1024;
 
-    public int MaxLineBytes { get; init; } = DefaultMaxLineBytes;
+    public int MaxLineBytes { get; init; } = FileSizeLimit.MaxBackupLineBytes;
 
     /// <summary>The newest format that the caller understands.</summary>
     public uint MaxVersion { get; init; } = int.MaxValue;

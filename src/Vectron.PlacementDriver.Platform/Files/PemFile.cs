@@ -11,7 +11,7 @@ internal static class PemFile
     /// Returns a file's text, with each byte order mark replaced by a line break. A certificate chain that was joined
     /// from several files may have such a mark before each part.
     /// </summary>
-    public static string Read(string path) => File.ReadAllText(path).Replace('\uFEFF', '\n');
+    public static string Read(string path) => FileSizeLimit.Pem.ReadText(path).Replace('\uFEFF', '\n');
 
     /// <summary>Whether an exception of this class means that a file cannot be used.</summary>
     public static bool IsFileFault(Exception exception) =>
@@ -39,7 +39,8 @@ internal static class PemFile
         string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
         var chain = ReadChain(certificatePath);
-        var own = ReadKeyOf(chain[0], certificatePath, keyPath);
+        var own = TryAttachKey(chain[0], Read(keyPath)) ?? throw new InvalidDataException(
+            $"{keyPath} does not hold the unencrypted private key of {certificatePath}");
 
         // The chain is built offline, so that a URL in a certificate cannot trigger a download.
         return SslStreamCertificateContext.Create(own, [.. chain.Skip(1), .. otherIssuers], offline: true);
@@ -71,16 +72,16 @@ internal static class PemFile
     public static bool IsAuthority(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(limits => limits.CertificateAuthority);
 
-    private static X509Certificate2 ReadKeyOf(X509Certificate2 certificate, string certificatePath, string keyPath)
+    /// <summary>Returns a certificate with its private key from a PEM text; null if the text has none for it.</summary>
+    public static X509Certificate2? TryAttachKey(X509Certificate2 certificate, string keyPem)
     {
         try
         {
-            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), Read(keyPath));
+            return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), keyPem);
         }
         catch (Exception failure) when (failure is CryptographicException or ArgumentException)
         {
-            var problem = $"{keyPath} does not hold the unencrypted private key of {certificatePath}";
-            throw new InvalidDataException($"{problem}: {failure.Message}", failure);
+            return null;
         }
     }
 

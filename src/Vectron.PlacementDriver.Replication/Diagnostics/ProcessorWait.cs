@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
@@ -54,7 +55,7 @@ internal static class ProcessorWait
     {
         try
         {
-            return Parse(Encoding.ASCII.GetString(File.ReadAllBytes($"{threadFolder}/schedstat")));
+            return Parse(Encoding.ASCII.GetString(FileSizeLimit.SystemTable.ReadBytes($"{threadFolder}/schedstat")));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using DotNext.Net.Cluster;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
@@ -23,7 +24,7 @@ internal static class LogCheck
 
     private static void CheckVote(string path, LogSealRecord seal)
     {
-        var bytes = File.ReadAllBytes(path);
+        var bytes = FileSizeLimit.NodeRecord.ReadBytes(path);
         var voteFlag = bytes[LogFiles.VoteFlagOffset];
         var vote = bytes.AsSpan(LogFiles.VoteOffset, ClusterMemberId.Size);
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.TermOffset));
@@ -45,7 +46,7 @@ internal static class LogCheck
 
     private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
     {
-        var bytes = File.ReadAllBytes(path);
+        var bytes = FileSizeLimit.NodeRecord.ReadBytes(path);
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
         var commitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.CommitIndexOffset));
         var lastIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.LastIndexOffset));

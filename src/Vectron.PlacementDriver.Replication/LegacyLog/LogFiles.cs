@@ -48,7 +48,7 @@ internal static class LogFiles
     /// <summary>Reads the newest term and this node's vote in it.</summary>
     public static LogVote ReadVote(string logPath)
     {
-        var bytes = File.ReadAllBytes(Path.Combine(logPath, NodeStateFileName));
+        var bytes = FileSizeLimit.NodeRecord.ReadBytes(Path.Combine(logPath, NodeStateFileName));
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(TermOffset));
         var hasVoted = bytes[VoteFlagOffset] != 0;
         if (!hasVoted)

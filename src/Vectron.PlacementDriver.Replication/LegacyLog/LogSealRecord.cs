@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using DotNext.Net.Cluster;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
@@ -47,7 +48,7 @@ internal sealed record LogSealRecord(
     /// <exception cref="DataDirectoryException">Neither record is intact.</exception>
     public static LogSealRecord ReadNewest(string path)
     {
-        var slots = File.ReadAllBytes(path).Chunk(SlotSize).Where(slot => slot.Length >= Size);
+        var slots = FileSizeLimit.NodeRecord.ReadBytes(path).Chunk(SlotSize).Where(slot => slot.Length >= Size);
         return slots.Select(slot => Decode(slot)).OfType<LogSealRecord>().MaxBy(record => record.Sequence)
             ?? throw DataDirectoryException.CreateForDamage($"{path} is damaged: neither of its records is intact");
     }

@@ -12,8 +12,6 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </summary>
 internal static class ChecksummedFile
 {
-    private const int MaxFileBytes = 1 << 20;
-
     /// <summary>Writes the file durably.</summary>
     public static void Write<T>(string path, string kind, int version, T content, JsonTypeInfo<T> typeInfo) =>
         DurableFile.Write(path, Encode(kind, version, content, typeInfo));
@@ -31,12 +29,12 @@ internal static class ChecksummedFile
         where T : class
     {
         var length = new FileInfo(path).Length;
-        if (length > MaxFileBytes)
+        if (length > FileSizeLimit.NodeRecord.MaxBytes)
         {
             throw DataDirectoryException.CreateForDamage($"{path} is damaged: it is too large ({length} bytes)");
         }
 
-        return Decode(File.ReadAllBytes(path), path, kind, maxVersion, typeInfo);
+        return Decode(FileSizeLimit.NodeRecord.ReadBytes(path), path, kind, maxVersion, typeInfo);
     }
 
     /// <summary>Verifies the header line and decodes the content.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
@@ -120,7 +121,7 @@ internal sealed class DirectoryLock : IDisposable
     {
         try
         {
-            return File.ReadAllText(Path.Combine(directory, HolderFileName));
+            return FileSizeLimit.NodeRecord.ReadText(Path.Combine(directory, HolderFileName));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -71,7 +71,7 @@ internal sealed partial class LogSegments
         string path, long position, bool isLast, long? knownEndPosition, LogContent content, ILogger logger)
     {
         ThrowIfGapBefore(path, position);
-        var bytes = File.ReadAllBytes(path);
+        var bytes = FileSizeLimit.LogSegment.ReadBytes(path);
         var (validLength, baseIndex) = ReadFrames(path, bytes, position, content);
         var file = new LoadedFile(path, position, bytes, validLength, isLast);
         EndPosition = file.EndPosition;

@@ -38,7 +38,7 @@ internal sealed class BackupOutline
 
     /// <summary>Reads the totals and the workers, which a backup lists before its shards.</summary>
     public static BackupOutline ReadWorkers(string file) =>
-        Read(file, BackupLineReader.DefaultMaxLineBytes, lastKind: "shard");
+        Read(file, FileSizeLimit.MaxBackupLineBytes, lastKind: "shard");
 
     /// <summary>Whether the worker may have the cluster's vectors, even of deleted or moved shards.</summary>
     public bool MayHaveVectorsAt(string raftAddress) => NextShardId > 1 && raftAddresses.Contains(raftAddress);

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -13,7 +14,7 @@ internal sealed partial class MountTable(string text)
     private readonly Entry[] entries = [.. text.Split('\n').Select(Parse).OfType<Entry>()];
 
     /// <summary>Reads this process's table, without touching any mount. It is empty except on Linux.</summary>
-    public static string ReadText() => File.Exists(TablePath) ? File.ReadAllText(TablePath) : "";
+    public static string ReadText() => File.Exists(TablePath) ? FileSizeLimit.SystemTable.ReadText(TablePath) : "";
 
     /// <summary>Whether a file system is mounted, even if another covers it.</summary>
     public bool Contains(Mount mount) => entries.Any(entry => entry.Mount == mount);

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Escapes the string values in a log line. Names, paths and reasons come from callers, and must not be able to inject line
-/// breaks or terminal control codes. Passwords in URLs are hidden, and so is a request's query.
+/// Escapes and shortens the string values in a log line. Names, paths and reasons come from callers, and must not be
+/// able to fill the log, or to inject line breaks or terminal control codes. Passwords in URLs are hidden, and so is a
+/// request's query.
 /// </summary>
 internal sealed class LogEscapingEnricher : ILogEventEnricher
 {
@@ -25,8 +26,7 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
                 continue;
             }
 
-            // Both methods return the same string instance if they change nothing.
-            var escaped = name == QueryProperty ? "" : VisibleText.Of(SecretText.HidePasswords(text));
+            var escaped = name == QueryProperty ? "" : MakeSafe(text);
             if (!ReferenceEquals(escaped, text))
             {
                 escapedProperties ??= [];
@@ -36,4 +36,9 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
 
         escapedProperties?.ForEach(logEvent.AddOrUpdateProperty);
     }
+
+    // Each step returns the same instance if it changes nothing. The text is shortened first, so that the other steps
+    // take little time, and again after the escapes have lengthened it.
+    private static string MakeSafe(string text) =>
+        ShortText.Of(VisibleText.Of(SecretText.HidePasswords(ShortText.Of(text))));
 }

@@ -93,11 +93,11 @@ internal static partial class EntryPoint
         readError = null;
         try
         {
-            return new ConfigurationBuilder()
-                .AddJsonFile(AppSettingsPath, optional: true)
-                .Build();
+            var json = File.Exists(AppSettingsPath) ? FileSizeLimit.Settings.ReadText(AppSettingsPath) : "{}";
+            return SettingsJson.Parse(json);
         }
-        catch (Exception exception) when (exception is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is JsonException or FormatException or InvalidOperationException
+            or IOException or UnauthorizedAccessException)
         {
             readError = $"appsettings.json cannot be read: {DescribeParseError(exception)}";
             return null;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Settings;
 
@@ -62,8 +63,9 @@ internal static class NodeFolderCheck
     {
         try
         {
-            return File.Exists(file)
-                && File.ReadLines(file).FirstOrDefault("").StartsWith("vectron-", StringComparison.Ordinal);
+            return new FileInfo(file) is { Exists: true } info
+                && info.Length <= FileSizeLimit.NodeRecord.MaxBytes
+                && FileSizeLimit.NodeRecord.ReadText(file).StartsWith("vectron-", StringComparison.Ordinal);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -14,7 +14,6 @@ internal sealed partial class AuditLog(ILoggerFactory loggerFactory)
     public const string Category = "Vectron.PlacementDriver.Audit";
 
     private const string AnonymousCaller = "an anonymous caller";
-    private const int MaxRequestLength = 1_024;
 
     private readonly ILogger logger = loggerFactory.CreateLogger(Category);
 
@@ -22,11 +21,6 @@ internal sealed partial class AuditLog(ILoggerFactory loggerFactory)
     public void Ended(Identity? caller, ServerCallContext call, IMessage request, StatusCode outcome, string detail)
     {
         var requestText = request.ToString()!;
-        if (requestText.Length > MaxRequestLength)
-        {
-            requestText = requestText[..MaxRequestLength] + "…";
-        }
-
         var callerName = caller?.ToString() ?? AnonymousCaller;
         Log.Ended(logger, callerName, call.Peer, call.Method, requestText, outcome, detail);
     }

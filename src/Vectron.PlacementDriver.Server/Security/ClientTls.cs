@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -58,7 +59,8 @@ internal static class ClientTls
             return null;
         }
 
-        var token = CredentialException.Guard(() => File.ReadAllText(file), (NodeSettings.TokenFile, file)).Trim();
+        var token = CredentialException.Guard(
+            () => FileSizeLimit.Token.ReadText(file).Trim(), (NodeSettings.TokenFile, file));
         return token.Length > 0
             ? token
             : throw new CredentialException($"{file} (-{NodeSettings.TokenFile.Flag}) is empty");

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -161,7 +162,8 @@ internal sealed class Credentials
             return TokenList.Empty;
         }
 
-        var text = CredentialException.Guard(() => File.ReadAllText(tokenFile), (NodeSettings.AuthTokens, tokenFile));
+        var text = CredentialException.Guard(
+            () => FileSizeLimit.TokenList.ReadText(tokenFile), (NodeSettings.AuthTokens, tokenFile));
         return TokenList.Parse(tokenFile, text);
     }
 
@@ -169,20 +171,16 @@ internal sealed class Credentials
     // symbolic link or restored from a backup.
     private string ComputeFingerprint()
     {
-        List<string> paths = [files.Certificate, files.Key, files.Authorities];
-        if (tokenFile is not null)
-        {
-            paths.Add(tokenFile);
-        }
-
-        return string.Join(' ', paths.Select(HashFile));
+        string[] pemFiles = [files.Certificate, files.Key, files.Authorities];
+        var tokensHash = tokenFile is null ? "" : HashFile(tokenFile, FileSizeLimit.TokenList);
+        return string.Join(' ', pemFiles.Select(path => HashFile(path, FileSizeLimit.Pem)).Append(tokensHash));
     }
 
-    private static string HashFile(string path)
+    private static string HashFile(string path, FileSizeLimit limit)
     {
         try
         {
-            return Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
+            return Convert.ToHexString(SHA256.HashData(limit.ReadBytes(path)));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Grpc.Core;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
@@ -11,9 +12,9 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <param name="Message">The percent-encoded message.</param>
 internal sealed record EncodedStatus(string Code, string Message)
 {
-    /// <summary>Encodes a status.</summary>
+    /// <summary>Encodes a status, and shortens a long message.</summary>
     public static EncodedStatus Of(Status status) =>
-        new(((int)status.StatusCode).ToString(CultureInfo.InvariantCulture), Encode(status.Detail));
+        new(((int)status.StatusCode).ToString(CultureInfo.InvariantCulture), Encode(ShortText.Of(status.Detail)));
 
     // Encodes only what the protocol requires, so that the message stays readable in clients that show the raw header.
     private static string Encode(string text)

@@ -49,8 +49,8 @@ internal sealed class TokenList
         var lineNumber = 0;
 
         // A list that was joined from several files may have a byte-order mark before each part.
-        var lines = text.Replace('\uFEFF', ' ').Split(["\r\n", "\r", "\n"], StringSplitOptions.TrimEntries);
-        foreach (var line in lines)
+        using var reader = new StringReader(text.Replace('\uFEFF', ' '));
+        while (reader.ReadLine()?.Trim() is { } line)
         {
             lineNumber++;
             if (line.Length == 0 || line[0] == '#')
@@ -103,7 +103,8 @@ internal sealed class TokenList
     // Returns null if the line is malformed. The hash is returned in upper case, as ComputeHash writes it.
     private static (Identity Identity, string Hash)? ParseLine(string line)
     {
-        var fields = line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        // One more piece than a line has fields is enough to refuse it, however long it is.
+        var fields = line.Split((char[])[' ', '\t'], count: 4, StringSplitOptions.RemoveEmptyEntries);
         if (fields is not [var role, var name, var hash])
         {
             return null;

@@ -1,4 +1,4 @@
-using System.Text;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Server.Settings;
 
@@ -8,7 +8,6 @@ namespace Vectron.PlacementDriver.Server.Settings;
 /// </summary>
 internal static class StraySettingsFile
 {
-    private const int MaxBytes = 1 << 20;
     private const int MaxListedSettings = 5;
 
     /// <summary>
@@ -29,7 +28,7 @@ internal static class StraySettingsFile
         var warning = $"appsettings.json in the working directory is ignored, because only {readPath} is read";
         try
         {
-            var valuesInUse = DescribeValuesThatWin(Parse(text), readFile, values);
+            var valuesInUse = DescribeValuesThatWin(SettingsJson.Parse(text), readFile, values);
             return valuesInUse.Count == 0 ? [] : [$"{warning}. The node uses {JoinFirstFew(valuesInUse)}"];
         }
 #pragma warning disable CA1031 // The file may hold anything, and it must not keep the node from starting.
@@ -50,18 +49,12 @@ internal static class StraySettingsFile
             var target = file.LinkTarget is null ? file : file.ResolveLinkTarget(returnFinalTarget: true);
 
             // A pipe or a device has no length, and reading it might never end.
-            return target is FileInfo { Exists: true, Length: > 0 and <= MaxBytes } ? File.ReadAllText(path) : null;
+            return target is FileInfo { Exists: true, Length: > 0 } ? FileSizeLimit.Settings.ReadText(path) : null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return null;
         }
-    }
-
-    private static IConfigurationRoot Parse(string json)
-    {
-        using var stream = new MemoryStream(Encoding.UTF8.GetBytes(json));
-        return new ConfigurationBuilder().AddJsonStream(stream).Build();
     }
 
     // Lists the value in use for each setting that the stray file would have changed.

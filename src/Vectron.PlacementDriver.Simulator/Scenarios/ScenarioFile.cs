@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
@@ -19,7 +20,7 @@ internal static class ScenarioFile
     {
         try
         {
-            return Parse(File.ReadAllText(path), path);
+            return Parse(FileSizeLimit.Scenario.ReadText(path), path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

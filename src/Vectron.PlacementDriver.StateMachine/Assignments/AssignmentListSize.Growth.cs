@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Assignments;
@@ -8,11 +10,10 @@ namespace Vectron.PlacementDriver.StateMachine.Assignments;
 /// <summary>Decides whether a worker's assignment list has room for more shards.</summary>
 public static partial class AssignmentListSize
 {
-    // A list grows even without new shards, because epochs and leader ids get more digits over time.
-    private const int ReserveBytes = 128 * 1024;
-
     /// <summary>The maximum size of a list after new shards are added to it.</summary>
-    internal const long MaxBytes = ClientLimitBytes - ReserveBytes;
+    internal const long MaxBytes = AnswerLimit.GrowthBytes;
+
+    private const long MaxBytesOfAnyEntry = AnswerLimit.ClientBytes / ShardsThatAlwaysFit;
 
     /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
     /// <returns>The worker; null if every list stays within the limit.</returns>
@@ -47,7 +48,11 @@ public static partial class AssignmentListSize
                 }
             }
 
-            if (EstimateList(state, worker) + addedBytes > MaxBytes)
+            // With very long names and addresses, even a short list may lack the room for a large collection.
+            var isMeasured = state.FeatureLevel >= FeatureLevels.AnswerLimits
+                && (MaxBytesOfAnyEntry * worker.Shards.Count) + addedBytes > MaxBytes;
+            var listBytes = isMeasured ? SumEntries(state, worker) : EstimateList(state, worker);
+            if (listBytes + addedBytes > MaxBytes)
             {
                 return worker;
             }
@@ -77,9 +82,7 @@ public static partial class AssignmentListSize
     /// <summary>The bytes of a worker's current list that count towards <see cref="MaxBytes"/>.</summary>
     /// <remarks>
     /// A list of fewer than <see cref="ShardsThatAlwaysFit"/> shards counts as 0, which saves a scan of its shards.
-    /// That is safe with names and addresses of ordinary length: about 10,000 shards fit, and a new collection adds at
-    /// most 4,096. With very long ones the list can still outgrow the limit, as <see cref="FindUndeliverable"/> then
-    /// reports.
+    /// That is safe for a move or a split, which adds few entries.
     /// </remarks>
     internal static long EstimateList(IPlacementState state, Worker worker) =>
         HasShortList(worker) ? 0 : SumEntries(state, worker);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -18,9 +19,6 @@ namespace Vectron.PlacementDriver.StateMachine.Assignments;
 /// </remarks>
 public static partial class AssignmentListSize
 {
-    /// <summary>The largest response that the workers' gRPC clients accept.</summary>
-    private const int ClientLimitBytes = 4 * 1024 * 1024;
-
     /// <summary>A list of fewer shards than this always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
@@ -87,17 +85,17 @@ public static partial class AssignmentListSize
         // Serializing is slow, but gives the exact size.
         var list = new ArrayBufferWriter<byte>();
         AssignmentList.Write(snapshot, worker, list);
-        return list.WrittenCount > ClientLimitBytes;
+        return list.WrittenCount > AnswerLimit.ClientBytes;
     }
 
     private static bool IsCertainToFit(PlacementSnapshot snapshot, Worker worker)
     {
         if (worker.IsSearchOnly)
         {
-            return snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard)) <= ClientLimitBytes;
+            return snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard)) <= AnswerLimit.ClientBytes;
         }
 
-        return HasShortList(worker) || SumEntries(snapshot, worker) <= ClientLimitBytes;
+        return HasShortList(worker) || SumEntries(snapshot, worker) <= AnswerLimit.ClientBytes;
     }
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;

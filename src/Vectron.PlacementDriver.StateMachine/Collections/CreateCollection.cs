@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
@@ -136,6 +137,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         if (draft.ShardCount + shardCount > settings.MaxShards)
         {
             return MessageCode.TooManyShardsForCollection.With(draft.ShardCount, shardCount, settings.MaxShards);
+        }
+
+        if (AnswerLimit.FindRefusalOfCollection(draft, Name) is { } tooLongList)
+        {
+            return tooLongList;
         }
 
         // Shard ids must fit in 32 bits, because two messages of the wire protocol store them in 32-bit fields.

@@ -26,6 +26,8 @@ internal static partial class EnglishMessages
             + "and more shards would make its assignment list exceed the 4 MiB that workers accept. "
             + "Delete collections, and give new ones fewer shards (shards_per_collection). "
             + "New workers help only once replicas have moved to them"),
+        (MessageCode.CollectionListTooLong, "the cluster has {0:collection}, and one more would make the list of their "
+            + "names longer than clients accept: delete collections, and give new ones shorter names"),
         (MessageCode.TooManyCollections, "the cluster has {0:collection}, and the limit is {1}: delete a collection, or raise max_collections"),
         (MessageCode.TooManyShardsForCollection, "the cluster has {0:shard} and a collection needs {1}, but the limit is {2}: delete a collection, or raise max_shards"),
         (MessageCode.TooManyShards, "the cluster has {0:shard}, and the limit is {1}: raise max_shards"),
@@ -115,6 +117,8 @@ internal static partial class EnglishMessages
 
         // Registering workers.
         (MessageCode.NoIdForWorker, "the new worker at raft_address {0:q} cannot get an id"),
+        (MessageCode.WorkerListTooLong, "the cluster has {0:worker}, and one more would make the list of workers "
+            + "longer than clients accept: remove unused workers, and give new ones shorter addresses"),
         (MessageCode.TooManyWorkers, "the cluster has {0:worker}, and the limit is {1}: remove a worker, or raise max_workers"),
         (MessageCode.WorkerRegistered, "worker {0} registered: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAgain, "worker {0} registered again: gRPC {1}, raft {2}"),
@@ -131,6 +135,8 @@ internal static partial class EnglishMessages
         // Rerankers.
         (MessageCode.RerankerNotFound, "reranker '{0}' not found: it must register"),
         (MessageCode.NoIdForReranker, "the new reranker at grpc_address {0:q} cannot get an id"),
+        (MessageCode.RerankerListTooLong, "the cluster has {0:reranker}, and one more would make the list of rerankers "
+            + "longer than clients accept: stop unused rerankers, and give new ones shorter addresses"),
         (MessageCode.TooManyRerankers, "the cluster has {0:reranker}, and the limit is {1}"),
 
         // Shards.

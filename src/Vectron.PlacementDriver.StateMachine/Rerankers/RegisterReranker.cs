@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -9,8 +10,8 @@ namespace Vectron.PlacementDriver.StateMachine.Rerankers;
 /// <summary>
 /// Registers a reranker and marks it healthy. The outcome is the reranker's id, which is always the same for the same
 /// gRPC address. A new reranker is rejected with <see cref="RejectionReason.LimitReached"/> if there are too many
-/// rerankers; the limit is the same as for workers. A new reranker is also rejected during a restore or an import,
-/// with <see cref="RejectionReason.FailedPrecondition"/>.
+/// rerankers; the limits are the same as for workers. A new reranker is also rejected during a restore or an
+/// import, with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 public sealed record RegisterReranker(
     string GrpcAddress,
@@ -64,7 +65,9 @@ public sealed record RegisterReranker(
                 MessageCode.TooManyRerankers.With(draft.RerankerCount, draft.Settings.MaxWorkers));
         }
 
-        return null;
+        return AnswerLimit.FindRefusalOfReranker(draft, GrpcAddress) is { } tooLongList
+            ? CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList)
+            : null;
     }
 
     private static bool IsRestoringOrImporting(PlacementDraft draft)

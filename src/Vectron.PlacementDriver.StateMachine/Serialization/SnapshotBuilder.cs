@@ -115,7 +115,7 @@ internal sealed class SnapshotBuilder
     public PlacementSnapshot Build()
     {
         var globalValues = globals ?? throw new ArgumentException("the line with the totals is missing");
-        return emptyState with
+        var state = emptyState with
         {
             AppliedIndex = globalValues.AppliedIndex,
             FeatureLevel = globalValues.FeatureLevel ?? FeatureLevels.First,
@@ -159,6 +159,7 @@ internal sealed class SnapshotBuilder
                 KeysOldestFirst = ImmutableQueue.CreateRange(idempotencyKeysInOrder),
             },
         };
+        return state with { ListSizes = ListSizes.Of(state) };
     }
 
     private void AddWorker(Worker worker)

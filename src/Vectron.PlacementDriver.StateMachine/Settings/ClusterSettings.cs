@@ -49,13 +49,13 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// Maximum number of workers, 1 to 1,000,000. The same limit applies separately to rerankers. If the limit is
-    /// raised above the default, the list of workers may exceed the clients' message limit of 4 MiB.
+    /// raised above the default, the <see cref="Answers.AnswerLimit"/> for their lists grows in proportion.
     /// </summary>
     public int MaxWorkers { get; init; } = 30_000;
 
     /// <summary>
-    /// Maximum number of collections, 1 to 1,000,000. If this is raised above the default, the list of collections may
-    /// exceed the clients' message limit.
+    /// Maximum number of collections, 1 to 1,000,000. If this is raised above the default, the
+    /// <see cref="Answers.AnswerLimit"/> for their list grows in proportion.
     /// </summary>
     public int MaxCollections { get; init; } = 20_000;
 

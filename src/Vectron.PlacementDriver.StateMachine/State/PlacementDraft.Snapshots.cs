@@ -28,6 +28,7 @@ internal sealed partial class PlacementDraft
         NewerBackupIds = state.NewerBackupIds;
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
+        ListSizes = state.ListSizes;
         history = state.History;
         workers = state.Workers.ToBuilder();
         absentWorkers = state.AbsentWorkers.ToBuilder();
@@ -77,6 +78,7 @@ internal sealed partial class PlacementDraft
         MisreplicatedShards = hostIndex.MisreplicatedShards,
         NeverLedShards = hostIndex.NeverLedShards,
         FormerHostCount = hostIndex.FormerHostCount,
+        ListSizes = ListSizes,
         NextWorkerId = NextWorkerId,
         NextShardId = NextShardId,
         AssignmentsEpoch = AssignmentsEpoch,

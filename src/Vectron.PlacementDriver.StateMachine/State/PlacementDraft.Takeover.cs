@@ -21,6 +21,7 @@ internal sealed partial class PlacementDraft
         SearchOnlyWorkerIds = [];
         rerankers.Clear();
         rerankerIdsByGrpcAddress.Clear();
+        ListSizes = default;
         hasChanges = true;
     }
 

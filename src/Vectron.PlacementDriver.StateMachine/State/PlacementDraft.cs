@@ -97,6 +97,8 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; private set; }
 
+    public ListSizes ListSizes { get; private set; }
+
     public HistoryLedger History => history;
 
     public int WorkerCount => workers.Count;
@@ -207,6 +209,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <summary>Stores a listed worker whose id, addresses and capabilities are unchanged.</summary>
     public void Put(Worker worker)
     {
+        ListSizes = ListSizes.Replace(FindWorker(worker.Id), worker);
         workers[worker.Id] = worker;
         hasChanges = true;
     }
@@ -232,6 +235,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void PutAbsent(AbsentWorker absent)
     {
         absentWorkers[absent.Worker.Id] = absent;
+        ListSizes = ListSizes.Replace(FindWorker(absent.Worker.Id), after: null);
         workers.Remove(absent.Worker.Id);
         SearchOnlyWorkerIds = SearchOnlyWorkerIds.Remove(absent.Worker.Id);
         hasChanges = true;
@@ -271,6 +275,7 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public void Put(Reranker reranker)
     {
+        ListSizes = ListSizes.Replace(FindReranker(reranker.Id), reranker);
         rerankers[reranker.Id] = reranker;
         rerankerIdsByGrpcAddress[reranker.GrpcAddress] = reranker.Id;
         hasChanges = true;
@@ -278,6 +283,7 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public void RemoveReranker(Reranker reranker)
     {
+        ListSizes = ListSizes.Replace(FindReranker(reranker.Id), after: null);
         rerankers.Remove(reranker.Id);
         rerankerIdsByGrpcAddress.Remove(reranker.GrpcAddress);
         hasChanges = true;
@@ -311,6 +317,11 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public void Put(Collection collection)
     {
+        if (!collections.ContainsKey(collection.Name))
+        {
+            ListSizes = ListSizes.AddCollection(collection.Name);
+        }
+
         collections[collection.Name] = collection;
         touchedCollections.Add(collection.Name);
         hasChanges = true;
@@ -358,7 +369,12 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public void RemoveCollection(string name)
     {
-        hasChanges |= collections.Remove(name);
+        if (collections.Remove(name))
+        {
+            ListSizes = ListSizes.RemoveCollection(name);
+            hasChanges = true;
+        }
+
         touchedCollections.Add(name);
     }
 

@@ -146,6 +146,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The number of former hosts in all shards. It follows from the shards, and is not stored.</summary>
     public long FormerHostCount { get; init; }
 
+    /// <summary>The sizes of the lists that clients fetch. They follow from the records, and are not stored.</summary>
+    internal ListSizes ListSizes { get; init; }
+
     /// <summary>The id of the next new worker.</summary>
     public ulong NextWorkerId { get; init; } = 1;
 

@@ -303,6 +303,9 @@ public static class FeatureLevels
     /// <summary>A change that changes nothing adds nothing to the history.</summary>
     internal const int QuietRepeats = 12;
 
+    /// <summary>New workers, rerankers and collections are refused if an answer would outgrow its clients.</summary>
+    internal const int AnswerLimits = 12;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 11;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 
@@ -86,7 +87,7 @@ internal sealed partial class LabProcess : IDisposable
     {
         try
         {
-            return File.ReadAllText($"/proc/{process.Id}/{name}");
+            return FileSizeLimit.SystemTable.ReadText($"/proc/{process.Id}/{name}");
         }
         catch (IOException)
         {

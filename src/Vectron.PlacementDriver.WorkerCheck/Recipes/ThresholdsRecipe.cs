@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.WorkerCheck.Lab;
 using Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
@@ -18,7 +19,7 @@ internal static class ThresholdsRecipe
 
     public static async Task RunAsync(WorkerLab lab, Judge judge)
     {
-        var program = await File.ReadAllBytesAsync(lab.Program, lab.Closing);
+        var program = await Task.Run(() => FileSizeLimit.WorkerProgram.ReadBytes(lab.Program), lab.Closing);
         bool Has(long maxAge, long fanIn) =>
             program.AsSpan().IndexOf(MemoryMarshal.AsBytes<long>([MaxBytes, maxAge, fanIn])) >= 0;
 

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
@@ -46,6 +47,19 @@ public sealed class AssignmentListSizeTests
         cluster.Apply(new StateMachine.Collections.DeleteCollection(longName)).IsAccepted.Should().BeTrue();
 
         cluster.CreateCollection("a").Message.ToString().Should().Contain("4 MiB");
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.AnswerLimits - 1, true)]
+    [InlineData(FeatureLevels.AnswerLimits, false)]
+    public void CreateCollection_ThatWouldOverfillAShortListOfLongNames_IsRefused(int featureLevel, bool isAccepted)
+    {
+        var cluster = TestCluster.WithWorkers(
+            1, new ClusterSettings { ShardsPerCollection = 900, ReplicationFactor = 1 }, featureLevel);
+        cluster.CreateCollection(new string('<', 255)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 1_800)]));
+
+        cluster.CreateCollection(new string('>', 255)).IsAccepted.Should().Be(isAccepted);
     }
 
     [Fact]

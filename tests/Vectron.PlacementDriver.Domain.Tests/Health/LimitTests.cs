@@ -41,7 +41,7 @@ public sealed class LimitTests
 
         var shares = HealthReport.Of(cluster.Current).Limits.ToDictionary(limit => limit.Name, limit => limit.Share);
 
-        shares.Should().HaveCount(4).And.Contain("max_workers", 1).And.Contain("max_collections", 0.25)
+        shares.Should().HaveCount(5).And.Contain("max_workers", 1).And.Contain("max_collections", 0.25)
             .And.Contain("max_shards", 0.1);
         var listBytes = cluster.GetAssignmentsJson(1).Length;
         (shares["assignment_list"] * (4 << 20)).Should().BeInRange(listBytes, listBytes * 1.5);

@@ -20,6 +20,7 @@ public sealed class StateInvariantTests
     {
         var formerHostCount = after.Shards.Values.Sum(shard => shard.FormerHosts.Length);
         RequireInvariant(after.FormerHostCount == formerHostCount, "the number of former hosts is correct");
+        RequireInvariant(after.ListSizes == ListSizes.Of(after), "the sizes of the lists are correct");
         foreach (var worker in after.Workers.Values)
         {
             RequireInvariant(worker.IsRetired || after.WorkerIdsByRaftAddress[worker.RaftAddress] == worker.Id, "the address index maps each worker's address to its id");

@@ -89,7 +89,7 @@ internal static class SampleSnapshot
     private static PlacementSnapshot BuildFullyPopulated()
     {
         var empty = PlacementSnapshot.Empty;
-        return empty with
+        var state = empty with
         {
             AppliedIndex = 1_001,
             Revision = 1_002,
@@ -177,6 +177,7 @@ internal static class SampleSnapshot
                 KeysOldestFirst = ImmutableQueue.Create("b", "a"),
             },
         };
+        return state with { ListSizes = ListSizes.Of(state) };
     }
 
     private static Worker WritableWorker => new()

@@ -3,6 +3,7 @@ using Serilog;
 using Serilog.Core;
 using Serilog.Events;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.Tests.Diagnostics;
 
@@ -16,12 +17,30 @@ public sealed class LogEscapingEnricherTests
     public void Log_UntrustedName_IsEscapedIntoOneLine(string name, string escapedName)
     {
         var lines = new RecordingSink();
-        using var logger = new LoggerConfiguration().Enrich.With<LogEscapingEnricher>().WriteTo.Sink(lines).CreateLogger();
+        using var logger = CreateLogger(lines);
 
         logger.Information("collection {Name:l} was created with {Count} shards", name, 3);
 
         lines.Should().Equal($"collection {escapedName} was created with 3 shards");
     }
+
+    [Theory]
+    [InlineData('x', 4_000_000)]
+    [InlineData('\n', 1_000)]
+    public void Log_LongValue_LosesItsMiddle(char character, int count)
+    {
+        var lines = new RecordingSink();
+        using var logger = CreateLogger(lines);
+
+        logger.Information("{Detail:l}", $"zone '{new string(character, count)}' not found");
+
+        var line = lines.Should().ContainSingle().Which;
+        line.Should().Match("zone '* [...] *' not found");
+        line.Length.Should().BeLessThanOrEqualTo(ShortText.MaxBytes);
+    }
+
+    private static Logger CreateLogger(RecordingSink lines) =>
+        new LoggerConfiguration().Enrich.With<LogEscapingEnricher>().WriteTo.Sink(lines).CreateLogger();
 
     private sealed class RecordingSink : List<string>, ILogEventSink
     {

@@ -71,6 +71,25 @@ public sealed class CredentialsTests : IAsyncLifetime
         credentials.Current.Tokens.Count.Should().Be(1);
     }
 
+    [Theory]
+    [InlineData("tokens", "a list of tokens may have at most 16 MiB")]
+    [InlineData("node.pem", "may have at most 4 MiB")]
+    [InlineData("node.key", "may have at most 4 MiB")]
+    public void Refresh_HugeFile_NamesItAndKeepsTheOldCredentials(string name, string limit)
+    {
+        var credentials = OpenCredentials();
+        var before = credentials.Current;
+        using (var file = File.OpenWrite(authority.WriteFile(name, "")))
+        {
+            file.SetLength(60_000_000);
+        }
+
+        credentials.Invoking(subject => subject.Refresh()).Should().Throw<CredentialException>()
+            .WithMessage($"*{name} is too large*{limit}");
+
+        credentials.Current.Should().BeSameAs(before);
+    }
+
     [Fact]
     public void Refresh_ServerOnlyCertificate_KeepsTheOldCredentials()
     {

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Access;
 
@@ -56,7 +57,7 @@ internal static class CreateTokenCommand
 
         var token = IssueTime.CreateToken(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(token)));
-        var oldLines = Path.Exists(listPath) ? File.ReadAllLines(listPath) : [];
+        var oldLines = Path.Exists(listPath) ? FileSizeLimit.TokenList.ReadLines(listPath).ToArray() : [];
         var lines = oldLines.Where(line => !(mayOverwrite && IsLineOf(holder, line)))
             .Append($"{holder.Role} {holder.Name} {hash}");
         PemWriter.Replace(

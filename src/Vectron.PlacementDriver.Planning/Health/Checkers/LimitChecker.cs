@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -33,6 +34,7 @@ internal sealed class LimitChecker : ClusterChecker
                 "max_shards", settings.MaxShards, state.Shards.Count, "shard",
                 "delete collections and lower shards_per_collection for new ones", settings.ShardsPerCollection),
             MeasureLists(context),
+            MeasureLongestAnswer(state.ListSizes),
         ];
     }
 
@@ -81,6 +83,26 @@ internal sealed class LimitChecker : ClusterChecker
                 $"{FewerShards}. " + ExplainNewWorkers(context, worker));
         var warning = new Violation(Severity.Warning, problem + consequence, advice) { WorkerIds = [worker.Id] };
         return use with { Warning = warning };
+    }
+
+    private static LimitUse MeasureLongestAnswer(ListSizes sizes)
+    {
+        (long Bytes, string Entries, string Cure)[] answers =
+        [
+            (sizes.WorkerBytes, "workers", "remove unused workers, and give new ones shorter addresses"),
+            (sizes.RerankerBytes, "rerankers", "stop unused rerankers, and give new ones shorter addresses"),
+            (sizes.CollectionBytes, "collections", "delete collections, and give new ones shorter names"),
+        ];
+        var (bytes, entries, cure) = answers.MaxBy(answer => answer.Bytes);
+        var use = new LimitUse("list_answer", (double)bytes / AnswerLimit.GrowthBytes);
+        if (!IsNear(bytes, AnswerLimit.GrowthBytes, step: 1))
+        {
+            return use;
+        }
+
+        var problem = $"the list of {entries} takes {FormatShare(use)} of the 4 MiB that clients accept; "
+            + "Vectron's programs cannot read a longer one";
+        return use with { Warning = new Violation(Severity.Warning, problem, cure) };
     }
 
     // Every worker gets its share of a new collection, so one full list refuses it, however empty the others are.

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Server.Defences.Connections;
 
@@ -9,7 +10,8 @@ internal static class FileLimit
     private const string LinePrefix = "Max open files";
 
     /// <summary>Returns the current limit; null if the system reports none.</summary>
-    public static long? Read() => File.Exists(LimitsPath) ? Parse(File.ReadLines(LimitsPath)) : null;
+    public static long? Read() =>
+        File.Exists(LimitsPath) ? Parse(FileSizeLimit.SystemTable.ReadLines(LimitsPath)) : null;
 
     /// <summary>
     /// Parses the soft limit from the lines of <c>/proc/self/limits</c>. Each line has a name, a soft limit, a hard

@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Vectron.PlacementDriver.Planning.Collections;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.State;
 using ShardStatus = Vectron.PlacementDriver.Planning.Shards.ShardStatus;
@@ -10,7 +12,11 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 internal static class CollectionDescription
 {
     /// <summary>Describes a collection and its shards, sorted by key range.</summary>
-    public static GetCollectionStatusResponse Of(PlacementSnapshot snapshot, Collection collection)
+    /// <param name="snapshot">The state.</param>
+    /// <param name="collection">A collection of that state.</param>
+    /// <param name="maxBytes">The largest message that clients accept.</param>
+    public static GetCollectionStatusResponse Of(
+        PlacementSnapshot snapshot, Collection collection, int maxBytes = WorkerListing.MaxResponseBytes)
     {
         var response = new GetCollectionStatusResponse
         {
@@ -23,7 +29,26 @@ internal static class CollectionDescription
             response.Shards.Add(Describe(status));
         }
 
+        ShortenRoutes(response, maxBytes);
         return response;
+    }
+
+    // Any worker of a route can answer, so a shorter route still works. The longest routes lose their last address
+    // until the response fits. Those of search-only workers go first, and the leader's always stays.
+    private static void ShortenRoutes(GetCollectionStatusResponse response, int maxBytes)
+    {
+        var excessBytes = response.CalculateSize() - maxBytes;
+        while (excessBytes > 0 && response.Shards.Max(shard => shard.ReplicaGrpcAddresses.Count) is > 1 and var longest)
+        {
+            foreach (var shard in response.Shards.Where(shard => shard.ReplicaGrpcAddresses.Count == longest))
+            {
+                var addresses = shard.ReplicaGrpcAddresses;
+                var index = addresses[^1] == shard.LeaderGrpcAddress ? longest - 2 : longest - 1;
+                excessBytes -= CodedOutputStream.ComputeStringSize(addresses[index])
+                    + CodedOutputStream.ComputeTagSize(Protocol.V1.ShardStatus.ReplicaGrpcAddressesFieldNumber);
+                addresses.RemoveAt(index);
+            }
+        }
     }
 
     private static Protocol.V1.ShardStatus Describe(ShardStatus status)

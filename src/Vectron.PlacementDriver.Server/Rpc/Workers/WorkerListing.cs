@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using WorkerState = Vectron.PlacementDriver.StateMachine.Workers.WorkerState;
 
@@ -10,7 +11,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 internal static class WorkerListing
 {
     /// <summary>The largest message that existing clients accept, minus room for framing.</summary>
-    public const int MaxResponseBytes = (4 * 1024 * 1024) - 1024;
+    public const int MaxResponseBytes = AnswerLimit.ClientBytes - 1024;
 
     private const string RoleKey = "role";
 

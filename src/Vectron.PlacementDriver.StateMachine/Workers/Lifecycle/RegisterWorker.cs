@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Legacy;
@@ -20,7 +21,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 /// <remarks>
 /// A changed <c>data_incarnation</c> means a different disk, so the worker gets a different id and the old id is
 /// retired: see <see cref="WorkerIdentity"/>. Rejected with <see cref="RejectionReason.LimitReached"/> if a new worker
-/// would exceed the maximum number of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
+/// would exceed a limit on the list of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
 /// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
 /// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>. A known worker that has
 /// stopped announcing it may be rejected in the same way: see <see cref="MissingData"/>. So is a worker that does not
@@ -71,6 +72,11 @@ public sealed record RegisterWorker(
             return CommandOutcome.Rejected(
                 RejectionReason.LimitReached,
                 MessageCode.TooManyWorkers.With(draft.WorkerCount, draft.Settings.MaxWorkers));
+        }
+
+        if (AnswerLimit.FindRefusalOfWorker(draft, GrpcAddress, RaftAddress) is { } tooLongList)
+        {
+            return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
         }
 
         LostStateEvidence.SkipIdsIfNeeded(draft);
