@@ -12,12 +12,21 @@ internal static class InvariantChecks
     /// <summary>Checks the key ranges and replicas in one node's state.</summary>
     public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
     {
-        var keyFindings = picture.Collections.Values
-            .SelectMany(collection => CheckKeyRanges(collection, GetServingShards(picture, collection.Name)));
+        var keyFindings = CheckKeyRanges(picture.Collections.Values, picture.Shards.Values);
         var replicaFindings = picture.Shards.Values
             .Where(shard => !shard.Retiring)
             .SelectMany(shard => CheckReplicas(picture, shard));
         return keyFindings.Concat(replicaFindings);
+    }
+
+    /// <summary>Checks that each key of each collection belongs to one shard. Reads the shards only once.</summary>
+    public static IEnumerable<DoctorFinding> CheckKeyRanges(
+        IEnumerable<CollectionView> collections, IEnumerable<ShardView> shards)
+    {
+        var servingShards = shards
+            .Where(shard => !shard.Retiring && !shard.Forming)
+            .ToLookup(shard => shard.Collection, StringComparer.Ordinal);
+        return collections.SelectMany(collection => CheckCollection(collection, servingShards[collection.Name]));
     }
 
     /// <summary>Compares the states of two nodes.</summary>
@@ -102,18 +111,11 @@ internal static class InvariantChecks
         && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
         && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys);
 
-    private static ShardView[] GetServingShards(ClusterPicture picture, string collection) =>
-    [
-        .. picture.Shards.Values
-            .Where(shard => shard.Collection == collection && !shard.Retiring && !shard.Forming)
-            .OrderBy(shard => shard.KeyRangeStart),
-    ];
-
-    private static IEnumerable<DoctorFinding> CheckKeyRanges(CollectionView collection, ShardView[] shards)
+    private static IEnumerable<DoctorFinding> CheckCollection(CollectionView collection, IEnumerable<ShardView> shards)
     {
         var expectedStart = 0UL;
         var coversLastKey = false;
-        foreach (var shard in shards)
+        foreach (var shard in shards.OrderBy(shard => shard.KeyRangeStart))
         {
             // No range can follow the range that covers the last key.
             var followsPreviousRange = !coversLastKey && shard.KeyRangeStart == expectedStart;

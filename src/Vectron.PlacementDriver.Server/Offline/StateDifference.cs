@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -6,45 +9,55 @@ namespace Vectron.PlacementDriver.Server.Offline;
 /// <summary>Finds the objects that differ between two states.</summary>
 internal static class StateDifference
 {
+    private const int PartBytes = 16 * 1024;
+
     // The last line of a serialized state is its checksum, which is of no use in a diff.
-    private const string ChecksumLinePrefix = "{\"end\"";
+    private static ReadOnlySpan<byte> ChecksumLinePrefix => "{\"end\""u8;
 
     /// <summary>
     /// Serializes both states and returns the lines that differ: first the old lines, prefixed with "- ", then the new
     /// lines, prefixed with "+ ".
     /// </summary>
+    /// <remarks>A state's text is large, so only a hash of each line is kept.</remarks>
     public static IEnumerable<string> Between(PlacementSnapshot before, PlacementSnapshot after)
     {
-        var oldLines = SerializeToLines(before);
-        var newLines = SerializeToLines(after);
-        var newLineSet = newLines.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in oldLines.Where(line => !newLineSet.Contains(line)))
+        var newHashes = EncodeLines(after).Select(Hash).ToHashSet();
+        var addedHashes = new HashSet<UInt128>(newHashes);
+        foreach (var line in EncodeLines(before))
         {
-            yield return $"- {line}";
-        }
-
-        var oldLineSet = oldLines.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in newLines.Where(line => !oldLineSet.Contains(line)))
-        {
-            yield return $"+ {line}";
-        }
-    }
-
-    private static List<string> SerializeToLines(PlacementSnapshot state)
-    {
-        using var stream = new MemoryStream();
-        SnapshotCodec.Write(state, stream);
-        stream.Position = 0;
-        using var reader = new StreamReader(stream);
-        var lines = new List<string>();
-        while (reader.ReadLine() is { } line)
-        {
-            if (!line.StartsWith(ChecksumLinePrefix, StringComparison.Ordinal))
+            var hash = Hash(line);
+            _ = addedHashes.Remove(hash);
+            if (!newHashes.Contains(hash))
             {
-                lines.Add(line);
+                yield return $"- {Encoding.UTF8.GetString(line.Span)}";
             }
         }
 
-        return lines;
+        foreach (var line in EncodeLines(after).Where(line => addedHashes.Contains(Hash(line))))
+        {
+            yield return $"+ {Encoding.UTF8.GetString(line.Span)}";
+        }
+    }
+
+    // Each line is valid only until the next one is requested.
+    private static IEnumerable<ReadOnlyMemory<byte>> EncodeLines(PlacementSnapshot state)
+    {
+        foreach (var part in SnapshotCodec.Encode(state, state.FeatureLevel, PartBytes))
+        {
+            var rest = part;
+            while (!rest.IsEmpty && !rest.Span.StartsWith(ChecksumLinePrefix))
+            {
+                var length = rest.Span.IndexOf((byte)'\n');
+                yield return rest[..length];
+                rest = rest[(length + 1)..];
+            }
+        }
+    }
+
+    private static UInt128 Hash(ReadOnlyMemory<byte> line)
+    {
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        _ = SHA256.HashData(line.Span, hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
 }

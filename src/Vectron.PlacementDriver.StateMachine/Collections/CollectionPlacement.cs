@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -31,7 +32,8 @@ public sealed record CollectionPlacement(
         && AvoidZones.SequenceEqual(other.AvoidZones);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => RequiredCapabilities.Length + (31 * UseZones.Length) + (961 * AvoidZones.Length);
+    public override int GetHashCode() =>
+        unchecked(Hash(RequiredCapabilities) + (31 * Hash(UseZones)) + (961 * Hash(AvoidZones)));
 
     /// <summary>
     /// Finds the first requirement that a worker does not meet; null when the worker may host replicas.
@@ -76,7 +78,22 @@ public sealed record CollectionPlacement(
 
     /// <summary>The workers that satisfy the rules.</summary>
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
-        IsUnrestricted ? workers : workers.RemoveAll(worker => !Allows(worker));
+        IsUnrestricted ? workers : [.. workers.Where(Allows)];
+
+    /// <summary>Returns rules that allow the same workers, without the names of zones that have no effect.</summary>
+    /// <param name="existingZones">The zones of all workers.</param>
+    internal CollectionPlacement Simplify(SortedSet<string> existingZones)
+    {
+        if (UseZones.IsEmpty)
+        {
+            return this with { AvoidZones = [.. AvoidZones.Where(existingZones.Contains)] };
+        }
+
+        ImmutableArray<string> usedZones = [.. UseZones.Where(existingZones.Contains).Except(AvoidZones)];
+
+        // An empty list would allow all zones.
+        return usedZones.IsEmpty ? this : this with { UseZones = usedZones, AvoidZones = [] };
+    }
 
     /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
     internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));
@@ -105,6 +122,8 @@ public sealed record CollectionPlacement(
 
         return null;
     }
+
+    private static int Hash(ImmutableArray<string> names) => KeyHash.Of(string.Join('\n', names)).GetHashCode();
 
     private static ImmutableArray<string> SortDistinct(ImmutableArray<string> values) =>
         [.. values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -67,7 +68,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     public override bool Equals(object? obj) => Equals(obj as CodedMessage);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => ((int)(Code ?? 0) * 31) + Text.Length;
+    public override int GetHashCode() => Arguments.Aggregate(
+        (int)(Code ?? 0) ^ KeyHash.Of(Text).GetHashCode(),
+        (hash, argument) => unchecked((hash * 31) + argument.GetHashCode()));
 
     /// <summary>
     /// Validates plain text. Coded messages are not checked, because their wording may differ between nodes.

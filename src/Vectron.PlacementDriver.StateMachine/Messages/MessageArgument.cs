@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.StateMachine.Messages;
 
@@ -70,8 +71,8 @@ internal readonly struct MessageArgument : IEquatable<MessageArgument>
     public override bool Equals(object? obj) => obj is MessageArgument other && Equals(other);
 
     /// <inheritdoc/>
-    /// <remarks>Uses the length, because Domain bans the hash code of a string: it differs in each process.</remarks>
-    public override int GetHashCode() => ToString().Length;
+    /// <remarks>The hash code of a string is banned here, because it differs in each process.</remarks>
+    public override int GetHashCode() => KeyHash.Of(ToString()).GetHashCode();
 
     /// <summary>The argument as text.</summary>
     public override string ToString()

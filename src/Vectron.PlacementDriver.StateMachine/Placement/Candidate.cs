@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement;
@@ -6,12 +5,6 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 /// <summary>A worker that may receive replicas, with the counters that the placement algorithm needs.</summary>
 internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity, Rack rack)
 {
-    /// <summary>
-    /// How many replica sets a candidate remembers. A replica set lists the workers that hold one shard. Placement uses
-    /// the sets to vary which workers hold shards together. That need not be exact, so older sets are dropped.
-    /// </summary>
-    public const int MaxReplicaSets = 128;
-
     public ulong Id { get; } = worker.Id;
 
     public Worker Worker { get; } = worker;
@@ -45,25 +38,11 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
     /// </summary>
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(ReplicaCount, 0) << 96) / capacity;
 
-    /// <summary>Whether the replica sets of the shards that the worker already holds have been added.</summary>
-    public bool KnowsExistingReplicaSets { get; set; }
-
-    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
-    public Queue<ImmutableArray<ulong>> ReplicaSets => field ??= [];
+    /// <summary>The workers that it shares shards with; null until <see cref="ReplicaPlacer"/> chooses it.</summary>
+    public RecentPartners? Partners { get; set; }
 
     /// <summary>
-    /// While a shard is placed: how many shards the candidate shares with each worker chosen so far, added up.
-    /// <see cref="ReplicaPlacer"/> prefers a low count, and resets it after each shard.
-    /// </summary>
-    public int SharedShardCount { get; set; }
-
-    /// <summary>
-    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
-    /// </summary>
-    public int FirstReplicaCount { get; private set; }
-
-    /// <summary>
-    /// Adds one replica to the load. The caller must first take the candidate out of every <see cref="SortedSet{T}"/>,
+    /// Adds one replica to the load. The caller must first take the candidate out of every sorted collection,
     /// because the load determines its position there.
     /// </summary>
     public void AddReplica()
@@ -78,7 +57,7 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
 
     /// <summary>
     /// Lowers the load of a planned move's source, and leaves the other counters as they are. The caller must first
-    /// take the candidate out of every <see cref="SortedSet{T}"/>.
+    /// take the candidate out of every sorted collection.
     /// </summary>
     public void LowerLoad() => ReplicaCount--;
 
@@ -130,24 +109,5 @@ internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity,
         var scaledLoad = (UInt128)(uint)load * otherCapacity;
         var otherScaledLoad = (UInt128)(uint)otherLoad * capacity;
         return scaledLoad.CompareTo(otherScaledLoad);
-    }
-
-    /// <summary>Adds a replica set that contains the candidate.</summary>
-    public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
-    {
-        ReplicaSets.Enqueue(replicaSet);
-        if (replicaSet[0] == Id)
-        {
-            FirstReplicaCount++;
-        }
-
-        if (ReplicaSets.Count > MaxReplicaSets)
-        {
-            var oldestSet = ReplicaSets.Dequeue();
-            if (oldestSet[0] == Id)
-            {
-                FirstReplicaCount--;
-            }
-        }
     }
 }

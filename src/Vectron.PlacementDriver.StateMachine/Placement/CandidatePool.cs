@@ -20,7 +20,7 @@ internal sealed class CandidatePool
     private const int MaxSampleSize = 256;
     private const int MaxSampleSizePerZone = 32;
 
-    private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
+    private readonly SortedByLoad<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidates;
     private readonly WorkerIndex index;
     private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation;
@@ -71,6 +71,9 @@ internal sealed class CandidatePool
     /// <summary>A candidate by id; null when the worker is not a candidate.</summary>
     public Candidate? Find(ulong id) => index.TryGetPosition(id, out var position) ? candidates[position] : null;
 
+    /// <summary>A worker's position in <see cref="All"/>; -1 when the worker is not a candidate.</summary>
+    public int IndexOf(ulong id) => index.IndexOf(id);
+
     /// <summary>All candidates, in order of their ids.</summary>
     public IReadOnlyList<Candidate> All => candidates;
 
@@ -78,7 +81,7 @@ internal sealed class CandidatePool
     public bool HasUniformCapacity { get; }
 
     /// <summary>The least loaded candidate. The pool must not be empty.</summary>
-    public Candidate LeastLoaded => zones.Min!.LeastLoaded;
+    public Candidate LeastLoaded => zones.Min.LeastLoaded;
 
     /// <summary>
     /// Returns a candidate that represents the location of an existing replica, even if its worker is not eligible.
@@ -232,26 +235,26 @@ internal sealed class CandidatePool
         return rack;
     }
 
-    // A rack or zone is sorted by its least loaded candidate, so it must be filled before it is added to a sorted set.
+    // A rack or zone is sorted by its least loaded candidate, so it must be filled before it is added to a list.
     private void FillRacksAndZones()
     {
         foreach (var candidatesInRack in candidates.GroupBy(candidate => candidate.Rack))
         {
             var rack = candidatesInRack.Key;
-            rack.SetCandidates(candidatesInRack);
+            rack.Candidates.AddRange(candidatesInRack);
             rack.Zone.CandidateCount += rack.Candidates.Count;
         }
 
-        foreach (var rack in racksByLocation.Values)
+        foreach (var racksInZone in racksByLocation.Values.GroupBy(rack => rack.Zone))
         {
-            rack.Zone.Racks.Add(rack);
+            racksInZone.Key.Racks.AddRange(racksInZone);
         }
 
-        zones.UnionWith(zonesByLocation.Values);
+        zones.AddRange(zonesByLocation.Values);
     }
 
-    // A sorted set does not notice that an element has changed. So the candidate, its rack and its zone are taken out
-    // of their sets before the change, and put back afterwards.
+    // A sorted list does not notice that an element has changed. So the candidate, its rack and its zone are taken out
+    // of their lists before the change, and put back afterwards.
     private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
     {
         var rack = candidate.Rack;

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 /// </param>
 /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
 /// <param name="filter">How many of these replicas must share a result's zone, rack and host.</param>
-internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Candidate> others, NeighbourFilter filter)
+internal readonly struct CandidateSearch(
+    SortedByLoad<Zone> zones, IReadOnlyList<Candidate> others, NeighbourFilter filter)
 {
     /// <summary>Finds the least loaded acceptable candidate; null if there is none.</summary>
     /// <param name="source">
@@ -147,7 +148,7 @@ internal readonly struct CandidateSearch(SortedSet<Zone> zones, IReadOnlyList<Ca
             return false;
         }
 
-        return !others.Contains(candidate);
+        return CountOthers(candidate, static other => other) == 0;
     }
 
     private int CountOthers(object domain, Func<Candidate, object?> getDomain)

@@ -23,6 +23,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private Topology? stable;
     private Topology? stableWithDiskSpace;
 
+    /// <summary>Rules that allow these workers. A collection's own rules may name further zones.</summary>
     public CollectionPlacement Rules => rules;
 
     /// <summary>
@@ -123,7 +124,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private Topology CreateKnownTopology()
     {
         var possibleHosts = context.State.AllWorkers.Where(worker => !worker.IsRetired && !worker.IsSearchOnly);
-        return CreateTopology(rules.Filter([.. possibleHosts]));
+        return CreateTopology([.. possibleHosts.Where(rules.Allows)]);
     }
 
     private Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>

@@ -7,10 +7,7 @@ internal sealed class Rack(Zone zone)
 {
     public Zone Zone => zone;
 
-    public SortedSet<Candidate> Candidates { get; private set; } = [];
+    public SortedByLoad<Candidate> Candidates { get; } = new(LoadComparer.Instance);
 
-    public Candidate LeastLoaded => Candidates.Min!;
-
-    /// <summary>Sets and sorts all candidates at once.</summary>
-    public void SetCandidates(IEnumerable<Candidate> candidates) => Candidates = new(candidates, LoadComparer.Instance);
+    public Candidate LeastLoaded => Candidates.Min;
 }

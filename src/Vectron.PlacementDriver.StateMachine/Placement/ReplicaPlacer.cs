@@ -16,10 +16,15 @@ internal sealed class ReplicaPlacer
     private readonly CandidatePool pool;
     private readonly Func<ulong, Shard?> findShard;
 
+    // While a shard is placed: how many shards each candidate shares with the workers chosen so far, added up. The
+    // counts are at the candidates' positions in the pool.
+    private readonly int[] sharedShardCounts;
+
     private ReplicaPlacer(CandidatePool pool, Func<ulong, Shard?> findShard)
     {
         this.pool = pool;
         this.findShard = findShard;
+        sharedShardCounts = new int[pool.Count];
     }
 
     /// <summary>Places the shards of one collection.</summary>
@@ -81,7 +86,7 @@ internal sealed class ReplicaPlacer
         var replicas = OrderReplicas(chosen);
         foreach (var candidate in chosen)
         {
-            candidate.AddReplicaSet(replicas);
+            candidate.Partners!.Add(replicas);
             pool.AddReplica(candidate);
         }
 
@@ -91,23 +96,18 @@ internal sealed class ReplicaPlacer
     private List<Candidate> ChooseWorkers(int replicationFactor)
     {
         var chosen = new List<Candidate>(replicationFactor);
-        var candidatesToReset = new List<Candidate>();
         while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
         {
-            LoadExistingReplicaSets(next);
+            next.Partners ??= LoadPartners(next);
             chosen.Add(next);
             if (chosen.Count < replicationFactor)
             {
-                RaiseSharedShardCounts(next, candidatesToReset);
+                next.Partners.AddTo(sharedShardCounts);
             }
         }
 
         // The counts only break ties among this shard's workers. The next shard starts from 0.
-        foreach (var candidate in candidatesToReset)
-        {
-            candidate.SharedShardCount = 0;
-        }
-
+        Array.Clear(sharedShardCounts);
         return chosen;
     }
 
@@ -126,7 +126,7 @@ internal sealed class ReplicaPlacer
         return best;
     }
 
-    private static bool WinsTie(Candidate candidate, Candidate against)
+    private bool WinsTie(Candidate candidate, Candidate against)
     {
         // Prefer large zones. With enough zones, each gets at most one replica of a shard, so a large zone that is
         // skipped now cannot make up for it with later shards.
@@ -143,25 +143,21 @@ internal sealed class ReplicaPlacer
 
         // Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
         // replicas, and no collection depends on a single set of workers.
-        if (candidate.SharedShardCount != against.SharedShardCount)
+        var sharedCount = sharedShardCounts[pool.IndexOf(candidate.Id)];
+        var otherSharedCount = sharedShardCounts[pool.IndexOf(against.Id)];
+        if (sharedCount != otherSharedCount)
         {
-            return candidate.SharedShardCount < against.SharedShardCount;
+            return sharedCount < otherSharedCount;
         }
 
         return candidate.Id < against.Id;
     }
 
-    // Tells a candidate which workers hold each of its existing shards. To limit the cost, old shards are skipped.
-    private void LoadExistingReplicaSets(Candidate candidate)
+    // Finds the workers that hold a candidate's existing shards. To limit the cost, old shards are skipped.
+    private RecentPartners LoadPartners(Candidate candidate)
     {
-        if (candidate.KnowsExistingReplicaSets)
-        {
-            return;
-        }
-
-        candidate.KnowsExistingReplicaSets = true;
         var heldIds = candidate.Worker.Shards;
-        var newestIds = new ulong[Math.Min(heldIds.Count, Candidate.MaxReplicaSets)];
+        var newestIds = new ulong[Math.Min(heldIds.Count, RecentPartners.MaxReplicaSets)];
         var position = newestIds.Length;
         foreach (var id in heldIds.Reverse().Take(newestIds.Length))
         {
@@ -171,32 +167,16 @@ internal sealed class ReplicaPlacer
         // Most of these records are not in the processor's cache. Short, separate loops let it fetch many at once.
         var shards = Array.ConvertAll(newestIds, findShard.Invoke);
         var replicaSets = Array.ConvertAll(shards, shard => shard is { Retiring: false } ? shard.Replicas : []);
-        candidate.ReplicaSets.EnsureCapacity(replicaSets.Length + 1);
+        var partners = new RecentPartners(pool, candidate.Id, expectedSetCount: replicaSets.Length + 1);
         foreach (var replicaSet in replicaSets)
         {
             if (!replicaSet.IsEmpty)
             {
-                candidate.AddReplicaSet(replicaSet);
+                partners.Add(replicaSet);
             }
         }
-    }
 
-    // Raises the count of every candidate that shares shards with the worker that was just chosen. For example, if that
-    // is worker 1 with shards on {1, 2, 3} and {1, 2, 4}, the count of worker 2 grows by two, and those of workers 3
-    // and 4 by one. So only the chosen workers need to know their replica sets.
-    private void RaiseSharedShardCounts(Candidate justChosen, List<Candidate> candidatesToReset)
-    {
-        foreach (var replicaSet in justChosen.ReplicaSets)
-        {
-            foreach (var workerId in replicaSet)
-            {
-                if (workerId != justChosen.Id && pool.Find(workerId) is { } candidate)
-                {
-                    candidate.SharedShardCount++;
-                    candidatesToReset.Add(candidate);
-                }
-            }
-        }
+        return partners;
     }
 
     // The first replica of a group tends to become its leader. So sort by id, then rotate the list to start with the
@@ -208,7 +188,7 @@ internal sealed class ReplicaPlacer
             return [];
         }
 
-        var firstId = chosen.MinBy(candidate => (candidate.FirstReplicaCount, candidate.Id))!.Id;
+        var firstId = chosen.MinBy(candidate => (candidate.Partners!.FirstReplicaCount, candidate.Id))!.Id;
         var ids = chosen.Select(candidate => candidate.Id).Order();
         return [.. ids.Where(id => id >= firstId), .. ids.Where(id => id < firstId)];
     }

@@ -58,16 +58,27 @@ internal readonly record struct LostShards(ulong FirstId, ulong NextId, Immutabl
     }
 
     /// <summary>Returns a shard in the heartbeat that lies outside the cluster's ids; null if there is none.</summary>
+    /// <remarks>Every heartbeat needs this, so it reads the lists of <see cref="ListReportedIds"/> directly.</remarks>
     public ulong? FindForeignIn(RecordHeartbeat heartbeat)
     {
-        foreach (var id in ListReportedIds(heartbeat))
+        foreach (var id in heartbeat.RunningShards)
         {
-            if (id < FirstId || id >= NextId)
+            if (IsForeign(id))
             {
                 return id;
             }
         }
 
+        foreach (var report in heartbeat.Leaders)
+        {
+            if (IsForeign(report.ShardId))
+            {
+                return report.ShardId;
+            }
+        }
+
         return null;
     }
+
+    private bool IsForeign(ulong id) => id < FirstId || id >= NextId;
 }

@@ -10,6 +10,22 @@ public sealed class InvariantChecksTests
     [Fact]
     public void Run_OfAValidState_FindsNothing() => InvariantChecks.Run(CreateSnapshot(1)).Should().BeEmpty();
 
+    [Fact]
+    public void CheckKeyRanges_OfManyCollections_ReadsEachShardOnce()
+    {
+        var collections = Enumerable.Range(0, 100).Select(i => new CollectionView { Name = $"c{i}" }).ToArray();
+        var readCount = 0;
+        var shards = collections.Skip(1).Select(collection =>
+        {
+            readCount++;
+            return new ShardView { Collection = collection.Name, KeyRangeEnd = ulong.MaxValue };
+        });
+
+        InvariantChecks.CheckKeyRanges(collections, shards).Should().ContainSingle()
+            .Which.What.Should().Be("the key ranges of c0 end before the last key");
+        readCount.Should().Be(99);
+    }
+
     [Theory]
     [InlineData("gap", "keys", "a gap or an overlap")]
     [InlineData("overlap", "keys", "a gap or an overlap")]

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -16,7 +15,7 @@ internal sealed class CollectionRulesDecider : IDecider
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
-        var rules = GetCollectionRules(request);
+        var rules = request.Context.GetRules(request.Shard!);
         return rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
     }
 
@@ -25,13 +24,9 @@ internal sealed class CollectionRulesDecider : IDecider
     {
         var worker = request.Worker;
         var shard = request.Shard!;
-        var rules = GetCollectionRules(request);
+        var rules = request.Context.GetRules(shard);
         return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)
             : MessageCode.DeciderHasAll.With(worker.Id, shard.Collection);
     }
-
-    // The context caches each collection's rules together with the workers that match them.
-    private static CollectionPlacement GetCollectionRules(in PlacementRequest request) =>
-        request.Context.GetMatchingWorkers(request.Shard!).Rules;
 }

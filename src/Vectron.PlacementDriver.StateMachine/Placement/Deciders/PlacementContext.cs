@@ -19,8 +19,10 @@ internal sealed class PlacementContext(
 {
     // These fields are caches. Each is filled on first use.
     private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
-    private readonly List<MatchingWorkers> workersByRules = [];
-    private (string Collection, MatchingWorkers? Workers) lastLookup;
+    private readonly SortedDictionary<CollectionPlacement, MatchingWorkers> workersByRules =
+        new(RulesComparer.Instance);
+
+    private (string? Collection, CollectionPlacement Rules, MatchingWorkers? Workers) lastLookup;
     private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
 
@@ -50,6 +52,9 @@ internal sealed class PlacementContext(
         }
     }
 
+    private SortedSet<string> ExistingZones =>
+        field ??= new(State.AllWorkers.Select(worker => worker.Location.Zone).Distinct(), StringComparer.Ordinal);
+
     /// <summary>The capacity of a worker relative to the others, at least 1.</summary>
     internal ulong GetCapacity(Worker worker)
     {
@@ -57,31 +62,37 @@ internal sealed class PlacementContext(
         return getCapacity(worker);
     }
 
+    /// <summary>The rules of a shard's collection. A deleted collection has no restrictions.</summary>
+    internal CollectionPlacement GetRules(Shard shard)
+    {
+        if (lastLookup.Collection != shard.Collection)
+        {
+            var rules = State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
+            lastLookup = (shard.Collection, rules, Workers: null);
+        }
+
+        return lastLookup.Rules;
+    }
+
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
     internal MatchingWorkers GetMatchingWorkers(Shard shard)
     {
-        if (lastLookup.Workers is null || lastLookup.Collection != shard.Collection)
-        {
-            var rules = State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
-            lastLookup = (shard.Collection, GetMatchingWorkers(rules));
-        }
-
-        return lastLookup.Workers;
+        var rules = GetRules(shard);
+        return lastLookup.Workers ??= GetMatchingWorkers(rules);
     }
 
     /// <summary>The workers that satisfy the given rules.</summary>
+    /// <remarks>Rules that differ only in names without effect get the same object, and so share its caches.</remarks>
     internal MatchingWorkers GetMatchingWorkers(CollectionPlacement rules)
     {
-        foreach (var cached in workersByRules)
+        if (workersByRules.TryGetValue(rules, out var workers))
         {
-            if (cached.Rules == rules)
-            {
-                return cached;
-            }
+            return workers;
         }
 
-        var workers = new MatchingWorkers(this, rules);
-        workersByRules.Add(workers);
+        var simplified = rules.IsUnrestricted ? rules : rules.Simplify(ExistingZones);
+        workers = simplified == rules ? new MatchingWorkers(this, rules) : GetMatchingWorkers(simplified);
+        workersByRules.Add(rules, workers);
         return workers;
     }
 

@@ -73,7 +73,6 @@ internal sealed class SpareWorkerDecider : IDecider
             return context.GetMatchingWorkers(CollectionPlacement.Anywhere).CountSpareWorkers(shard);
         }
 
-        var rules = context.State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
-        return context.GetMatchingWorkers(rules).CountSpareWorkers(shard);
+        return context.GetMatchingWorkers(shard).CountSpareWorkers(shard);
     }
 }
