@@ -26,11 +26,19 @@ public sealed class StateDifferenceTests
     {
         var state = BusyFleet.Create(workerCount: 3, shardCount: 2_000);
         var textBytes = SnapshotCodec.GetLength(state);
+        var encodingBytes = CountAllocatedBytes(() => SnapshotCodec.GetLength(state));
+        var differences = new List<string>();
 
+        var bytes = CountAllocatedBytes(() => differences.AddRange(StateDifference.Between(state, state)));
+
+        bytes.Should().BeLessThan((3 * encodingBytes) + textBytes, "it encodes a state three times, and keeps hashes");
+        differences.Should().BeEmpty();
+    }
+
+    private static long CountAllocatedBytes(Action action)
+    {
         var bytesBefore = GC.GetAllocatedBytesForCurrentThread();
-        var lineCount = StateDifference.Between(state, state).Count();
-
-        (GC.GetAllocatedBytesForCurrentThread() - bytesBefore).Should().BeLessThan(4 * textBytes);
-        lineCount.Should().Be(0);
+        action();
+        return GC.GetAllocatedBytesForCurrentThread() - bytesBefore;
     }
 }
