@@ -24,11 +24,17 @@ public sealed partial class PlacementDriverAdmin
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetClusterStatusResponse>> GetClusterStatusAsync(
         PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        GetClusterStatusAsync(new GetClusterStatusRequest(), call, cancellationToken);
+
+    /// <summary>Like the other overload, but the request can leave out the counts and the health.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<GetClusterStatusResponse>> GetClusterStatusAsync(
+        GetClusterStatusRequest request, PlacementCallOptions? call, CancellationToken cancellationToken) =>
         runner.RunAsync(
             nameof(ClusterService.ClusterServiceClient.GetClusterStatus),
             CallKind.Read,
             static (node, message, options) => node.Cluster.GetClusterStatusAsync(message, options),
-            new GetClusterStatusRequest(),
+            request,
             call,
             cancellationToken);
 

@@ -28,6 +28,9 @@ internal sealed partial record ChangeCommand
         /// <summary>Adds what only the driver's answer shows to the report.</summary>
         public Func<ChangeReport, ChangeReport> AddFields { get; init; } = report => report;
 
+        /// <summary>Limits the watch to this worker and its shards; 0 for the whole cluster.</summary>
+        public ulong WatchedWorkerId { get; init; }
+
         /// <summary>
         /// Decides how the wait ends, if a count of 0 does not prove that the goal is reached. It gets each cluster
         /// state, and returns null to keep waiting.

@@ -90,7 +90,8 @@ internal static class ChangeWaiter
         Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         var estimateReporter = change.ShowsEstimate ? CreateEstimateReporter(session) : null;
-        await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
+        var request = new WatchRequest { WorkerId = change.WatchedWorkerId };
+        await foreach (var update in session.Client.WatchPicturesAsync(request, cancellationToken))
         {
             var remaining = change.CountRemaining!(update.Picture);
             reportRemaining(remaining);

@@ -11,15 +11,19 @@ internal static class ClusterStateReader
     public static Task<ClusterPicture> FetchAsync(Session session, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
 
-    /// <summary>Fetches the whole state with the health of each shard.</summary>
-    public static async Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken)
+    /// <summary>Fetches one worker, and the shards that have a replica on it.</summary>
+    public static Task<ClusterPicture> FetchWorkerAsync(
+        Session session, ulong workerId, CancellationToken cancellationToken) =>
+        session.Client.GetPictureAsync(new WatchRequest { WorkerId = workerId }, null, cancellationToken);
+
+    /// <summary>Asks for the health of the shards that are not sound. The sound ones may only be counted.</summary>
+    public static WatchRequest CreateSummaryRequest(string collection = "") =>
+        new() { Collection = collection, ShardHealth = true, SkipSoundShards = true };
+
+    /// <summary>Checks the nodes' versions, and fetches what <see cref="CreateSummaryRequest"/> asks for.</summary>
+    public static async Task<ClusterPicture> FetchSummaryAsync(Session session, CancellationToken cancellationToken)
     {
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
-        return await FetchWithHealthAsync(session, call: null, cancellationToken);
+        return await session.Client.GetPictureAsync(CreateSummaryRequest(), call: null, cancellationToken);
     }
-
-    /// <summary>Like the other overload, for a caller that has checked the nodes' versions itself.</summary>
-    public static Task<ClusterPicture> FetchWithHealthAsync(
-        Session session, PlacementCallOptions? call, CancellationToken cancellationToken) =>
-        session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, call, cancellationToken);
 }

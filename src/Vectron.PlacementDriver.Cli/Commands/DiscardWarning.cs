@@ -83,7 +83,7 @@ internal static class DiscardWarning
         Session session, string workerId, CancellationToken cancellationToken)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
-        var picture = await session.Client.GetPictureAsync(new WatchRequest { WorkerId = id }, null, cancellationToken);
+        var picture = await ClusterStateReader.FetchWorkerAsync(session, id, cancellationToken);
         return picture.Workers.TryGetValue(id, out var worker) && worker.Draining;
     }
 

@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// Compares the members in a node's local status with those that the other members list. A node that was removed may
 /// never learn of that, and then lists the old members for good.
 /// </summary>
-internal sealed class MemberListCheck(Session session, TimeSpan timeout)
+internal sealed class MemberListCheck(Session session, TimeSpan timeout, bool skipsHealth = false)
 {
-    private readonly StatusSurvey survey = new(session, timeout);
+    private readonly StatusSurvey survey = new(session, timeout) { Request = new() { SkipHealth = skipsHealth } };
 
     /// <summary>Returns the status, or that of a better informed member if its list of members differs.</summary>
     public async Task<GetClusterStatusResponse> CorrectAsync(

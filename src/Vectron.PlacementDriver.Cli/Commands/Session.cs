@@ -68,6 +68,15 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
     public Task<GetClusterStatusResponse> FetchStatusAsync(CancellationToken cancellationToken) =>
         new StatusReader(this, Timeout).ReadLinearizableAsync(attemptTimeout: null, cancellationToken);
 
+    /// <summary>Fetches the cluster's status without the counts and the health, which are costly.</summary>
+    public Task<GetClusterStatusResponse> FetchNodesAsync(CancellationToken cancellationToken) =>
+        new StatusReader(this, Timeout, skipsHealth: true)
+            .ReadLinearizableAsync(attemptTimeout: null, cancellationToken);
+
+    /// <summary>Like <see cref="FetchNodesAsync"/>, but works without a leader, and may be outdated.</summary>
+    public Task<GetClusterStatusResponse> FetchLocalNodesAsync(CancellationToken cancellationToken) =>
+        new StatusReader(this, Timeout, skipsHealth: true).ReadLocalAsync(cancellationToken);
+
     /// <summary>Fetches the best-connected node's status. This works without a leader, but may be outdated.</summary>
     public async Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken)
     {
@@ -75,16 +84,17 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
         return await new MemberListCheck(this, Timeout).CorrectAsync(status, cancellationToken);
     }
 
-    /// <summary>Like <see cref="FetchLocalStatusAsync"/>, but warns if the members may be out of date.</summary>
+    /// <summary>Like <see cref="FetchLocalNodesAsync"/>, but warns if the members may be out of date.</summary>
     public async Task<GetClusterStatusResponse> FetchMembersAsync(CancellationToken cancellationToken)
     {
-        var status = await new StatusReader(this, Timeout).ReadLocalAsync(cancellationToken);
-        return await new MemberListCheck(this, Timeout).CorrectOrWarnAsync(status, cancellationToken);
+        var status = await FetchLocalNodesAsync(cancellationToken);
+        var check = new MemberListCheck(this, Timeout, skipsHealth: true);
+        return await check.CorrectOrWarnAsync(status, cancellationToken);
     }
 
-    /// <summary>Fetches the state of scheduling, such as the pauses and the freeze.</summary>
-    public async Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>
-        (await Admin.GetSchedulingAsync(new GetSchedulingRequest(), call: null, cancellationToken)).Value;
+    /// <summary>Fetches the pauses and the freeze.</summary>
+    public Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>
+        SchedulingReader.FetchPausesAndFreezeAsync(Admin, cancellationToken);
 
     private static TimeSpan ParseDuration(ParseResult parsed, Option<string> option) =>
         Durations.Parse(parsed.GetValue(option))!.Value;

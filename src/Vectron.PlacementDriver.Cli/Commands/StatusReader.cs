@@ -9,10 +9,13 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// Reads the cluster's status from the nodes on the command line. To a node that is cut off, the healthy majority seems
 /// to be down. So if the first node gives no good answer, all nodes are asked.
 /// </summary>
-internal sealed class StatusReader(Session session, TimeSpan timeout)
+/// <param name="session">The session.</param>
+/// <param name="timeout">How long a read may take.</param>
+/// <param name="skipsHealth">Whether the caller needs neither the counts nor the health, which are costly.</param>
+internal sealed class StatusReader(Session session, TimeSpan timeout, bool skipsHealth = false)
 {
     private readonly ImmutableArray<string> addresses = GlobalOptions.GetAddresses(session.ParseResult);
-    private readonly StatusSurvey survey = new(session, timeout);
+    private readonly StatusSurvey survey = new(session, timeout) { Request = new() { SkipHealth = skipsHealth } };
 
     /// <summary>Whether a read failed because no node could serve it in time.</summary>
     public static bool IsOutage(PlacementDriverException failure) =>
@@ -22,7 +25,7 @@ internal sealed class StatusReader(Session session, TimeSpan timeout)
     public async Task<GetClusterStatusResponse> ReadLocalAsync(CancellationToken cancellationToken)
     {
         var options = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = timeout };
-        var first = (await session.Admin.GetClusterStatusAsync(options, cancellationToken)).Value;
+        var first = (await session.Admin.GetClusterStatusAsync(survey.Request, options, cancellationToken)).Value;
         if (StatusRank.IsUpToDate(first) || addresses.Length == 1)
         {
             return first;
@@ -39,7 +42,7 @@ internal sealed class StatusReader(Session session, TimeSpan timeout)
         TimeSpan? attemptTimeout, CancellationToken cancellationToken)
     {
         var options = new PlacementCallOptions { Timeout = timeout, AttemptTimeout = attemptTimeout };
-        var read = session.Admin.GetClusterStatusAsync(options, cancellationToken);
+        var read = session.Admin.GetClusterStatusAsync(survey.Request, options, cancellationToken);
         if (addresses.Length == 1)
         {
             return (await read).Value;

@@ -9,6 +9,9 @@ internal sealed class StatusSurvey(Session session, TimeSpan commandTimeout)
     /// <summary>The time for one node's answer. It is longer than a node waits for unresponsive members.</summary>
     public static readonly TimeSpan TimeoutPerNode = TimeSpan.FromSeconds(2);
 
+    /// <summary>What each node is asked.</summary>
+    public GetClusterStatusRequest Request { get; init; } = new();
+
     /// <summary>The longest time that a survey takes.</summary>
     public TimeSpan Timeout => commandTimeout < TimeoutPerNode ? commandTimeout : TimeoutPerNode;
 
@@ -37,7 +40,7 @@ internal sealed class StatusSurvey(Session session, TimeSpan commandTimeout)
     {
         var call = new PlacementCallOptions { Consistency = consistency, Timeout = Timeout, AttemptTimeout = Timeout };
         await using var client = session.CreateNodeClient(address);
-        return (await client.Admin.GetClusterStatusAsync(call, cancellationToken)).Value;
+        return (await client.Admin.GetClusterStatusAsync(Request, call, cancellationToken)).Value;
     }
 
     private async Task<GetClusterStatusResponse?> TryAskAsync(

@@ -21,11 +21,12 @@ internal static class VersionGuard
     /// <exception cref="RefusedException">The cluster is too old.</exception>
     public static async Task CheckClusterAsync(Session session, CancellationToken cancellationToken)
     {
+        var request = new GetClusterStatusRequest { SkipHealth = true };
         var local = new PlacementCallOptions { Consistency = Consistency.Local };
         GetClusterStatusResponse status;
         try
         {
-            status = (await session.Admin.GetClusterStatusAsync(local, cancellationToken)).Value;
+            status = (await session.Admin.GetClusterStatusAsync(request, local, cancellationToken)).Value;
         }
         catch (PlacementDriverException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
         {
@@ -56,7 +57,7 @@ internal static class VersionGuard
     private static async Task WaitForLevelAsync(Session session, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
-        while (await session.FetchStatusAsync(cancellationToken) is { FeatureLevel: < OldestFeatureLevel } status)
+        while (await session.FetchNodesAsync(cancellationToken) is { FeatureLevel: < OldestFeatureLevel } status)
         {
             var isHeldBack = status.GetAnsweringMembers().Any(node => node.MaxFeatureLevel < OldestFeatureLevel);
             if (isHeldBack || TimeProvider.System.GetElapsedTime(start) >= session.Timeout)

@@ -82,7 +82,7 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
 
     private Task AddStateReportsAsync(Session source, PlacementCallOptions call, CancellationToken token)
     {
-        var picture = ClusterStateReader.FetchWithHealthAsync(source, call, token);
+        var picture = source.Client.GetPictureAsync(ClusterStateReader.CreateSummaryRequest(), call, token);
         return Task.WhenAll(
             TryAddAsync("settings", ReadSettingsAsync()),
             TryAddAsync("workers", ReadWorkersAsync()),
@@ -96,8 +96,8 @@ internal sealed class DebugCollector(Session session, int[] httpPorts)
 
         async Task<Report> ReadWorkersAsync()
         {
-            var scheduling = await source.Admin.GetSchedulingAsync(new GetSchedulingRequest(), call, token);
-            return WorkersReport.Of(await picture, scheduling.Value) with { ShowAllColumns = true };
+            var scheduling = await SchedulingReader.FetchWithTooLongListsAsync(source.Admin, call, token);
+            return WorkersReport.Of(await picture, scheduling) with { ShowAllColumns = true };
         }
 
         async Task<Report> ReadCollectionsAsync() => CollectionsReport.Of(await picture);

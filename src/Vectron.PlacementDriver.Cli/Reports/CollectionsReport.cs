@@ -48,8 +48,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         collection.Dimension,
         collection.Distance,
         collection.ReplicationFactor,
-        Shards: shards.Length,
-        LedShards: shards.Count(shard => shard.Health is { HasLeader: true }),
+        Shards: collection.SkippedShards + shards.Length,
+        LedShards: collection.SkippedShards + shards.Count(shard => shard.Health is { HasLeader: true }),
         UnderReplicatedShards: shards.Count(shard => shard.Health is { UnderReplicated: true }),
         collection.CreatedUnixMs,
         collection.DeleteProtected);

@@ -54,7 +54,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         var rows = picture.Workers.Values.Select(worker => CreateRow(
             worker,
             picture.ClockUnixMs,
-            leads: leaderCounts.GetValueOrDefault(worker.WorkerId),
+            leads: worker.SkippedLeads + leaderCounts.GetValueOrDefault(worker.WorkerId),
             incompleteCopies: incompleteCounts.GetValueOrDefault(worker.WorkerId),
             isListTooLong: scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId)));
         return new WorkersReport(picture.Revision, [.. rows]);

@@ -27,24 +27,25 @@ internal static class MoveFindings
     /// <summary>Describes the findings of the real state, one per line.</summary>
     public static (string[] Lines, bool NeedsMoves) DescribeReal(PlacementSnapshot snapshot, List<string>? waitReasons)
     {
-        var findings = Find(snapshot, waitReasons);
+        var findings = Find(snapshot, focus: null, waitReasons);
         return (Lines: [.. findings.Select(DescribeAsFact)], NeedsMoves: findings.Any(NeedsMove));
     }
 
     /// <summary>Describes the findings of an assumed state, except those that moves would simply fix.</summary>
     public static (string[] Lines, bool NeedsMoves) DescribeHypothetical(
-        PlacementSnapshot snapshot, bool mentionsSpares, List<string>? waitReasons)
+        PlacementSnapshot snapshot, ImmutableSortedSet<string>? focus, bool mentionsSpares, List<string>? waitReasons)
     {
-        var findings = Find(snapshot, waitReasons);
+        var findings = Find(snapshot, focus, waitReasons);
         var lasting = findings
             .Where(finding => !WouldBeFixedByMoves(finding))
             .Where(finding => mentionsSpares || finding.CheckName != Checks.NoSpare.Name);
         return (Lines: [.. lasting.Select(DescribeAsAssumption)], NeedsMoves: findings.Any(NeedsMove));
     }
 
-    private static ImmutableArray<Finding> Find(PlacementSnapshot snapshot, List<string>? waitReasons)
+    private static ImmutableArray<Finding> Find(
+        PlacementSnapshot snapshot, ImmutableSortedSet<string>? focus, List<string>? waitReasons)
     {
-        var findings = HealthReport.Of(snapshot, ConcernsMoves).Findings;
+        var findings = HealthReport.Of(snapshot, ConcernsMoves, focus).Findings;
         waitReasons?.AddRange(
             findings.Select(finding => finding.WaitExplanation).Where(reason => reason.Length > 0).Distinct());
         return findings;

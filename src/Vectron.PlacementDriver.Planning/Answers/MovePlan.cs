@@ -21,15 +21,18 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning left no budget for the health findings that explain why replicas stay.</summary>
     internal bool IsTooCostlyToExplain { get; init; }
 
+    /// <inheritdoc cref="MovePlanning.Focus"/>
+    internal ImmutableSortedSet<string>? Focus { get; init; }
+
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
-        Create(snapshot, enforcesMoveLimits: true, cancellationToken);
+        Create(snapshot, enforcesMoveLimits: true, focus: null, cancellationToken);
 
     /// <summary>Plans all necessary moves, regardless of the limits on concurrent moves. The result may be partial.</summary>
     public static MovePlan CreateForAllMoves(
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
-        Create(snapshot, enforcesMoveLimits: false, cancellationToken);
+        Create(snapshot, enforcesMoveLimits: false, focus: null, cancellationToken);
 
     /// <summary>
     /// Returns the input for a "what if" plan: a state in which the given workers are draining or down. Unknown ids
@@ -43,17 +46,19 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     }
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
+    /// <param name="before">The state before the change.</param>
+    /// <param name="after">The state after the change.</param>
+    /// <param name="collections">Those that the change concerns, on which large plans focus; null for all.</param>
+    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
     public static ImmutableArray<string> DescribeChange(
-        PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
-        DescribeChange(before, after, waitReasons: null, cancellationToken);
-
-    /// <summary>Also adds the reasons for waits, with which some sentences end, to a list.</summary>
-    public static ImmutableArray<string> DescribeChange(
-        PlacementSnapshot before, PlacementSnapshot after, List<string>? waitReasons,
+        PlacementSnapshot before, PlacementSnapshot after, IEnumerable<string>? collections, List<string>? waitReasons,
         CancellationToken cancellationToken)
     {
-        var plan = CreateForAllMoves(after, cancellationToken);
-        var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
+        var focus = collections is null ? null : MovePlanning.ChooseFocus(before, collections);
+        var plan = Create(after, enforcesMoveLimits: false, focus, cancellationToken);
+        var mayDiffer = plan.IsPartial
+            || plan.Hash != Create(before, enforcesMoveLimits: false, focus, cancellationToken).Hash;
         if (!mayDiffer)
         {
             return [];
@@ -91,9 +96,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         };
 
     private static MovePlan Create(
-        PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken)
+        PlacementSnapshot snapshot, bool enforcesMoveLimits, ImmutableSortedSet<string>? focus,
+        CancellationToken cancellationToken)
     {
-        var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
+        var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken)
+        {
+            Focus = focus,
+        };
         var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
 
         // When the budget runs out, a plan of all moves stops and is partial. A plan of the next moves still finishes.
@@ -101,6 +110,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         {
             IsPartial = planning.IsPartial,
             IsTooCostlyToExplain = planning.Budget.IsExhausted,
+            Focus = focus,
         };
     }
 

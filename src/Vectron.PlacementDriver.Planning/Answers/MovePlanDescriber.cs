@@ -66,6 +66,13 @@ internal static class MovePlanDescriber
         }
 
         sentences.AddRange(findings);
+        if (plan.Focus is not null)
+        {
+            sentences.Add(
+                "To limit the cost, only the collections that this change concerns were checked. "
+                + "'vectron-pd plan' covers all.");
+        }
+
         if (stateOfOngoingWork.Freeze is { } freeze)
         {
             sentences.Add($"Nothing is planned while the cluster is frozen: {freeze.Reason}.");
@@ -90,7 +97,8 @@ internal static class MovePlanDescriber
 
         return mode == Mode.Real
             ? MoveFindings.DescribeReal(planInput, waitReasons)
-            : MoveFindings.DescribeHypothetical(planInput, mentionsSpares: mode != Mode.DryRunOfDrain, waitReasons);
+            : MoveFindings.DescribeHypothetical(
+                planInput, plan.Focus, mentionsSpares: mode != Mode.DryRunOfDrain, waitReasons);
     }
 
     private static string Summarize(MovePlan plan, int ongoingMoveCount, bool needsMoves)

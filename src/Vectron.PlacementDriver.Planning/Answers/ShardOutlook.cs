@@ -124,6 +124,11 @@ internal static class ShardOutlook
     // Ignores pauses and limits, so it also finds a move that cannot start yet.
     private static MoveStart? FindDueMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
+        if (IsCollectionAtRest(snapshot, shard.Collection, cancellationToken))
+        {
+            return null;
+        }
+
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var move = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
         if (move is null && plan.IsPartial)
@@ -133,6 +138,23 @@ internal static class ShardOutlook
         }
 
         return move;
+    }
+
+    // Spares a large cluster the whole plan if the collection needs no move and the workers are balanced.
+    private static bool IsCollectionAtRest(
+        PlacementSnapshot snapshot, string collection, CancellationToken cancellationToken)
+    {
+        if (MovePlanning.ChooseFocus(snapshot, [collection]) is not { } focus)
+        {
+            return false;
+        }
+
+        var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits: false, cancellationToken)
+        {
+            Focus = focus,
+            StopsAtFirstMove = true,
+        };
+        return MovePlanner.Plan(planning).IsEmpty && !planning.IsPartial;
     }
 
     private static string DescribeStart(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)

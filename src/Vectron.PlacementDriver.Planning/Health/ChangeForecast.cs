@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -15,12 +16,11 @@ namespace Vectron.PlacementDriver.Planning.Health;
 internal sealed class ChangeForecast
 {
     // A small cluster is predicted as a whole. In a large cluster, only some of the affected shards are predicted.
-    private const int MaxShardsOfSmallCluster = 1_024;
     private const int MaxPredictedShards = 256;
 
     // The state with the operator's change, in which no replica has moved yet.
     private readonly PlacementSnapshot stateAfterChange;
-    private readonly int affectedShardCount;
+    private readonly IReadOnlyCollection<ulong> affectedShardIds;
     private readonly bool isPartial;
 
     // The predicted states once all moves are done: without the operator's change (baseline) and with it (proposed).
@@ -34,14 +34,14 @@ internal sealed class ChangeForecast
         CancellationToken cancellationToken)
     {
         stateAfterChange = after;
-        affectedShardCount = affectedShardIds.Count;
+        this.affectedShardIds = affectedShardIds;
 
         // Without a scope, all shards are predicted.
         ImmutableSortedSet<ulong>? scope = null;
-        if (after.Shards.Count > MaxShardsOfSmallCluster)
+        if (after.Shards.Count > MovePlanning.MaxShardsOfSmallCluster)
         {
             scope = affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
-            isPartial = affectedShardCount > MaxPredictedShards;
+            isPartial = affectedShardIds.Count > MaxPredictedShards;
         }
 
         baseline = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
@@ -62,7 +62,7 @@ internal sealed class ChangeForecast
         if (isPartial)
         {
             warnings.Add(InvariantText.Of(
-                $"Only {MaxPredictedShards} of the {affectedShardCount} affected shards were checked."));
+                $"Only {MaxPredictedShards} of the {affectedShardIds.Count} affected shards were checked."));
         }
         else
         {
@@ -130,10 +130,24 @@ internal sealed class ChangeForecast
             }
         }
 
-        // A shard can lose its last spare worker without changing itself, so this check covers all shards.
-        weakShards.WithoutSpare.AddRange(proposed.Shards.Where(LosesLastSpare));
+        weakShards.WithoutSpare.AddRange(FindShardsThatMayLoseSpare(shardPairs).Where(LosesLastSpare));
         return weakShards;
     }
+
+    // A shard can lose its last spare worker without changing itself: by new rules, or if the eligible workers change.
+    private IEnumerable<Shard> FindShardsThatMayLoseSpare(List<(Shard Baseline, Shard Proposed)> shardPairs)
+    {
+        if (!ListEligibleWorkerIds(proposed).SequenceEqual(ListEligibleWorkerIds(baseline)))
+        {
+            return proposed.Shards;
+        }
+
+        var ids = shardPairs.Select(pair => pair.Proposed.Id).Union(affectedShardIds).Order();
+        return ids.Select(id => proposed.Snapshot.Shards[id]).Where(HealthContext.ShouldCheck);
+    }
+
+    private static IEnumerable<ulong> ListEligibleWorkerIds(HealthContext context) =>
+        context.GetMatchingWorkers(CollectionPlacement.Anywhere).EligibleWorkers.Select(worker => worker.Id);
 
     private bool BecomesVulnerableToZoneLoss(Shard baselineShard, Shard proposedShard) =>
         Topology.SurvivesAnyZoneFailure(baseline.Snapshot, baselineShard)

@@ -17,22 +17,26 @@ public sealed class HealthReport
     // Each shard checker has an entry.
     private readonly ViolatingShards[] violatingShardsByChecker;
 
-    private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers, bool estimatesTime)
+    private HealthReport(
+        PlacementSnapshot snapshot,
+        ImmutableArray<Checker> checkers,
+        bool estimatesTime,
+        ImmutableSortedSet<string>? focus = null)
     {
         this.snapshot = snapshot;
         violatingShardsByChecker =
             [.. checkers.OfType<ShardChecker>().Select(checker => new ViolatingShards(checker))];
 
         // This plan is never executed. It only lets the findings say which moves the driver would start.
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false) { Focus = focus };
         var context = planning.Health;
         foreach (var worker in snapshot.Workers.Values)
         {
             workerCountsByHealth[(int)HealthOf.Worker(worker)]++;
         }
 
-        // The context lists the shards in order of id, without those that are retiring or forming.
-        foreach (var shard in context.Shards)
+        // The planning lists the shards in order of id, without those that are retiring or forming.
+        foreach (var shard in planning.ShardsInScope)
         {
             var tally = ShardTally.Of(snapshot, shard);
             AddToStatistics(tally);
@@ -43,7 +47,7 @@ public sealed class HealthReport
         var builder = new FindingBuilder(planning, backlog?.Describe());
         var findings = checkers.SelectMany(checker => BuildFindings(builder, checker));
         Findings = [.. findings.OrderByDescending(finding => finding.Severity)];
-        Limits = context.Limits;
+        Limits = focus is null ? context.Limits : [];
     }
 
     /// <summary>The names of all checks.</summary>
@@ -53,7 +57,7 @@ public sealed class HealthReport
     /// <summary>What is wrong: errors first, then in the order of <see cref="CheckerList"/>.</summary>
     public ImmutableArray<Finding> Findings { get; }
 
-    /// <summary>How much of each limit on the state is in use.</summary>
+    /// <summary>How much of each limit on the state is in use; empty in a report on some collections.</summary>
     public ImmutableArray<LimitUse> Limits { get; }
 
     /// <summary>Whether something is broken or missing. Risks alone, such as the lack of a spare worker, do not degrade a cluster.</summary>
@@ -88,31 +92,13 @@ public sealed class HealthReport
     /// <summary>The number of shards with the given health.</summary>
     public int CountOf(ShardHealth health) => shardCountsByHealth[(int)health];
 
-    /// <summary>Describes each of a shard's violations in a few words; empty if there are none.</summary>
-    public ImmutableArray<string> DescribeShardProblems(ulong shardId)
-    {
-        ImmutableArray<string> problems = [];
-        foreach (var violating in violatingShardsByChecker)
-        {
-            var isViolated = violating.ShardIds.BinarySearch(shardId) >= 0;
-            if (!isViolated)
-            {
-                continue;
-            }
-
-            var tally = ShardTally.Of(snapshot, snapshot.Shards[shardId]);
-            if (violating.Checker.Describe(snapshot, tally) is { } problem)
-            {
-                problems = problems.Add(problem);
-            }
-        }
-
-        return problems;
-    }
-
     /// <summary>Runs only the selected checkers, and leaves out how long moves will take.</summary>
-    internal static HealthReport Of(PlacementSnapshot snapshot, Func<Checker, bool> shouldRun) =>
-        new(snapshot, [.. CheckerList.All.Where(shouldRun)], estimatesTime: false);
+    /// <param name="snapshot">The state.</param>
+    /// <param name="shouldRun">Selects the checkers.</param>
+    /// <param name="focus">The only collections whose shards are checked; null for all.</param>
+    internal static HealthReport Of(
+        PlacementSnapshot snapshot, Func<Checker, bool> shouldRun, ImmutableSortedSet<string>? focus) =>
+        new(snapshot, [.. CheckerList.All.Where(shouldRun)], estimatesTime: false, focus);
 
     private void AddToStatistics(in ShardTally tally)
     {

@@ -32,7 +32,7 @@ internal abstract class ShardChecker : Checker
     public sealed override void Plan(MovePlanning planning)
     {
         // A plan can be limited to a scope of a few shards.
-        var shards = planning.Scope is { } scope ? FindViolatingInScope(planning, scope) : FindShardsToFix(planning);
+        var shards = planning.Scope is null ? FindShardsToFix(planning) : FindViolating(planning);
         foreach (var shard in shards)
         {
             if (planning.MustStopPlanning)
@@ -51,8 +51,7 @@ internal abstract class ShardChecker : Checker
     /// The shards to fix, most urgent first. The driver's leader calls this method every second. The default
     /// implementation scans all shards, so override it with something faster if possible.
     /// </summary>
-    protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
-        KeepViolating(planning, planning.Health.Shards);
+    protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => FindViolating(planning);
 
     /// <summary>Names shards in a brief problem, without the ids of several: "shard 3" or "8 shards".</summary>
     protected static string CountShards(IReadOnlyList<ulong> shardIds) =>
@@ -69,12 +68,6 @@ internal abstract class ShardChecker : Checker
         };
     }
 
-    private IEnumerable<Shard> FindViolatingInScope(MovePlanning planning, IEnumerable<ulong> scope)
-    {
-        var shards = scope.Select(id => planning.Snapshot.Shards[id]).Where(HealthContext.ShouldCheck);
-        return KeepViolating(planning, shards);
-    }
-
-    private IEnumerable<Shard> KeepViolating(MovePlanning planning, IEnumerable<Shard> shards) =>
-        shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
+    private IEnumerable<Shard> FindViolating(MovePlanning planning) =>
+        planning.ShardsInScope.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
 }

@@ -48,13 +48,13 @@ internal sealed class CollectionBalancer
         RefreshMinSourceExcess();
     }
 
-    /// <summary>Plans the moves for all collections.</summary>
+    /// <summary>Plans the moves for the collections of a plan.</summary>
     /// <param name="planning">The plan.</param>
     /// <param name="isThrottled">Whether some moves must wait for others.</param>
     public static void Plan(MovePlanning planning, out bool isThrottled)
     {
         isThrottled = false;
-        foreach (var collection in planning.Snapshot.Collections.Values)
+        foreach (var collection in planning.CollectionsInFocus)
         {
             if (planning.MustStopBalancing)
             {

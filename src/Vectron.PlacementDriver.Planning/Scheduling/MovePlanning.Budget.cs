@@ -14,8 +14,11 @@ internal sealed partial class MovePlanning
     /// <summary>Counts the work of planning.</summary>
     public PlanBudget Budget { get; }
 
+    /// <summary>Whether this is a forecast that only has to find out if any move is due.</summary>
+    public bool StopsAtFirstMove { get; init; }
+
     /// <summary>Whether this is a forecast that stopped early, so that more moves may be needed.</summary>
-    public bool IsPartial => IsForecast && Budget.IsExhausted;
+    public bool IsPartial => IsForecast && (Budget.IsExhausted || (StopsAtFirstMove && Moves.Count > 0));
 
     /// <summary>
     /// Whether all planning must stop: it has done enough work, or not even a repair may start. Repairs have the

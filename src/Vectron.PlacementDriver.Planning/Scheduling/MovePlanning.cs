@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
@@ -13,7 +12,7 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 /// <summary>
 /// Collects the moves of one plan, and tracks their effect on the workers' replica counts. The other parts of this
 /// class tell whether a shard may move (<c>Shards</c>) or why it must wait (<c>Waits</c>), apply the limits on
-/// concurrent moves (<c>Limits</c>), and decide when planning stops (<c>Budget</c>).
+/// concurrent moves (<c>Limits</c>), narrow the plan (<c>Scope</c>), and decide when planning stops (<c>Budget</c>).
 /// </summary>
 /// <remarks>
 /// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
@@ -49,15 +48,6 @@ internal sealed partial class MovePlanning
 
     /// <summary>Whether the plan ignores the limits on concurrent moves, to list all moves that are needed.</summary>
     public bool IsForecast => !Context.EnforcesMoveLimits;
-
-    /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
-    public ImmutableSortedSet<ulong>? Scope { get; init; }
-
-    /// <summary>
-    /// Whether targets are also chosen by their share of the collection. A plan for a few shards of a large cluster skips
-    /// that, because counting the collections would be most of its cost.
-    /// </summary>
-    public bool SpreadsCollections => Scope is null;
 
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];

@@ -3,7 +3,6 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.LargeReads;
-using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -15,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// <summary>Streams the state to operators, gateways and workers.</summary>
 internal sealed class WatchService(
     WatchFeed feed, IReplicationHost replication, StateReader reader, AssignmentCache assignments,
-    HealthReportCache health, LargeReadMiddleware largeReads, CallGate gate, TimeProvider time)
+    LargeReadMiddleware largeReads, CallGate gate, TimeProvider time)
     : Protocol.Admin.V1.WatchService.WatchServiceBase
 {
     private const int DefaultIntervalMs = 1_000;
@@ -55,8 +54,11 @@ internal sealed class WatchService(
             return assignmentSession.RunAsync(resumeRevision, cancellationToken);
         }
 
-        var requestedHealth = request.ShardHealth ? health : null;
-        var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = requestedHealth };
+        var view = new WatchView(request.Kind, request.Collection, request.WorkerId)
+        {
+            ShowsHealth = request.ShardHealth,
+            SkipsSoundShards = request.SkipSoundShards,
+        };
         var session = new WatchSession(feed, view, confirmer, nodeId, () => replication.NowUnixMs, output);
         return session.RunAsync(resumeRevision, cancellationToken);
     }

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.Health;
-using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -20,11 +18,11 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Whether the view is limited to a collection or a worker.</summary>
     public bool IsFiltered => !ShowsAllCollections || !ShowsAllWorkers;
 
-    /// <summary>
-    /// Provides each shard's health; null if the watcher did not ask for it. Health is sent only in snapshots, and only
-    /// if the watcher sees the whole state.
-    /// </summary>
-    public HealthReportCache? Health { get; init; }
+    /// <summary>Whether snapshots include each shard's health. Routes never do.</summary>
+    public bool ShowsHealth { get; init; }
+
+    /// <summary>Whether snapshots with health only count the shards with which nothing is wrong.</summary>
+    public bool SkipsSoundShards { get; init; }
 
     private bool ShowsOnlyRoutes => Kind != WatchKind.Everything;
 
@@ -35,19 +33,26 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Splits the visible state into one or more parts of bounded size.</summary>
     public IEnumerable<SnapshotPart> GetSnapshotParts(PlacementSnapshot snapshot)
     {
-        var toShardView = ChooseShardConversion(snapshot);
+        var health = ShowsHealth && !ShowsOnlyRoutes ? new ShardHealthDescriber(snapshot) : null;
+        var skipped = new SkippedShards();
+        var listedShards = FindCandidateShards(snapshot).Where(ShowsShard);
+        if (SkipsSoundShards && health is not null)
+        {
+            listedShards = skipped.Skip(listedShards, health.IsSound);
+        }
+
         foreach (var workers in snapshot.Workers.Values.Where(ShowsWorker).Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => new() { Workers = { ToVisibleMessages(workers, ToWorkerView) } });
+            yield return new SnapshotPart(() => BuildPart(workers, skipped));
         }
 
-        var visibleCollections = snapshot.Collections.Values.Where(collection => ShowsCollection(collection.Name));
-        foreach (var collections in visibleCollections.Chunk(ObjectsPerPart))
+        foreach (var collections in FindVisibleCollections(snapshot).Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => new() { Collections = { collections.Select(StateMessages.Of) } });
+            yield return new SnapshotPart(() => BuildPart(collections, skipped));
         }
 
-        foreach (var shards in snapshot.Shards.Values.Where(ShowsShard).Chunk(ObjectsPerPart))
+        var toShardView = ChooseShardConversion(snapshot, health);
+        foreach (var shards in listedShards.Chunk(ObjectsPerPart))
         {
             yield return new SnapshotPart(() => new() { Shards = { ToVisibleMessages(shards, toShardView) } });
         }
@@ -101,6 +106,58 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
+    private IEnumerable<StateMachine.Collections.Collection> FindVisibleCollections(PlacementSnapshot snapshot)
+    {
+        if (ShowsAllCollections)
+        {
+            return snapshot.Collections.Values;
+        }
+
+        return snapshot.FindCollection(Collection) is { } collection ? [collection] : [];
+    }
+
+    // The result is in order of id, and includes every shard that this view shows.
+    private IEnumerable<Shard> FindCandidateShards(PlacementSnapshot snapshot)
+    {
+        if (!IsFiltered)
+        {
+            return snapshot.Shards.Values;
+        }
+
+        var ids = ShowsAllWorkers ? FindCandidatesOfCollection(snapshot) : snapshot.FindWorker(WorkerId)?.Shards ?? [];
+        return ids.Select(snapshot.FindShard).OfType<Shard>();
+    }
+
+    // A collection's routes lack the shards that are still forming, and those that are retiring.
+    private ImmutableSortedSet<ulong> FindCandidatesOfCollection(PlacementSnapshot snapshot) =>
+    [
+        .. snapshot.FindCollection(Collection)?.Routes.ShardIds ?? [],
+        .. snapshot.Reshapes.Values.SelectMany(reshape => reshape.Origins.Concat(reshape.Successors)),
+        .. snapshot.Workers.Values.SelectMany(worker => worker.RetiringShards),
+    ];
+
+    private StateView BuildPart(Worker[] workers, SkippedShards skipped)
+    {
+        var part = new StateView { Workers = { ToVisibleMessages(workers, ToWorkerView) } };
+        foreach (var worker in part.Workers)
+        {
+            worker.SkippedLeads = skipped.CountLedBy(worker.WorkerId);
+        }
+
+        return part;
+    }
+
+    private StateView BuildPart(StateMachine.Collections.Collection[] collections, SkippedShards skipped)
+    {
+        var part = new StateView { Collections = { ToVisibleMessages(collections, ToCollectionView) } };
+        foreach (var collection in part.Collections)
+        {
+            collection.SkippedShards = skipped.CountOf(collection.Name);
+        }
+
+        return part;
+    }
+
     private StateView BuildLastPart(PlacementSnapshot snapshot)
     {
         var lastPart = new StateView();
@@ -113,20 +170,19 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return lastPart;
     }
 
-    private Func<Shard, ShardView?> ChooseShardConversion(PlacementSnapshot snapshot)
+    private Func<Shard, ShardView?> ChooseShardConversion(PlacementSnapshot snapshot, ShardHealthDescriber? health)
     {
         if (ShowsOnlyRoutes)
         {
             return shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard));
         }
 
-        if (Health is null)
+        if (health is null)
         {
             return ToShardView;
         }
 
-        var evaluatedState = Health.GetOrCreate(snapshot);
-        return shard => ToShardViewWithHealth(shard, evaluatedState);
+        return shard => ToShardViewWithHealth(shard, health);
     }
 
     // Compares the messages, not the objects, so that nothing is sent for a change that the watcher cannot see.
@@ -183,12 +239,12 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
     private ShardView? ToShardView(Shard shard) => ShowsShard(shard) ? StateMessages.Of(shard) : null;
 
-    private ShardView? ToShardViewWithHealth(Shard shard, EvaluatedState state)
+    private ShardView? ToShardViewWithHealth(Shard shard, ShardHealthDescriber health)
     {
         var view = ToShardView(shard);
         if (view is not null)
         {
-            view.Health = HealthDescription.Of(state, shard);
+            view.Health = health.Describe(shard);
         }
 
         return view;

@@ -65,7 +65,9 @@ public sealed class HealthReportTests
 
         report.UnderReplicatedShardCount.Should().Be(8);
         fleet.State.GetFinding("last-copy")!.Problem.Should().Be("shard 1 has only one complete copy left on a live worker");
-        report.DescribeShardProblems(1).Should().Equal("only one complete copy is left", "incomplete copy on worker 2", "1 of 3 replicas (dead on worker 3)");
+        new ShardProblems(fleet.State).Describe(ShardTally.Of(fleet.State, fleet.State.Shards[1]))
+            .Should().Equal(
+                "only one complete copy is left", "incomplete copy on worker 2", "1 of 3 replicas (dead on worker 3)");
     }
 
     [Fact]

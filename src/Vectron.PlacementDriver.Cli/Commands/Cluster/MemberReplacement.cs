@@ -10,7 +10,7 @@ internal static class MemberReplacement
     public static async Task<ImmutableArray<DryRunRequest>> PlanAsync(
         Session session, ulong oldId, ulong newId, string address, CancellationToken cancellationToken)
     {
-        var status = await session.FetchStatusAsync(cancellationToken);
+        var status = await session.FetchNodesAsync(cancellationToken);
         ValidateReplacement(status, oldId, newId, address);
         var add = MembersCommand.CreateAddRequest(newId, address);
         var remove = MembersCommand.CreateRemoveRequest(oldId);
@@ -36,7 +36,7 @@ internal static class MemberReplacement
     public static async Task<ImmutableArray<string>> DescribeUncheckedStepsAsync(
         Session session, ulong oldId, CancellationToken cancellationToken)
     {
-        var status = await session.FetchStatusAsync(cancellationToken);
+        var status = await session.FetchNodesAsync(cancellationToken);
         if (status.LeaderNodeId != oldId)
         {
             return [];

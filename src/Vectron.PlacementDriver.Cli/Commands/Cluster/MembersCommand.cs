@@ -81,7 +81,7 @@ internal static class MembersCommand
     {
         try
         {
-            var status = await new StatusReader(session, session.Timeout).ReadLocalAsync(cancellationToken);
+            var status = await session.FetchLocalNodesAsync(cancellationToken);
             var node = status.Nodes.FirstOrDefault(node => node.NodeId == nodeId);
             return node is { GrpcAddress.Length: > 0 } ? node.GrpcAddress : node?.RaftAddress;
         }
@@ -202,7 +202,7 @@ internal static class MembersCommand
 
     private static async Task<bool> IsServingAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
-        var status = await session.FetchStatusAsync(cancellationToken);
+        var status = await session.FetchNodesAsync(cancellationToken);
 
         // Problem is empty if the node has answered, and WaitingFor is empty if it serves.
         return status.Nodes.Any(node => node.NodeId == nodeId && node is { Member: true, Problem: "", WaitingFor: "" });
@@ -221,7 +221,7 @@ internal static class MembersCommand
     private static async Task<PlacementCallOptions> GetLongCallOptionsAsync(
         Session session, CancellationToken cancellationToken)
     {
-        var status = await new StatusReader(session, session.Timeout).ReadLocalAsync(cancellationToken);
+        var status = await session.FetchLocalNodesAsync(cancellationToken);
         var hasLeader = status.LeaderNodeId != 0;
         var timeout = hasLeader ? session.GetTimeoutOrDefault(CatchUpTimeout) : session.Timeout;
         return new PlacementCallOptions { Timeout = timeout, AttemptTimeout = timeout };

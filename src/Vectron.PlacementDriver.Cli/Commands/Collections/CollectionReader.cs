@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -15,7 +14,7 @@ internal static class CollectionReader
         try
         {
             var rules = await session.Admin.GetPlacementAsync(new() { Collection = name }, null, cancellationToken);
-            var request = new WatchRequest { Collection = name, ShardHealth = true };
+            var request = ClusterStateReader.CreateSummaryRequest(name);
             var picture = await session.Client.GetPictureAsync(request, call: null, cancellationToken);
             var row = CollectionsReport.Of(picture).Collections.FirstOrDefault(row => row.Name == name);
             return row is null ? null : CollectionReport.Of(row, rules.Value);

@@ -26,7 +26,7 @@ internal static class CollectionsCommand
     }.WithReport(ListAsync);
 
     private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken) =>
-        CollectionsReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken));
+        CollectionsReport.Of(await ClusterStateReader.FetchSummaryAsync(session, cancellationToken));
 
     private static Command BuildShow()
     {

@@ -269,11 +269,11 @@ internal sealed class RemovalScrub(
 
     private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken)
     {
-        var scheduling = await client.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-        var isFrozen = scheduling.Value.Freeze is not null;
+        var scheduling = await SchedulingReader.FetchPausesAndFreezeAsync(client.Admin, cancellationToken);
+        var isFrozen = scheduling.Freeze is not null;
 
         // The driver removes surplus replicas as part of its repairs.
-        return isFrozen || scheduling.Value.Pauses.Any(pause => pause.Kind == "repair");
+        return isFrozen || scheduling.Pauses.Any(pause => pause.Kind == "repair");
     }
 
     private async Task<ImmutableArray<ShardCopies>> ListSurplusAsync(CancellationToken cancellationToken) =>
@@ -294,7 +294,7 @@ internal sealed class RemovalScrub(
         }
 
         // The listing does not show moves.
-        var picture = await client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
+        var picture = await client.GetPictureAsync(new() { Collection = collection }, null, cancellationToken);
         return
         [
             .. shards.Where(shard => picture.Shards.ContainsKey(shard.ShardId))

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -23,8 +24,17 @@ internal static class ShardsCommand
             collection, worker, problems,
         }.WithReport(async (session, cancellationToken) =>
         {
-            var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
+            Task<ClusterPicture> FetchAsync(string? name) => session.Client.GetPictureAsync(
+                CreateRequest(name, session.Get(worker), session.Get(problems)), call: null, cancellationToken);
+
+            var picture = await FetchAsync(session.Get(collection));
             var collectionFilter = GetCollectionFilter(picture, session.Get(collection));
+            if (collectionFilter != session.Get(collection))
+            {
+                picture = await FetchAsync(collectionFilter);
+            }
+
             if (session.Get(worker) is { } id && !picture.Workers.ContainsKey(id))
             {
                 await RequireFormerWorkerAsync(session, id, cancellationToken);
@@ -33,6 +43,14 @@ internal static class ShardsCommand
             return ShardsReport.Of(picture, collectionFilter, session.Get(worker), session.Get(problems));
         });
     }
+
+    private static WatchRequest CreateRequest(string? collection, ulong? workerId, bool problemsOnly) => new()
+    {
+        Collection = collection ?? "",
+        WorkerId = workerId ?? 0,
+        ShardHealth = true,
+        SkipSoundShards = problemsOnly,
+    };
 
     // An empty list for a mistyped id would suggest that the intended worker holds nothing.
     private static async Task RequireFormerWorkerAsync(Session session, ulong id, CancellationToken cancellationToken)

@@ -78,7 +78,7 @@ internal static class DiskLostCommand
     // Silence from such a cluster must not read as a passed check.
     private static async Task WarnIfUnguardedAsync(Session session, CancellationToken cancellationToken)
     {
-        var status = await session.FetchStatusAsync(cancellationToken);
+        var status = await session.FetchNodesAsync(cancellationToken);
         if (status.FeatureLevel < FirstGuardedLevel)
         {
             CommandOutput.WriteError(
@@ -92,12 +92,12 @@ internal static class DiskLostCommand
     private static async Task<string> DescribeHeartbeatIfHealthyAsync(
         Session session, string id, CancellationToken cancellationToken)
     {
-        var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId))
         {
             return "";
         }
 
+        var picture = await ClusterStateReader.FetchWorkerAsync(session, workerId, cancellationToken);
         if (!picture.Workers.TryGetValue(workerId, out var worker) || !worker.Healthy)
         {
             return "";

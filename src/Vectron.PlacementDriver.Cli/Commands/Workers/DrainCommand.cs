@@ -41,7 +41,7 @@ internal static class DrainCommand
             GetDryRunReminder = async (session, token) =>
             {
                 var workerId = ulong.Parse(session.GetRequired(workerArgument), CultureInfo.InvariantCulture);
-                var picture = await session.Client.GetPictureAsync(new() { WorkerId = workerId }, null, token);
+                var picture = await ClusterStateReader.FetchWorkerAsync(session, workerId, token);
                 return await Rejoining.AllCanAsync(session, picture, [workerId], token) ? null : NoWayBack;
             },
             DryRunsFirstForWarnings = true,
@@ -54,8 +54,8 @@ internal static class DrainCommand
     {
         var idText = change.DrainWorker.WorkerId;
         var answer = await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
-        var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
+        var initialPicture = await ClusterStateReader.FetchWorkerAsync(session, workerId, cancellationToken);
         var replicasToMove = FindShardsToMove(initialPicture, workerId).Length;
 
         // Say it before the wait, while the operator can still undrain.
@@ -76,6 +76,7 @@ internal static class DrainCommand
             CountRemaining: picture => CountHeldReplicas(picture, workerId))
         {
             Changed = answer.Changed,
+            WatchedWorkerId = workerId,
             CheckGoal = (picture, token) => CheckGoalAsync(picture, workerId, stuckShards, token),
             FindAbortReason = picture => FindCancellation(picture, workerId),
             StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),

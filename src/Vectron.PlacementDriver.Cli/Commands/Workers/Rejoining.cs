@@ -15,6 +15,6 @@ internal static class Rejoining
     {
         var areAllCapable = workerIds.All(id =>
             picture.Workers.TryGetValue(id, out var worker) && NeededCapabilities.All(worker.Capabilities.Contains));
-        return areAllCapable && (await session.FetchStatusAsync(cancellationToken)).FeatureLevel >= FirstFeatureLevel;
+        return areAllCapable && (await session.FetchNodesAsync(cancellationToken)).FeatureLevel >= FirstFeatureLevel;
     }
 }

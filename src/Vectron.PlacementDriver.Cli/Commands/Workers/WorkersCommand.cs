@@ -13,8 +13,8 @@ internal static class WorkersCommand
         var command = new Command("workers", "Lists the workers: location, health, replicas, load") { wide };
         return command.WithReport(async (session, cancellationToken) =>
         {
-            var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
-            var scheduling = await session.FetchSchedulingAsync(cancellationToken);
+            var picture = await ClusterStateReader.FetchSummaryAsync(session, cancellationToken);
+            var scheduling = await SchedulingReader.FetchWithTooLongListsAsync(session.Admin, null, cancellationToken);
             return WorkersReport.Of(picture, scheduling) with { ShowAllColumns = session.Get(wide) };
         });
     }

@@ -18,14 +18,9 @@ internal sealed class PlacementRuleChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
-        if (!context.HasPlacementRules)
-        {
-            return false;
-        }
-
         // The context caches a collection's rules together with the workers that match them.
         var rules = context.GetMatchingWorkers(tally.Shard).Rules;
-        return BreaksRules(context.Snapshot, tally.Shard, rules);
+        return !rules.IsUnrestricted && BreaksRules(context.Snapshot, tally.Shard, rules);
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)

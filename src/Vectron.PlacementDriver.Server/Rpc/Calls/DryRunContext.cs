@@ -3,8 +3,10 @@ using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
@@ -76,9 +78,10 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
             if (includePlan)
             {
                 List<string> waitReasons = [];
+                var collections = FindCollections(command, before);
                 var plan = await forecasts.RunAsync(
                     call.GetHttpContext(),
-                    token => MovePlan.DescribeChange(before, copy.Current, waitReasons, token),
+                    token => MovePlan.DescribeChange(before, copy.Current, collections, waitReasons, token),
                     call.CancellationToken);
                 response.Plan.AddRange(plan);
                 response.WaitReasons.AddRange(waitReasons);
@@ -90,6 +93,21 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
 
     /// <summary>Adds a message to the response.</summary>
     public void AddMessage(string message) => response.Sentences.Add(message);
+
+    // Returns null if the command may concern any collection.
+    private static IEnumerable<string>? FindCollections(Command command, PlacementSnapshot state) => command switch
+    {
+        CreateCollection creation => [creation.Name],
+        DeleteCollection deletion => [deletion.Name],
+        SetCollectionPlacement placement => [placement.Name],
+        SetDeleteProtection protection => [protection.Name],
+        DrainWorker drain => FindCollectionsOn(drain.WorkerId, state),
+        SetWorkerMaintenance maintenance => FindCollectionsOn(maintenance.WorkerId, state),
+        _ => null,
+    };
+
+    private static IEnumerable<string>? FindCollectionsOn(ulong workerId, PlacementSnapshot state) =>
+        state.FindWorker(workerId)?.Shards.Select(id => state.Shards[id].Collection);
 
     private void RecordChanges(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {

@@ -24,6 +24,30 @@ internal static class ClusterDescription
         EvaluatedState state, RaftNodeStatus localNode, ImmutableArray<MemberReport> members)
     {
         var snapshot = state.Snapshot;
+        var response = DescribeStateAndNodes(snapshot, localNode, members);
+        response.Counts = GetCounts(state);
+        response.Health = HealthDescription.Of(state.Report);
+
+        // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
+        response.Health.NodeFindings.AddRange(MemoryUse.Find(snapshot, members)?.Check(snapshot) ?? []);
+        ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
+        RefusedWorkers.RelateFindings(response, snapshot);
+        MarkIfSecondCluster(response, localNode);
+        return response;
+    }
+
+    /// <summary>Describes the cluster without the counts and the health, and so reads no shard.</summary>
+    public static GetClusterStatusResponse WithoutHealth(
+        PlacementSnapshot snapshot, RaftNodeStatus localNode, ImmutableArray<MemberReport> members)
+    {
+        var response = DescribeStateAndNodes(snapshot, localNode, members);
+        MarkIfSecondCluster(response, localNode);
+        return response;
+    }
+
+    private static GetClusterStatusResponse DescribeStateAndNodes(
+        PlacementSnapshot snapshot, RaftNodeStatus localNode, ImmutableArray<MemberReport> members)
+    {
         var response = new GetClusterStatusResponse
         {
             ClusterNumber = snapshot.Identity?.Number ?? 0,
@@ -34,8 +58,6 @@ internal static class ClusterDescription
             AssignmentsEpoch = snapshot.AssignmentsEpoch,
             AnsweringNodeId = localNode.NodeId,
             LeaderNodeId = localNode.LeaderNodeId,
-            Counts = GetCounts(state),
-            Health = HealthDescription.Of(state.Report),
             FeatureLevel = (uint)snapshot.FeatureLevel,
             NewestFeatureLevel = FeatureLevels.Newest,
             Frozen = LostState.DescribeFreeze(snapshot),
@@ -49,18 +71,18 @@ internal static class ClusterDescription
             self.WaitingFor = localNode.WaitingFor;
         }
 
-        // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
-        response.Health.NodeFindings.AddRange(MemoryUse.Find(snapshot, members)?.Check(snapshot) ?? []);
-        ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
-        RefusedWorkers.RelateFindings(response, snapshot);
+        return response;
+    }
+
+    private static void MarkIfSecondCluster(GetClusterStatusResponse response, RaftNodeStatus localNode)
+    {
         if (localNode.IsSecondCluster)
         {
             // The node leads its own cluster, but callers must not take it for their leader.
             response.LeaderNodeId = 0;
+            response.Health ??= new ClusterHealth();
             SecondCluster.ReplaceFindings(response, SecondCluster.Describe(localNode.NodeId));
         }
-
-        return response;
     }
 
     private static ClusterCounts GetCounts(EvaluatedState state) => new()

@@ -33,7 +33,9 @@ internal sealed class ClusterService(
 
         var members = await membersTask;
         var snapshot = await reader.GetStateInTurnAsync(context);
-        return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, members);
+        return request.SkipHealth
+            ? ClusterDescription.WithoutHealth(snapshot, replication.Status, members)
+            : ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, members);
     }
 
     /// <inheritdoc/>

@@ -1,10 +1,7 @@
 using Vectron.PlacementDriver.Health;
-using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -30,23 +27,6 @@ internal static class HealthDescription
 
         message.Findings.AddRange(report.Findings.Select(DescribeFinding));
         return message;
-    }
-
-    /// <summary>Describes the health of one shard.</summary>
-    public static ShardHealthView Of(EvaluatedState state, Shard shard)
-    {
-        var tally = ShardTally.Of(state.Snapshot, shard);
-        var servesRequests = !shard.Retiring && !shard.IsForming;
-        return new ShardHealthView
-        {
-            Status = GetStatusName(tally),
-            CountedReplicas = tally.UsableCount,
-            UnderReplicated = servesRequests && tally.Health != ShardHealth.Full,
-            HasLeader = tally.HasLeader,
-            Problems = { state.Report.DescribeShardProblems(shard.Id) },
-            CleanScrubUnixMs = shard.Scrub?.CleanUnixMs ?? 0,
-            IncompleteWorkerIds = { ShardContents.FindIncompleteWorkerIds(state.Snapshot, shard) },
-        };
     }
 
     /// <summary>

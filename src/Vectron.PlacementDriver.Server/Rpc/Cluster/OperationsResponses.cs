@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -139,14 +138,19 @@ internal static class OperationsResponses
         return response;
     }
 
-    public static GetSchedulingResponse DescribeScheduling(PlacementSnapshot snapshot, HealthReport health)
+    public static string DescribeDoubtfulCopies(HealthReport health)
     {
         // The check "copies" finds the replicas that might lack vectors.
         var copyProblems = health.Findings
             .Where(finding => finding.CheckName == Checks.Copies.Name)
             .Select(finding => finding.Problem);
-        var response = new GetSchedulingResponse { DoubtfulCopies = string.Join("; ", copyProblems) };
-        response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));
+        return string.Join("; ", copyProblems);
+    }
+
+    /// <summary>Describes the pauses and the freeze.</summary>
+    public static GetSchedulingResponse DescribeScheduling(PlacementSnapshot snapshot)
+    {
+        var response = new GetSchedulingResponse();
         response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause
         {
             Kind = SchedulingKindName.Of(pause.Kind),

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -219,7 +220,18 @@ internal sealed class OperationsService(
     public override async Task<GetSchedulingResponse> GetScheduling(GetSchedulingRequest request, ServerCallContext context)
     {
         var snapshot = await reader.ReadInTurnAsync(context);
-        return OperationsResponses.DescribeScheduling(snapshot, health.GetOrCreate(snapshot).Report);
+        var response = OperationsResponses.DescribeScheduling(snapshot);
+        if (!request.SkipDoubtfulCopies)
+        {
+            response.DoubtfulCopies = OperationsResponses.DescribeDoubtfulCopies(health.GetOrCreate(snapshot).Report);
+        }
+
+        if (!request.SkipTooLongLists)
+        {
+            response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));
+        }
+
+        return response;
     }
 
     /// <inheritdoc/>
