@@ -213,15 +213,15 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
     {
         var ranges = KeyRange.SplitWhole(replicaSets.Length);
-        var routes = new (ulong ShardId, KeyRange Range)[ranges.Length];
+        var shards = new Shard[ranges.Length];
         for (var i = 0; i < ranges.Length; i++)
         {
-            var shard = CreateShard(draft.AllocateShardId(), ranges[i], replicaSets[i], draft);
-            routes[i] = (shard.Id, shard.Range);
-            draft.Put(shard);
-            draft.MarkHostListsChanged(shard, requiresAction: true);
+            shards[i] = CreateShard(draft.AllocateShardId(), ranges[i], replicaSets[i], draft);
+            draft.MarkHostListsChanged(shards[i], requiresAction: true);
         }
 
+        draft.PutNew(shards);
+        var routes = Array.ConvertAll(shards, shard => (ShardId: shard.Id, shard.Range));
         var rules = GetRules(draft);
         var placement = rules.IsUnrestricted ? CollectionPlacement.Anywhere : rules.Normalize();
         draft.Put(new Collection

@@ -60,6 +60,31 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         }
     }
 
+    /// <summary>
+    /// Adds the shards of a new collection, and changes each set and each host only once. Such shards neither move nor
+    /// retire, and have no former hosts and no node ids of their own.
+    /// </summary>
+    public void AddNew(Shard[] shards)
+    {
+        MisreplicatedShards = MisreplicatedShards.Union(shards.Where(IsMisreplicated).Select(shard => shard.Id));
+        NeverLedShards = NeverLedShards.Union(shards.Where(HasNeverHadLeader).Select(shard => shard.Id));
+        var shardIdsByHost = shards
+            .SelectMany(shard => shard.Hosts, (shard, hostId) => (HostId: hostId, ShardId: shard.Id))
+            .GroupBy(replica => replica.HostId, replica => replica.ShardId);
+        foreach (var shardIds in shardIdsByHost)
+        {
+            if (draft.FindWorker(shardIds.Key) is { } worker)
+            {
+                draft.Put(worker with
+                {
+                    Shards = worker.Shards.Union(shardIds),
+                    LastShard = GetLastShardAfterAdding(worker),
+                    HungShards = worker.HungShards is { IsEmpty: true } ? null : worker.HungShards,
+                });
+            }
+        }
+    }
+
     private static bool HasSameIndexedFields(Shard before, Shard after) =>
         before.Replicas == after.Replicas
         && before.ReplicationFactor == after.ReplicationFactor
@@ -94,21 +119,23 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             return;
         }
 
-        // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Early feature levels
-        // clear it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the
-        // worker runs the deleted shard until it receives the new list.
-        var clearsLastShard = draft.FeatureLevel < FeatureLevels.PromptDeletion;
         var hungShardIds = worker.GetHungShardIds();
         draft.Put(worker with
         {
             Shards = worker.Shards.Add(shardId),
-            LastShard = clearsLastShard ? null : worker.LastShard,
+            LastShard = GetLastShardAfterAdding(worker),
             HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
             RetiringShards = AddOrRemove(worker.RetiringShards, shardId, shard.Retiring),
             MovingShards = AddOrRemove(worker.MovingShards, shardId, shard.IsMoving),
             SeesNodeIds = shard.Nodes is null ? worker.SeesNodeIds : true,
         });
     }
+
+    // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Early feature levels clear
+    // it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the worker runs
+    // the deleted shard until it receives the new list.
+    private Shard? GetLastShardAfterAdding(Worker worker) =>
+        draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard;
 
     private static ImmutableSortedSet<ulong> AddOrRemove(ImmutableSortedSet<ulong> set, ulong id, bool belongsInSet) =>
         belongsInSet ? set.Add(id) : set.Remove(id);

@@ -341,6 +341,18 @@ internal sealed partial class PlacementDraft : IPlacementState
         hostIndex.Update(shard.Id, before, shard);
     }
 
+    /// <summary>Stores the shards of a new collection. This is much faster than storing them one by one.</summary>
+    public void PutNew(Shard[] newShards)
+    {
+        foreach (var shard in newShards)
+        {
+            shards[shard.Id] = shard;
+        }
+
+        hasChanges = true;
+        hostIndex.AddNew(newShards);
+    }
+
     // The lists of search-only workers name each shard's copy source: the replica to copy from, usually the leader.
     private void NoteChangedCopySource(Shard before, Shard after)
     {
