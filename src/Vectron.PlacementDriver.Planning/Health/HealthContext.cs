@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Health.Checkers;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Health;
 
@@ -17,6 +19,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
     private ImmutableArray<LimitUse>? limits;
+    private (Worker? Worker, long Bytes)? longestList;
     private bool? hasPlacementRules;
     private int? healthyStorageWorkerCount;
 
@@ -35,6 +38,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     /// <summary>How much of each limit is in use.</summary>
     public ImmutableArray<LimitUse> Limits => limits ??= LimitChecker.Measure(this);
+
+    /// <inheritdoc cref="AssignmentListSize.FindLongest"/>
+    public (Worker? Worker, long Bytes) LongestList => longestList ??= AssignmentListSize.FindLongest(snapshot);
 
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);

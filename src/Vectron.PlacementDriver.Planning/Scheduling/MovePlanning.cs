@@ -20,8 +20,7 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 /// </remarks>
 internal sealed partial class MovePlanning
 {
-    // One pool of possible targets for each set of placement rules. A worker can be in several pools.
-    private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
+    private readonly TargetPools pools;
     private readonly SortedSet<ulong> plannedShardIds = [];
     private readonly CachedPredicate isCutOff;
     private readonly CachedPredicate canCopySafely;
@@ -34,6 +33,7 @@ internal sealed partial class MovePlanning
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
+        pools = new TargetPools(Context);
         isCutOff = new(ComputeIsCutOff);
         canCopySafely = new(ComputeCanCopySafely);
     }
@@ -53,10 +53,10 @@ internal sealed partial class MovePlanning
     public List<MoveStart> Moves { get; } = [];
 
     /// <summary>All workers that may get replicas, regardless of any collection's placement rules.</summary>
-    public CandidatePool Pool => GetOrCreatePool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
+    public CandidatePool Pool => pools.Get(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
     /// <summary>The possible targets for a shard, narrowed by its rules.</summary>
-    public CandidatePool GetPool(Shard shard) => GetOrCreatePool(Context.GetMatchingWorkers(shard));
+    public CandidatePool GetPool(Shard shard) => pools.Get(Context.GetMatchingWorkers(shard));
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>
@@ -136,10 +136,7 @@ internal sealed partial class MovePlanning
     public void AddMoveWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         RecordMove(shard, kind, sourceId, target.Id, reason);
-        foreach (var (_, pool) in pools)
-        {
-            pool.MoveReplica(sourceId, target.Id);
-        }
+        pools.AddMove(sourceId, target.Id);
     }
 
     /// <summary>
@@ -148,25 +145,6 @@ internal sealed partial class MovePlanning
     /// </summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
-
-    private CandidatePool GetOrCreatePool(MatchingWorkers workers)
-    {
-        foreach (var cached in pools)
-        {
-            if (cached.Workers == workers)
-            {
-                return cached.Pool;
-            }
-        }
-
-        var pool = new CandidatePool(
-            workers.EligibleWorkers,
-            Context.InFlight.GetProjectedReplicaCount,
-            Context.GetCapacity,
-            Context.State.FeatureLevel);
-        pools.Add((workers, pool));
-        return pool;
-    }
 
     private void RecordMove(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {

@@ -77,7 +77,7 @@ public static partial class AssignmentListSize
 
     // A retiring shard is measured, because its collection may be gone.
     private static long EstimateListAtMost(IPlacementState state, Worker worker, long maxActiveEntryBytes) =>
-        (maxActiveEntryBytes * worker.Shards.Count) + SumEntries(state, worker.RetiringShards);
+        (maxActiveEntryBytes * worker.Shards.Count) + SumEntries(state, [.. worker.RetiringShards]);
 
     /// <summary>The bytes of a worker's current list that count towards <see cref="MaxBytes"/>.</summary>
     /// <remarks>

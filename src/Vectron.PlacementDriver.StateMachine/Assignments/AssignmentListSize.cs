@@ -100,9 +100,9 @@ public static partial class AssignmentListSize
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
 
-    private static long SumEntries(IPlacementState state, Worker worker) => SumEntries(state, worker.Shards);
+    private static long SumEntries(IPlacementState state, Worker worker) => SumEntries(state, worker.ShardIds);
 
-    private static long SumEntries(IPlacementState state, ImmutableSortedSet<ulong> shardIds)
+    private static long SumEntries(IPlacementState state, ImmutableArray<ulong> shardIds)
     {
         var bytes = 0L;
         foreach (var id in shardIds)

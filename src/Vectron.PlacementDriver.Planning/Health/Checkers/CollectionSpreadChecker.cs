@@ -53,6 +53,12 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
 
     private static Worker? FindFullestOverloadedWorker(HealthContext context, Collection collection)
     {
+        // A worker holds at most one replica of each shard.
+        if (collection.Routes.ShardIds.Length < MinExcess)
+        {
+            return null;
+        }
+
         var spread = context.GetSpread(collection.Name);
         var eligibleWorkers = context.GetMatchingWorkers(collection.Placement).Eligible;
         Worker? fullest = null;

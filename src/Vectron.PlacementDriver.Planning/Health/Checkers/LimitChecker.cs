@@ -60,7 +60,7 @@ internal sealed class LimitChecker : ClusterChecker
     {
         const string ListLimitName = "assignment_list";
         var state = context.Snapshot;
-        var (worker, bytes) = AssignmentListSize.FindLongest(state);
+        var (worker, bytes) = context.LongestList;
         var use = new LimitUse(ListLimitName, (double)bytes / AssignmentListSize.MaxBytes);
         if (worker is null || bytes == 0)
         {

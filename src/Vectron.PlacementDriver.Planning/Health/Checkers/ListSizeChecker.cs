@@ -13,6 +13,12 @@ internal sealed class ListSizeChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
+        // Measuring long lists is slow, and the limits need the longest one anyway.
+        if (context.LongestList.Bytes <= AssignmentListSize.MaxBytes)
+        {
+            yield break;
+        }
+
         var workerIds = AssignmentListSize.FindUndeliverable(context.Snapshot);
         if (workerIds.Length > 0)
         {
