@@ -11,7 +11,9 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     // Restore calls need a long timeout, because every node decodes the whole state before the restore finishes.
-    private static readonly PlacementCallOptions LongTimeoutOptions = new() { Timeout = TimeSpan.FromMinutes(10) };
+    private static readonly TimeSpan DefaultRestoreTimeout = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan MaxAbandonTimeout = TimeSpan.FromSeconds(5);
 
     // A backup is read and compressed in blocks, so that memory use stays bounded for any file size.
     private const int RestoreBlockBytes = 4 * 1024 * 1024;
@@ -38,6 +40,20 @@ public sealed partial class PlacementDriverAdmin
         BeginRestoreAsync(new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken);
 
     /// <summary>
+    /// Checks whether a backup of a given size and version could be restored. The check also fails if a node has too
+    /// little memory for it.
+    /// </summary>
+    /// <param name="size">What the backup holds.</param>
+    /// <param name="version">The version in the backup's first line.</param>
+    /// <param name="call">Options of the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
+        StateSize size, int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        BeginRestoreAsync(
+            new BeginRestoreRequest { DryRun = true, Version = (uint)version, Size = size }, call, cancellationToken);
+
+    /// <summary>
     /// Restores a backup into a new, unused cluster. The backup is uploaded in parts. If the upload of a part fails, it
     /// is retried on any available node, so the restore survives node failures. If the restore fails or is cancelled,
     /// the cluster is asked to discard the uploaded parts.
@@ -49,22 +65,42 @@ public sealed partial class PlacementDriverAdmin
     /// <returns>A description of the restored cluster, which stays frozen until an operator unfreezes it.</returns>
     /// <exception cref="PlacementDriverException">The cluster refused, or no node answered in time.</exception>
     /// <exception cref="IOException"><paramref name="backup"/> cannot be read.</exception>
+    public Task<FinishRestoreResponse> RestoreBackupAsync(
+        Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default) =>
+        RestoreBackupAsync(backup, callTimeout: null, reason, progress, cancellationToken);
+
+    /// <summary>Restores a backup like the other overload, with a time limit of your own for each call.</summary>
+    /// <param name="backup">The file written by <see cref="TakeBackupAsync"/>; read to its end.</param>
+    /// <param name="callTimeout">The limit for each call of the restore, retries included; null for 10 minutes.</param>
+    /// <param name="reason">Recorded in the history; may be empty.</param>
+    /// <param name="progress">Receives the number of bytes uploaded so far, before compression. May be null.</param>
+    /// <param name="cancellationToken">Cancels the restore.</param>
+    /// <returns>A description of the restored cluster, which stays frozen until an operator unfreezes it.</returns>
+    /// <exception cref="PlacementDriverException">The cluster refused, or no node answered in time.</exception>
+    /// <exception cref="IOException"><paramref name="backup"/> cannot be read.</exception>
     public async Task<FinishRestoreResponse> RestoreBackupAsync(
-        Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+        Stream backup,
+        TimeSpan? callTimeout,
+        string reason,
+        IProgress<long>? progress = null,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
+        var timeout = callTimeout ?? DefaultRestoreTimeout;
+        var call = new PlacementCallOptions { Timeout = timeout };
         var block = await ReadBlockAsync(backup, cancellationToken).ConfigureAwait(false);
         var begin = new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(block.Span) };
-        var answer = await BeginRestoreAsync(begin, LongTimeoutOptions, cancellationToken).ConfigureAwait(false);
+        var answer = await BeginRestoreAsync(begin, call, cancellationToken).ConfigureAwait(false);
         var restore = answer.Value;
         try
         {
-            var finish = await UploadAsync(restore, block, backup, progress, cancellationToken).ConfigureAwait(false);
-            return (await FinishRestoreAsync(finish, cancellationToken).ConfigureAwait(false)).Value;
+            var finish = await UploadAsync(restore, block, backup, progress, call, cancellationToken).ConfigureAwait(false);
+            return (await FinishRestoreAsync(finish, call, cancellationToken).ConfigureAwait(false)).Value;
         }
         catch
         {
-            await AbandonRestoreAsync(restore.RestoreId).ConfigureAwait(false);
+            var abandonTimeout = timeout < MaxAbandonTimeout ? timeout : MaxAbandonTimeout;
+            await AbandonRestoreAsync(restore.RestoreId, abandonTimeout).ConfigureAwait(false);
             throw;
         }
     }
@@ -82,6 +118,7 @@ public sealed partial class PlacementDriverAdmin
         Memory<byte> block,
         Stream rest,
         IProgress<long>? progress,
+        PlacementCallOptions call,
         CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -102,7 +139,7 @@ public sealed partial class PlacementDriverAdmin
             foreach (var part in compressed.ToArray().Chunk(restore.MostPartBytes))
             {
                 hash.AppendData(part);
-                await AddRestorePartAsync(restore.RestoreId, parts++, part, cancellationToken).ConfigureAwait(false);
+                await AddRestorePartAsync(restore.RestoreId, parts++, part, call, cancellationToken).ConfigureAwait(false);
             }
 
             compressed.SetLength(0);
@@ -125,26 +162,26 @@ public sealed partial class PlacementDriverAdmin
 
     // Uploading a part is idempotent, so the call uses CallKind.Report, which can always be retried.
     private Task<PlacementAnswer<AddRestorePartResponse>> AddRestorePartAsync(
-        ulong restoreId, int number, byte[] part, CancellationToken cancellationToken) =>
+        ulong restoreId, int number, byte[] part, PlacementCallOptions call, CancellationToken cancellationToken) =>
         runner.RunAsync(
             nameof(BackupService.BackupServiceClient.AddRestorePart),
             CallKind.Report,
             static (node, message, options) => node.Backups.AddRestorePartAsync(message, options),
             new AddRestorePartRequest { RestoreId = restoreId, Number = number, Data = ByteString.CopyFrom(part) },
-            LongTimeoutOptions,
+            call,
             cancellationToken);
 
     private Task<PlacementAnswer<FinishRestoreResponse>> FinishRestoreAsync(
-        FinishRestoreRequest request, CancellationToken cancellationToken) =>
+        FinishRestoreRequest request, PlacementCallOptions call, CancellationToken cancellationToken) =>
         runner.RunAsync(
             nameof(BackupService.BackupServiceClient.FinishRestore),
             CallKind.Write,
             static (node, message, options) => node.Backups.FinishRestoreAsync(message, options),
             request,
-            LongTimeoutOptions,
+            call,
             cancellationToken);
 
-    private async Task AbandonRestoreAsync(ulong restoreId)
+    private async Task AbandonRestoreAsync(ulong restoreId, TimeSpan timeout)
     {
         try
         {
@@ -153,7 +190,7 @@ public sealed partial class PlacementDriverAdmin
                 CallKind.Write,
                 static (node, message, options) => node.Backups.AbandonRestoreAsync(message, options),
                 new AbandonRestoreRequest { RestoreId = restoreId, Reason = "its sender gave up" },
-                new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(5) },
+                new PlacementCallOptions { Timeout = timeout },
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (PlacementDriverException)

@@ -50,6 +50,20 @@ internal static class ImportRequestBuilder
         return [.. parts];
     }
 
+    /// <summary>Returns the size of all parts together.</summary>
+    public static StateSize Measure(ImmutableArray<ImportClusterRequest> parts)
+    {
+        var collections = parts.SelectMany(part => part.Collections).ToList();
+        return new StateSize
+        {
+            Workers = (uint)parts.Sum(part => part.Workers.Count),
+            SearchOnlyWorkers = (uint)parts.Sum(part => part.Workers.Count(worker => worker.SearchOnly)),
+            Collections = (uint)collections.Count,
+            Shards = (uint)collections.Sum(collection => collection.Shards.Count),
+            Replicas = (ulong)collections.Sum(collection => (long)collection.Shards.Count * collection.ReplicationFactor),
+        };
+    }
+
     private static List<ImportClusterRequest> SplitIntoParts(OldClusterState cluster, int? replicationFactor)
     {
         var parts = new List<ImportClusterRequest>();

@@ -25,9 +25,16 @@ internal sealed partial class BackupService
             throw BackupFormat.RefuseNewer(request.Version, snapshot, members);
         }
 
+        // More memory would not help a cluster that is not new.
+        var obstacle = RestoreRule.FindObstacle(snapshot);
+        if (obstacle is null)
+        {
+            await memory.CheckAnnouncedAsync("backup", request.Size, snapshot, context);
+        }
+
         if (request.DryRun)
         {
-            if (RestoreRule.FindObstacle(snapshot) is { } obstacle)
+            if (obstacle is not null)
             {
                 throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));
             }
@@ -45,6 +52,7 @@ internal sealed partial class BackupService
     {
         var command = new RequestValidator().EnsureValid(
             new AddRestorePart(request.RestoreId, request.Number, ImmutableArray.Create(request.Data.Span)));
+        await memory.CheckPartAsync(command, replication.Current, context);
         await proposer.ProposeOrThrowAsync(command, request, context);
         return new AddRestorePartResponse();
     }
@@ -53,6 +61,7 @@ internal sealed partial class BackupService
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
+        await memory.CheckUploadAsync(command, await reader.ReadAsync(context), context);
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         var state = committed.Snapshot;
         return new FinishRestoreResponse

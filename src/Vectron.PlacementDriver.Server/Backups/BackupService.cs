@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.LargeReads;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -16,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupService(
     StateReader reader, CommandProposer proposer, IReplicationHost replication, LargeReadMiddleware largeReads,
-    ILogger<BackupService> logger)
+    IncomingStateGuard memory, ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     // A backup keeps a buffer of twice this size while it waits for its next turn.

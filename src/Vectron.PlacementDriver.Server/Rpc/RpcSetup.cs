@@ -76,6 +76,7 @@ internal static class RpcSetup
             .AddSingleton<CommandProposer>()
             .AddSingleton<CallWarnings>()
             .AddSingleton<GrowthGuard>()
+            .AddSingleton<IncomingStateGuard>()
             .AddSingleton<ForecastRunner>()
             .AddSingleton<StaleReads>()
             .AddHostedService(provider => provider.GetRequiredService<StaleReads>())

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Vectron.PlacementDriver.Platform.Files;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
@@ -25,19 +26,22 @@ internal sealed record BackupSummary(string File, long Bytes)
     public long ClockUnixMs { get; init; }
 
     /// <summary>The number of workers.</summary>
-    public int Workers { get; init; }
+    public int Workers => (int)Counts.Workers;
 
     /// <summary>The number of collections.</summary>
-    public int Collections { get; init; }
+    public int Collections => (int)Counts.Collections;
 
     /// <summary>The number of shards.</summary>
-    public int Shards { get; init; }
+    public int Shards => (int)Counts.Shards;
 
     /// <summary>The checksum of the backup's lines.</summary>
     public string Sha256 { get; init; } = "";
 
     /// <summary>Whether the cluster had seen signs that it took the place of a lost state.</summary>
     internal bool HasLostStateSigns { get; private init; }
+
+    /// <summary>The numbers that decide how much memory a restore needs.</summary>
+    internal StateCounts Counts { get; private init; }
 
     // Only public properties are part of the JSON output.
     private ulong NextWorkerId { get; init; }
@@ -72,14 +76,9 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <exception cref="KeyNotFoundException">The line lacks a required property.</exception>
     public BackupSummary WithLine(JsonProperty content) => content.Name switch
     {
-        "worker" => this with { Workers = Workers + 1 },
-        "shard" => this with { Shards = Shards + 1 },
-        "collection" => this with { Collections = Collections + 1 },
-        "totals" => WithTotals(content.Value),
-
-        // These kinds are valid, but add nothing to the summary.
-        "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history"
-            or "restorePart" => this,
+        "totals" => WithTotals(content.Value) with { Counts = Counts.WithLine(content) },
+        "worker" or "shard" or "collection" or "settingsRevision" or "peer" or "absent" or "reranker" or "reshape"
+            or "idempotency" or "history" or "restorePart" => this with { Counts = Counts.WithLine(content) },
         _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
     };
 

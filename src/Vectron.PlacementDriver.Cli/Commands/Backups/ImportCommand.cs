@@ -51,7 +51,7 @@ internal static class ImportCommand
         }
 
         var parts = ImportRequestBuilder.Build(cluster, replicationFactor, source);
-        var refusal = await FindRefusalReasonAsync(session, parts[0], cancellationToken);
+        var refusal = await FindRefusalReasonAsync(session, parts, cancellationToken);
         if (refusal is not null)
         {
             return report with { Obstacles = [refusal] };
@@ -125,10 +125,11 @@ internal static class ImportCommand
     }
 
     private static async Task<string?> FindRefusalReasonAsync(
-        Session session, ImportClusterRequest firstPart, CancellationToken cancellationToken)
+        Session session, ImmutableArray<ImportClusterRequest> parts, CancellationToken cancellationToken)
     {
-        var dryRun = firstPart.Clone();
+        var dryRun = parts[0].Clone();
         dryRun.DryRun = true;
+        dryRun.Size = ImportRequestBuilder.Measure(parts);
         try
         {
             await session.Admin.ImportClusterAsync(dryRun, null, cancellationToken);

@@ -4,6 +4,7 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.CommandLine;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -33,7 +34,8 @@ internal static class RestoreCommand
         var (backup, file) = ReadAndCheck(session.GetRequired(FileArgument));
         await using var fileScope = file;
         BackupWarnings.ShowBeforeRestore(backup, TimeProvider.System);
-        var target = (await session.Admin.CanRestoreAsync(backup.Version, call: null, cancellationToken)).Value;
+        var size = ToSize(backup.Counts);
+        var target = (await session.Admin.CanRestoreAsync(size, backup.Version, call: null, cancellationToken)).Value;
         if (session.Get(ChangeCommand.DryRun))
         {
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);
@@ -59,6 +61,17 @@ internal static class RestoreCommand
         return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));
     }
 
+    private static StateSize ToSize(StateCounts counts) => new()
+    {
+        Workers = (uint)counts.Workers,
+        SearchOnlyWorkers = (uint)counts.SearchOnlyWorkers,
+        Collections = (uint)counts.Collections,
+        Shards = (uint)counts.Shards,
+        Replicas = (ulong)counts.Replicas,
+        FormerHosts = (ulong)counts.FormerHosts,
+        OtherBytes = (ulong)counts.OtherBytes,
+    };
+
     private static string DescribeRestore(BackupSummary backup, ulong clusterNumber)
     {
         var workers = Plural.Of(backup.Workers, "worker");
@@ -72,16 +85,19 @@ internal static class RestoreCommand
         Session session, BackupSummary backup, Stream file, CancellationToken cancellationToken)
     {
         var reason = session.Get(Reason) ?? "";
+
+        // The usual default of --timeout is too short for a large backup.
+        TimeSpan? timeout = session.IsGiven(GlobalOptions.Timeout) ? session.Timeout : null;
         if (!Terminal.IsWatched)
         {
-            return await session.Admin.RestoreBackupAsync(file, reason, progress: null, cancellationToken);
+            return await session.Admin.RestoreBackupAsync(file, timeout, reason, progress: null, cancellationToken);
         }
 
         return await Terminal.StandardError.Progress().StartAsync(async display =>
         {
             var bar = display.AddTask("sending the backup", maxValue: Math.Max(1, backup.Bytes));
             var progress = new ProgressBarAdapter(bar, backup.Bytes);
-            return await session.Admin.RestoreBackupAsync(file, reason, progress, cancellationToken);
+            return await session.Admin.RestoreBackupAsync(file, timeout, reason, progress, cancellationToken);
         });
     }
 

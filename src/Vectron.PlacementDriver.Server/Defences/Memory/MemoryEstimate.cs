@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
@@ -69,11 +70,7 @@ internal sealed class MemoryEstimate
         // A node that installs a snapshot holds two states. It is behind then, and so answers no burst of heartbeats.
         var pastBytes = OfPast(state);
         var peakBytes = Math.Max(listBytes, pastBytes);
-        totalBytes = BaseBytes
-            + (BytesPerWorker * state.Workers.Count)
-            + (BytesPerCollection * state.Collections.Count)
-            + (BytesPerShard * state.Shards.Count)
-            + (BytesPerReplica * wantedCount)
+        totalBytes = OfMainRecords(state.Workers.Count, state.Collections.Count, state.Shards.Count, wantedCount)
             + (BytesPerSmallRecord * (state.SettingsHistory.Count + state.Idempotency.ByKey.Count))
             + state.History.EstimatedBytes
             + state.Rerankers.Values.Sum(RecordSize.Of)
@@ -86,6 +83,17 @@ internal sealed class MemoryEstimate
 
     /// <summary>The bytes that a node needs for a state.</summary>
     public static long Of(PlacementSnapshot state) => For(state).totalBytes;
+
+    /// <summary>The bytes that a node needs to load and hold a backup or an import, without assignment lists.</summary>
+    public static long OfIncoming(StateCounts counts)
+    {
+        var replicaCount = counts.Replicas + (counts.SearchOnlyWorkers * counts.Shards);
+
+        // A node that installs a snapshot holds the former hosts twice.
+        return OfMainRecords(counts.Workers, counts.Collections, counts.Shards, replicaCount)
+            + (2 * RecordSize.OfFormerHost * counts.FormerHosts)
+            + (sizeof(char) * counts.OtherBytes);
+    }
 
     /// <summary>The bytes that a new collection or a higher factor adds; 0 for any other command.</summary>
     public static long OfGrowth(Command command, PlacementSnapshot state)
@@ -112,6 +120,13 @@ internal sealed class MemoryEstimate
         For(state).OfCollection(name: "", state.Settings.ShardsPerCollection, state.Settings.ReplicationFactor);
 
     private static MemoryEstimate For(PlacementSnapshot state) => Estimates.GetValue(state, static key => new(key));
+
+    private static long OfMainRecords(long workerCount, long collectionCount, long shardCount, long replicaCount) =>
+        BaseBytes
+        + (BytesPerWorker * workerCount)
+        + (BytesPerCollection * collectionCount)
+        + (BytesPerShard * shardCount)
+        + (BytesPerReplica * replicaCount);
 
     // The records that pile up with the years: former hosts, workers and nodes.
     private static long OfPast(PlacementSnapshot state)

@@ -44,8 +44,17 @@ internal sealed record MemoryUse(long NeededBytes, long LimitBytes, ImmutableArr
     }
 
     /// <summary>Whether the state may grow by that many bytes.</summary>
-    public bool HasRoomFor(long addedBytes) =>
-        NeededBytes < LimitBytes && NeededBytes + addedBytes <= LimitBytes * MaxShareAfterGrowth;
+    public bool HasRoomFor(long addedBytes) => NeededBytes < LimitBytes && CanHold(NeededBytes + addedBytes);
+
+    /// <summary>Whether the members can hold a state that needs that many bytes.</summary>
+    public bool CanHold(long bytes) => bytes <= LimitBytes * MaxShareAfterGrowth;
+
+    /// <summary>Explains why the members cannot hold a backup or an import, and what to do.</summary>
+    public string DescribeTooLarge(string subject, long bytes) =>
+        $"the driver has too little memory: {subject} needs a heap of at least {ByteSize.Format(bytes)}, "
+        + $"but the heap limit is {ByteSize.Format(LimitBytes)} on {Nodes}. Give every node more than "
+        + $"{ByteSize.Format(bytes / 3 * 4)} of memory, because the heap gets three quarters of a container's. "
+        + "Then try again";
 
     /// <summary>Explains why the state may not grow by that many bytes, and what to do.</summary>
     public string DescribeRefusal(long addedBytes) => NeededBytes < LimitBytes

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Takeover;
@@ -10,13 +11,16 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(StateReader reader, CommandProposer proposer)
+internal sealed class ImportService(StateReader reader, CommandProposer proposer, IncomingStateGuard memory)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     /// <inheritdoc/>
     public override async Task<ImportClusterResponse> ImportCluster(ImportClusterRequest request, ServerCallContext context)
     {
         var command = ToCommand(request);
+        var snapshot = await reader.ReadAsync(context);
+        await memory.CheckAnnouncedAsync("import", request.Size, snapshot, context);
+        await memory.CheckImportAsync(command, snapshot, context);
         if (!request.DryRun)
         {
             var committed = await proposer.ProposeOrThrowAsync(command, request, context);
@@ -24,7 +28,6 @@ internal sealed class ImportService(StateReader reader, CommandProposer proposer
         }
 
         // A dry run only checks the command against the snapshot.
-        var snapshot = await reader.ReadAsync(context);
         if (command.FindObstacle(snapshot) is { } obstacle)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));
