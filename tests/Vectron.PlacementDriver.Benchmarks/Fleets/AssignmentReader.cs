@@ -16,6 +16,14 @@ internal sealed class AssignmentReader
     private byte[] lastJson = [];
     private List<AssignedShard> shards = [];
 
+    /// <summary>Creates the heartbeat call of one worker, with a reader of its own.</summary>
+    public static Method<HeartbeatRequest, IReadOnlyList<AssignedShard>> CreateHeartbeatMethod() => new(
+        MethodType.Unary,
+        PlacementService.Descriptor.FullName,
+        nameof(PlacementService.PlacementServiceClient.Heartbeat),
+        Marshallers.Create(request => request.ToByteArray(), bytes => HeartbeatRequest.Parser.ParseFrom(bytes)),
+        Marshallers.Create((_, _) => throw new NotSupportedException(), new AssignmentReader().Read));
+
     /// <summary>Returns the assigned shards. The result is the same object until the list changes.</summary>
     /// <exception cref="RpcException">The driver refused the heartbeat.</exception>
     public IReadOnlyList<AssignedShard> Read(DeserializationContext context)

@@ -70,13 +70,6 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await CloseAsync();
 
-    private static Method<HeartbeatRequest, IReadOnlyList<AssignedShard>> CreateHeartbeatMethod() => new(
-        MethodType.Unary,
-        PlacementService.Descriptor.FullName,
-        nameof(PlacementService.PlacementServiceClient.Heartbeat),
-        Marshallers.Create(request => request.ToByteArray(), bytes => HeartbeatRequest.Parser.ParseFrom(bytes)),
-        Marshallers.Create((_, _) => throw new NotSupportedException(), new AssignmentReader().Read));
-
     private async Task CloseAsync()
     {
         await SilenceAsync();
@@ -88,7 +81,7 @@ internal sealed class FleetWorker(Fleet fleet, string host, string zone) : IAsyn
     {
         await Task.Delay(SteadyWorkers.HeartbeatInterval * Random.Shared.NextDouble(), cancellationToken);
         var id = await StartAsync(cancellationToken);
-        var method = CreateHeartbeatMethod();
+        var method = AssignmentReader.CreateHeartbeatMethod();
         using var timer = new PeriodicTimer(SteadyWorkers.HeartbeatInterval);
         try
         {

@@ -33,7 +33,13 @@ internal static class Programs
 
     /// <summary>Runs a command to completion and returns its output.</summary>
     /// <exception cref="InvalidOperationException">The command failed.</exception>
-    public static async Task<string> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken = default)
+    public static Task<string> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken = default) =>
+        RunAsync(command, exitCode => exitCode == 0, cancellationToken);
+
+    /// <summary>Runs a command for which other exit codes than 0 can mean success too.</summary>
+    /// <exception cref="InvalidOperationException">The command failed.</exception>
+    public static async Task<string> RunAsync(
+        IReadOnlyList<string> command, Func<int, bool> isSuccess, CancellationToken cancellationToken)
     {
         using var process = Process.Start(
             new ProcessStartInfo(command[0], command.Skip(1)) { RedirectStandardOutput = true, RedirectStandardError = true })!;
@@ -42,7 +48,7 @@ internal static class Programs
         {
             var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
-            return process.ExitCode == 0
+            return isSuccess(process.ExitCode)
                 ? output
                 : throw new InvalidOperationException($"{command[0]} exited with code {process.ExitCode}: {await errors}{output}");
         }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Benchmarks.Fleets;
 using Vectron.PlacementDriver.Benchmarks.Load;
+using Vectron.PlacementDriver.Benchmarks.Sweeps;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
@@ -43,7 +44,7 @@ internal static class ScenarioCatalog
         new WatchersScenario(), new LocalRoutesScenario(), new DistantNodesScenario(), new WorkerCrashScenario(),
         new SteadyLoadScenario("steady", loadPercent: 70), new SteadyLoadScenario("tenants", loadPercent: 0),
         new PlacementQualityScenario(), new AdminCallsScenario(), new FirstWriteScenario(), new ScrubScenario(),
-        new ScrubSampleScenario(), new AgingScenario(), new CreationCostScenario(),
+        new ScrubSampleScenario(), new AgingScenario(), new CreationCostScenario(), new SweepScenario(),
         new NodeOutageScenario("node-outage", usesTls: false), new NodeOutageScenario("node-outage-tls", usesTls: true),
         new ProxyCostScenario("proxies", isForWorker: true, usesTls: false, maxWorkers: 1_000),
         new ProxyCostScenario("proxies-tls", isForWorker: true, usesTls: true, maxWorkers: 1_000),

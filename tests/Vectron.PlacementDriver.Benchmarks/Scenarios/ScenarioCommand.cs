@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Spectre.Console;
 using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Benchmarks.Sweeps;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
@@ -63,6 +65,24 @@ internal static class ScenarioCommand
         Validators = { RequirePositive },
     };
 
+    private static readonly Option<string[]> ShapeOption = new Option<string[]>("--shape")
+    {
+        Description = "A shape of cluster for the scenario 'sweep'; may be repeated. If omitted, all shapes run.",
+    }.AcceptOnlyFromAmong([.. SweepShape.All.Keys]);
+
+    private static readonly Option<Regex?> RowsOption = new("--rows")
+    {
+        Description = "A regular expression for the names of the rows in the scenario 'sweep'. If omitted, all run.",
+        CustomParser = ParseRegex,
+    };
+
+    private static readonly Option<int> PercentOption = new("--percent")
+    {
+        DefaultValueFactory = _ => 100,
+        Description = "The smaller size in the scenario 'sweep', in percent of the usual one.",
+        Validators = { RequirePositive },
+    };
+
     private static readonly Option<string?> OutputOption = new("--output")
     {
         Description = "The folder for results.json and the charts. If omitted, nothing is saved.",
@@ -84,7 +104,7 @@ internal static class ScenarioCommand
         var command = new Command("scenario", "Runs end-to-end benchmarks against real processes.")
         {
             NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, NodesOption, CollectionsOption,
-            RateOption, OutputOption, PageOption, KeepOption,
+            RateOption, ShapeOption, RowsOption, PercentOption, OutputOption, PageOption, KeepOption,
         };
         command.SetAction(RunAsync);
         return command;
@@ -95,6 +115,19 @@ internal static class ScenarioCommand
         if (result.Tokens is [var token] && int.TryParse(token.Value, out var count) && count < 1)
         {
             result.AddError($"{result.Option.Name} must be at least 1, but is {count}.");
+        }
+    }
+
+    private static Regex? ParseRegex(ArgumentResult result)
+    {
+        try
+        {
+            return new Regex(result.Tokens[0].Value, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
+        }
+        catch (RegexParseException mistake)
+        {
+            result.AddError(mistake.Message);
+            return null;
         }
     }
 
@@ -115,7 +148,11 @@ internal static class ScenarioCommand
             parseResult.GetValue(WorkersOption),
             parseResult.GetValue(NodesOption),
             parseResult.GetValue(CollectionsOption),
-            parseResult.GetValue(RateOption));
+            parseResult.GetValue(RateOption),
+            new SweepSettings(
+                parseResult.GetValue(ShapeOption) ?? [],
+                parseResult.GetValue(RowsOption),
+                parseResult.GetValue(PercentOption)));
         var earlier = parseResult.GetValue(KeepOption) is { } file ? Load(file) : null;
         var results = new List<ScenarioResult>();
         var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.GetLoadAverage(), results);

@@ -1,6 +1,7 @@
 using Spectre.Console;
 using Vectron.PlacementDriver.Benchmarks.Load;
 using Vectron.PlacementDriver.Benchmarks.Results;
+using Vectron.PlacementDriver.Benchmarks.Sweeps;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 
@@ -14,6 +15,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     private readonly List<string> notes = [];
     private readonly List<Chart> charts = [];
     private Action<string> showProgress = _ => { };
+    private Action<string> print = _ => { };
     private bool isWarmingUp;
 
     /// <summary>The number of rounds.</summary>
@@ -37,6 +39,9 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>The calls a second of a steady load; null derives them from the capacity.</summary>
     public int? Rate => settings.Rate;
 
+    /// <summary>The part of the sweep that runs.</summary>
+    public SweepSettings Sweep => settings.Sweep;
+
     /// <summary>Cancels the run.</summary>
     public CancellationToken Cancellation => cancellationToken;
 
@@ -46,6 +51,7 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
     /// <summary>Runs the scenario and shows its progress on a console.</summary>
     public async Task<ScenarioResult> RunAsync(IAnsiConsole console)
     {
+        print = console.WriteLine;
         if (console.Profile.Capabilities.Interactive)
         {
             await console.Status().StartAsync(scenario.Name, status =>
@@ -65,6 +71,9 @@ internal sealed class ScenarioRun(Scenario scenario, RunSettings settings, Cance
 
     /// <summary>Shows a progress message.</summary>
     public void ReportProgress(string text) => showProgress(text);
+
+    /// <summary>Prints a line that stays on the screen.</summary>
+    public void Print(string text) => print(text);
 
     /// <summary>Creates a series that gets one value per round of <see cref="RunRoundsAsync"/>.</summary>
     public List<double> CreateSeries()

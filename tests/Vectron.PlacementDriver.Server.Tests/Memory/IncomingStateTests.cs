@@ -158,10 +158,10 @@ public sealed class IncomingStateTests : ServiceFixture
         };
     }
 
-    private static byte[] WriteBackup()
+    private byte[] WriteBackup()
     {
         using var backup = new MemoryStream();
-        SnapshotCodec.Write(Source, backup);
+        SnapshotCodec.Write(Source with { Identity = Replication.Current.Identity }, backup);
         return backup.ToArray();
     }
 
