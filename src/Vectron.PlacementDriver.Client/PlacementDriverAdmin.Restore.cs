@@ -49,8 +49,10 @@ public sealed partial class PlacementDriverAdmin
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
-        StateSize size, int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
-        BeginRestoreAsync(
+        StateSize size,
+        int version,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) => BeginRestoreAsync(
             new BeginRestoreRequest { DryRun = true, Version = (uint)version, Size = size }, call, cancellationToken);
 
     /// <summary>
@@ -66,7 +68,10 @@ public sealed partial class PlacementDriverAdmin
     /// <exception cref="PlacementDriverException">The cluster refused, or no node answered in time.</exception>
     /// <exception cref="IOException"><paramref name="backup"/> cannot be read.</exception>
     public Task<FinishRestoreResponse> RestoreBackupAsync(
-        Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default) =>
+        Stream backup,
+        string reason = "",
+        IProgress<long>? progress = null,
+        CancellationToken cancellationToken = default) =>
         RestoreBackupAsync(backup, callTimeout: null, reason, progress, cancellationToken);
 
     /// <summary>Restores a backup like the other overload, with a time limit of your own for each call.</summary>
@@ -94,7 +99,8 @@ public sealed partial class PlacementDriverAdmin
         var restore = answer.Value;
         try
         {
-            var finish = await UploadAsync(restore, block, backup, progress, call, cancellationToken).ConfigureAwait(false);
+            var finish = await UploadAsync(restore, block, backup, progress, call, cancellationToken)
+                .ConfigureAwait(false);
             return (await FinishRestoreAsync(finish, call, cancellationToken).ConfigureAwait(false)).Value;
         }
         catch
@@ -139,7 +145,8 @@ public sealed partial class PlacementDriverAdmin
             foreach (var part in compressed.ToArray().Chunk(restore.MostPartBytes))
             {
                 hash.AppendData(part);
-                await AddRestorePartAsync(restore.RestoreId, parts++, part, call, cancellationToken).ConfigureAwait(false);
+                await AddRestorePartAsync(restore.RestoreId, parts++, part, call, cancellationToken)
+                    .ConfigureAwait(false);
             }
 
             compressed.SetLength(0);

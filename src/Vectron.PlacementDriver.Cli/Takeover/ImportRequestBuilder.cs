@@ -60,7 +60,7 @@ internal static class ImportRequestBuilder
             SearchOnlyWorkers = (uint)parts.Sum(part => part.Workers.Count(worker => worker.SearchOnly)),
             Collections = (uint)collections.Count,
             Shards = (uint)collections.Sum(collection => collection.Shards.Count),
-            Replicas = (ulong)collections.Sum(collection => (long)collection.Shards.Count * collection.ReplicationFactor),
+            Replicas = (ulong)collections.Sum(each => (long)each.Shards.Count * each.ReplicationFactor),
         };
     }
 

@@ -24,7 +24,7 @@ internal readonly record struct StateCounts
     /// <summary>The former hosts of all shards.</summary>
     public long FormerHosts { get; init; }
 
-    /// <summary>The size in a backup of the rules and of all other records, such as events and former workers.</summary>
+    /// <summary>The size in a backup of the rules and of all other records, such as events.</summary>
     public long OtherBytes { get; init; }
 
     /// <summary>Adds a line of a backup. Whether the line is valid is for its reader to say.</summary>
@@ -66,7 +66,7 @@ internal readonly record struct StateCounts
         element is { } value ? JsonMarshal.GetRawUtf8Value(value).Length : 0;
 
     private static JsonElement? Find(JsonElement record, string name, JsonValueKind kind) =>
-        record.ValueKind == JsonValueKind.Object && record.TryGetProperty(name, out var value) && value.ValueKind == kind
-            ? value
-            : null;
+        record.ValueKind == JsonValueKind.Object
+        && record.TryGetProperty(name, out var value)
+        && value.ValueKind == kind ? value : null;
 }

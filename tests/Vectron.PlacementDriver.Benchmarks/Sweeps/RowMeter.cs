@@ -13,7 +13,7 @@ internal sealed class RowMeter(SweepSite site, CancellationToken cancellationTok
     private static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestRepeated = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Runs a quick row twice and takes the lower times, because a collection of garbage can hit any.</summary>
+    /// <summary>Runs a quick row twice and takes the lower times, because garbage collections add noise.</summary>
     public async Task<RowCost> MeasureAsync(SweepRow row)
     {
         var start = Stopwatch.GetTimestamp();

@@ -84,7 +84,7 @@ internal sealed class SweepFleet : IAsyncDisposable
 
     private async ValueTask SendHeartbeatAsync(Member member, CancellationToken cancellationToken) =>
         member.Shards = await node.AsyncUnaryCall(
-            member.Heartbeat, host: null, new CallOptions(cancellationToken: cancellationToken), CreateHeartbeat(member));
+            member.Heartbeat, host: null, new(cancellationToken: cancellationToken), CreateHeartbeat(member));
 
     // A shard's first replica leads it.
     private HeartbeatRequest CreateHeartbeat(Member member)

@@ -22,7 +22,8 @@ internal static class SweepPage
         "|---|---|---|--:|--:|--:|",
         .. worst.Select(row => string.Create(
             CultureInfo.InvariantCulture,
-            $"| `{row.Row}` | {row.Shape} | {row.Program} | {row.UsualMs:N1} ms | {row.TenfoldMs:N1} ms | {row.Factor:N1} |")),
+            $"| `{row.Row}` | {row.Shape} | {row.Program} "
+                + $"| {row.UsualMs:N1} ms | {row.TenfoldMs:N1} ms | {row.Factor:N1} |")),
         "",
         .. notes.Concat(SweepCoverage.ExemptServices.Select(DescribeExemption)).Select(note => $"- {note}."),
     ];

@@ -28,7 +28,8 @@ internal sealed class SweepScenario()
         ];
         foreach (var name in run.Sweep.Shapes.Count > 0 ? run.Sweep.Shapes : SweepShape.All.Keys)
         {
-            var (usual, tenfold) = (SweepShape.All[name](run.Sweep.Percent), SweepShape.All[name](10 * run.Sweep.Percent));
+            var usual = SweepShape.All[name](run.Sweep.Percent);
+            var tenfold = SweepShape.All[name](10 * run.Sweep.Percent);
             notes.Add($"The shape {name} grows from {usual} to {tenfold}");
             var usualCosts = await MeasureAsync(run, usual, rows, failures);
             foreach (var (row, cost) in await MeasureAsync(run, tenfold, rows, failures))

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Vectron.PlacementDriver.Benchmarks.Sweeps.Rows;
 using Vectron.PlacementDriver.Cli.Takeover;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.StateMachine.Restoring;
@@ -86,8 +87,7 @@ internal sealed partial class SweepSite
     private async Task KeepTheSchedulerStillAsync()
     {
         _ = await Eventually.ResultAsync(
-            () => FirstNode.ClusterClient.GetClusterStatusAsync(new(), cancellationToken: cancellationToken).ResponseAsync,
-            status => status.FeatureLevel == status.NewestFeatureLevel);
+            GetStatusAsync, status => status.FeatureLevel == status.NewestFeatureLevel);
         const long HourMs = 3_600_000;
         var settings = new UpdateSettingsRequest
         {
@@ -100,9 +100,14 @@ internal sealed partial class SweepSite
         }
     }
 
+    private Task<GetClusterStatusResponse> GetStatusAsync() =>
+        FirstNode.ClusterClient.GetClusterStatusAsync(new(), cancellationToken: cancellationToken).ResponseAsync;
+
     private async Task CreateCollectionsAsync()
     {
-        var client = new CollectionService.CollectionServiceClient(Connect(FirstNode));
+        // The client repeats a creation that a busy node refuses.
+        await using var client = new PlacementDriverClient(
+            new PlacementDriverClientOptions { Addresses = [FirstNode.Addresses.Grpc], CallTimeout = CallTimeout });
         var requests = Enumerable.Range(0, shape.Collections).Select(index => new CreateCustomCollectionRequest
         {
             Name = index == 0 ? "first" : $"collection-{index}",
@@ -120,7 +125,7 @@ internal sealed partial class SweepSite
                 .Append(new() { Name = "small", Dimension = 4, Shards = SmallShardCount })
                 .Append(new() { Name = "switch", Dimension = 4, Shards = 1 }),
             options,
-            async (request, token) => await client.CreateCustomCollectionAsync(request, cancellationToken: token));
+            async (request, token) => await client.Admin.CreateCustomCollectionAsync(request, call: null, token));
     }
 
     private async Task SaveForRecoveryAsync()

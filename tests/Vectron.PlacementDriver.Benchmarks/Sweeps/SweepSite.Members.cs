@@ -42,7 +42,7 @@ internal sealed partial class SweepSite
 
     private async Task<NodeStatus?> FindSecondMemberAsync()
     {
-        var status = await FirstNode.ClusterClient.GetClusterStatusAsync(new(), cancellationToken: cancellationToken);
+        var status = await GetStatusAsync();
         return status.Nodes.LastOrDefault(node => node.NodeId != FirstNode.NodeId && node.Member);
     }
 }

@@ -13,7 +13,7 @@ using Vectron.PlacementDriver.Testing.Processes;
 
 namespace Vectron.PlacementDriver.Benchmarks.Sweeps;
 
-/// <summary>A real node with a cluster of one shape. This file sends it the rows' calls, commands and requests.</summary>
+/// <summary>A real node with a cluster of one shape. This file sends it what the rows ask for.</summary>
 internal sealed partial class SweepSite : ISweepSite, IAsyncDisposable
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);

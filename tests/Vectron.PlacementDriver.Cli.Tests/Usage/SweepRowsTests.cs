@@ -14,7 +14,7 @@ public sealed class SweepRowsTests
     [Fact]
     public void EveryMethodAndCommand_HasARow()
     {
-        SweepCoverage.FindMissing(Rows, CommandPaths.All).Should().BeEmpty("each needs a row in Benchmarks/Sweeps/Rows");
+        SweepCoverage.FindMissing(Rows, CommandPaths.All).Should().BeEmpty("the benchmarks' sweep needs them");
         Rows.Select(row => row.Name).Should().OnlyHaveUniqueItems();
     }
 

@@ -129,7 +129,7 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
         using var parts = upload.Parts.Select(part => ImmutableCollectionsMarshal.AsArray(part)!).GetEnumerator();
         using var compressed = new ConcatenatedStream(parts);
         using var lines = new GZipStream(compressed, CompressionMode.Decompress);
-        var maxLineBytes = (int)Math.Min(BackupLineReader.DefaultMaxLineBytes, heapBytes / LongestLinesPerHeap);
+        var maxLineBytes = (int)Math.Min(FileSizeLimit.MaxBackupLineBytes, heapBytes / LongestLinesPerHeap);
         var reader = new BackupLineReader(lines, "the file") { MaxLineBytes = maxLineBytes };
         var counts = default(StateCounts);
         reader.Read(content =>

@@ -39,7 +39,8 @@ internal static class ChangeRows
             Rpc(new UpdateSettingsRequest { Values = { ["max_moves"] = 101 } }).Then(resetSetting),
             Command("settings set max_moves=101").Then(resetSetting),
             .. Pair(
-                Rpc(new PauseSchedulingRequest { Kind = "split" }), Rpc(new ResumeSchedulingRequest { Kind = "split" })),
+                Rpc(new PauseSchedulingRequest { Kind = "split" }),
+                Rpc(new ResumeSchedulingRequest { Kind = "split" })),
             .. Pair(Command("scheduling pause split"), Command("scheduling resume split")),
             Rpc(new RevokeNameRequest { Name = "ann" }),
             Command("access revoke bob --yes"),

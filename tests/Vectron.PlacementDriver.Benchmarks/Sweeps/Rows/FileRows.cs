@@ -10,7 +10,7 @@ internal static class FileRows
         var authority = Command("certs create-ca --dir FOLDER");
         var node = Command("certs create-node 1 localhost --dir FOLDER");
         string[] roles = ["gateway", "viewer", "scrubber", "tenant-admin", "operator"];
-        return
+        SweepRow[] rows =
         [
             Command("backup check BACKUPS/filled.jsonl"),
             Command("backup list BACKUPS"),
@@ -23,5 +23,6 @@ internal static class FileRows
             Command("certs list --dir FOLDER").After(authority.Run, node.Run),
             Command("certs renew --dir FOLDER").After(authority.Run, node.Run),
         ];
+        return rows.Select(row => row.Once());
     }
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Google.Protobuf.Reflection;
+using Grpc.Health.V1;
+using Grpc.Reflection.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
@@ -11,7 +13,7 @@ internal static class SweepCoverage
     /// <summary>The methods of our protos, and those of the standard services that a node offers.</summary>
     public static IReadOnlyList<MethodDescriptor> Methods { get; } =
     [
-        .. new[] { typeof(PlacementService), typeof(Grpc.Health.V1.Health), typeof(Grpc.Reflection.V1.ServerReflection) }
+        .. new[] { typeof(PlacementService), typeof(HealthCheckRequest), typeof(ServerReflection) }
             .SelectMany(type => type.Assembly.GetExportedTypes())
             .Select(type => type.GetProperty("Descriptor"))
             .Where(property => property?.PropertyType == typeof(ServiceDescriptor))
@@ -41,7 +43,7 @@ internal static class SweepCoverage
         var covered = rows.Select(row => FindCommand(row, commands.Keys) ?? row.Target);
         var methods = Methods.Where(method => !ExemptServices.ContainsKey(method.Service.FullName));
         var runnable = commands.Where(
-            command => command.Key != "" && (command.Value.Action is not null || command.Value.Subcommands.Count == 0));
+            command => command is { Key.Length: > 0, Value: { Action: not null } or { Subcommands.Count: 0 } });
         return
         [
             .. methods.Select(method => method.FullName)

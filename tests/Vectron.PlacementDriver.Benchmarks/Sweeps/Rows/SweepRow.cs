@@ -40,13 +40,17 @@ internal sealed record SweepRow(string Target, string Name, Func<ISweepSite, Tas
     /// <summary>Creates the row of a method that shares its type of request with others.</summary>
     public static SweepRow Rpcs<T>(
         MethodDescriptor method, Func<ISweepSite, IEnumerable<T>> createRequests, string variant)
-        where T : IMessage => new(method.FullName, variant == "" ? method.Name : $"{method.Name}, {variant}", async site =>
+        where T : IMessage
+    {
+        var name = variant.Length == 0 ? method.Name : $"{method.Name}, {variant}";
+        return new(method.FullName, name, async site =>
         {
             foreach (var request in createRequests(site))
             {
                 await site.CallAsync(method, request);
             }
         });
+    }
 
     /// <summary>Creates the row of a command.</summary>
     public static SweepRow Command(string line, bool maySayNo = false) =>

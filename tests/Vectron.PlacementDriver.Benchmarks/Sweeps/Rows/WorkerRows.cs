@@ -69,7 +69,8 @@ internal static class WorkerRows
             return request;
         }).Run;
         SweepRow[] rows = [Rpc(new DeclareDiskSoundRequest { WorkerId = "3" }), Command("worker disk-sound 3 --yes")];
-        return rows.Select(row => row.After(registerWithData, ReturnWithoutDataAsync).Then(register, Heartbeats).Once());
+        return rows.Select(
+            row => row.After(registerWithData, ReturnWithoutDataAsync).Then(register, Heartbeats).Once());
 
         async Task ReturnWithoutDataAsync(ISweepSite site)
         {
