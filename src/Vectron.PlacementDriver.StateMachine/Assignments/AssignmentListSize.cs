@@ -68,7 +68,7 @@ public static partial class AssignmentListSize
             .Select(worker => (Worker: (Worker?)worker, Bytes: SumEntries(snapshot, worker)));
         if (workers.FirstOrDefault(worker => worker.IsSearchOnly) is { } searchOnly)
         {
-            sizes = sizes.Append((searchOnly, snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard))));
+            sizes = sizes.Append((searchOnly, EstimateSearchOnlyList(snapshot.Shards.Values)));
         }
 
         return sizes.DefaultIfEmpty().MaxBy(size => size.Bytes);
@@ -92,7 +92,7 @@ public static partial class AssignmentListSize
     {
         if (worker.IsSearchOnly)
         {
-            return snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard)) <= AnswerLimit.ClientBytes;
+            return EstimateSearchOnlyList(snapshot.Shards.Values) <= AnswerLimit.ClientBytes;
         }
 
         return HasShortList(worker) || SumEntries(snapshot, worker) <= AnswerLimit.ClientBytes;

@@ -206,6 +206,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return null;
         }
 
+        if (AssignmentListSize.FindSearchOnlyWorkerOverLimit(draft, Name, replicaSets) is { } searchOnly)
+        {
+            return MessageCode.SearchOnlyListFull.With(Name, searchOnly.Id, draft.ShardCount);
+        }
+
         var worker = AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets);
         return worker is null ? null : MessageCode.ListTooLong.With(Name, worker.Id, worker.Shards.Count);
     }

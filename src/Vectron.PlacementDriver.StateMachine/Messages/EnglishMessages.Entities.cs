@@ -26,6 +26,9 @@ internal static partial class EnglishMessages
             + "and more shards would make its assignment list exceed the 4 MiB that workers accept. "
             + "Delete collections, and give new ones fewer shards (shards_per_collection). "
             + "New workers help only once replicas have moved to them"),
+        (MessageCode.SearchOnlyListFull, "collection {0:q} cannot be created: the search-only worker {1} is assigned "
+            + "all of the cluster's {2:shard}, and more would make its list exceed the 4 MiB that workers accept. "
+            + "Delete collections, give new ones fewer shards, or stop the search-only workers"),
         (MessageCode.CollectionListTooLong, "the cluster has {0:collection}, and one more would make the list of their "
             + "names longer than clients accept: delete collections, and give new ones shorter names"),
         (MessageCode.TooManyCollections, "the cluster has {0:collection}, and the limit is {1}: delete a collection, or raise max_collections"),
@@ -119,6 +122,8 @@ internal static partial class EnglishMessages
         (MessageCode.NoIdForWorker, "the new worker at raft_address {0:q} cannot get an id"),
         (MessageCode.WorkerListTooLong, "the cluster has {0:worker}, and one more would make the list of workers "
             + "longer than clients accept: remove unused workers, and give new ones shorter addresses"),
+        (MessageCode.SearchOnlyListTooLong, "a search-only worker is assigned every shard, and a list of {0:shard} "
+            + "would exceed the 4 MiB that workers accept: delete collections, or start an ordinary worker"),
         (MessageCode.TooManyWorkers, "the cluster has {0:worker}, and the limit is {1}: remove a worker, or raise max_workers"),
         (MessageCode.WorkerRegistered, "worker {0} registered: gRPC {1}, raft {2}"),
         (MessageCode.WorkerRegisteredAgain, "worker {0} registered again: gRPC {1}, raft {2}"),

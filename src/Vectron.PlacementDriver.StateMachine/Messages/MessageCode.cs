@@ -230,5 +230,5 @@ internal enum MessageCode
     NameRevoked, TooManyRevocations,
     NodeAdded, NodeRemoved, NodeReadmitted, LeadershipHandedOver,
     DeciderMayReturn, ReturnNeedsProof, NewNodeNotRunning, NodeIdMayBeUsed, NodeIdAdopted, RegistrationWithoutRejoin,
-    WorkerListTooLong, RerankerListTooLong, CollectionListTooLong,
+    WorkerListTooLong, RerankerListTooLong, CollectionListTooLong, SearchOnlyListFull, SearchOnlyListTooLong,
 }

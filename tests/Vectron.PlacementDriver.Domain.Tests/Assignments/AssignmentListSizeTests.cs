@@ -116,16 +116,49 @@ public sealed class AssignmentListSizeTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void FindUndeliverable_SearchOnlyWorkerWithTooManyShards_IsReportedAndDoesNotBlockCreation()
+    public void CreateCollection_ThatWouldOverfillTheListOfASearchOnlyWorker_IsRefused()
     {
         var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings);
         cluster.Register(10, capabilities: "search_only");
         cluster.SendHeartbeat(10);
 
+        FillAssignmentLists(cluster);
+
+        cluster.CreateCollection("one-more").Message.ToString().Should().ContainAll("search-only worker 10", "4 MiB");
+        cluster.GetAssignmentsJson(10).Length.Should().BeInRange(MaxListBytes / 2, MaxListBytes);
+    }
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(FeatureLevels.AnswerLimits - 1, true)]
+    [InlineData(FeatureLevels.AnswerLimits, false)]
+    public void Register_NewSearchOnlyWorkerWhoseListWouldBeTooLong_IsRefused(int featureLevel, bool isAccepted)
+    {
+        var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings, featureLevel);
         for (var number = 0; number < 5; number++)
         {
             cluster.CreateCollection($"tenant-{number}").IsAccepted.Should().BeTrue();
         }
+
+        cluster.Register(10, capabilities: "search_only").IsAccepted.Should().Be(isAccepted);
+        cluster.Register(11).IsAccepted.Should().BeTrue();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void FindUndeliverable_SearchOnlyWorkerThatWasAwayWhileTheClusterGrew_RegistersAgainAndIsReported()
+    {
+        var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings);
+        cluster.Register(10, capabilities: "search_only");
+        cluster.MarkUnhealthy(10);
+
+        for (var number = 0; number < 5; number++)
+        {
+            cluster.CreateCollection($"tenant-{number}").IsAccepted.Should().BeTrue();
+        }
+
+        cluster.Register(10, capabilities: "search_only").IsAccepted.Should().BeTrue();
+        cluster.SendHeartbeat(10);
 
         AssignmentListSize.FindUndeliverable(cluster.Current).Should().Equal(10UL);
     }

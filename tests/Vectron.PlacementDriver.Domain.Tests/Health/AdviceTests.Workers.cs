@@ -204,8 +204,14 @@ public sealed partial class AdviceTests
     {
         var fleet = Set(
             Register(Start("a a a a a a a a a"), 10, "a", WorkerCapability.SearchOnly), "shards_per_collection", 4_096);
+
+        // Only a worker that was away while the cluster grew can return to a list that is too long.
+        Stop(fleet, 10);
         fleet.StopWorkers([.. fleet.State.Workers.Keys.Where(id => id != 10)]);
-        return Apply(fleet, [TestCluster.Heartbeat(10), .. Enumerable.Range(0, 5).Select(number => new CreateCollection($"tenant-{number}", 4, Distance.Cosine))]);
+        var creations = Enumerable.Range(0, 5)
+            .Select(number => new CreateCollection($"tenant-{number}", 4, Distance.Cosine));
+        Apply(fleet, [.. creations]).StartWorkers(10);
+        return Apply(fleet, TestCluster.Heartbeat(10));
     }
 
     // The worker's replicas were replaced, and it cannot get them back.

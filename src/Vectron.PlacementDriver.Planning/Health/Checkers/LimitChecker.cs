@@ -75,13 +75,13 @@ internal sealed class LimitChecker : ClusterChecker
         }
 
         var problem = InvariantText.Of($"the assignment list of worker {worker.Id} has {entryCount} shards, ")
-            + $"and takes {FormatShare(use)} of the 4 MiB that its client accepts; ";
+            + $"and takes {FormatShare(use)} of the 4 MiB that its client accepts; "
+            + "collections that would exceed that limit are refused";
         const string FewerShards = "delete collections and lower shards_per_collection for new ones";
-        var (consequence, advice) = worker.IsSearchOnly
-            ? ("beyond that limit, search-only workers get no more lists", (AdviceText)FewerShards)
-            : ("collections that would exceed that limit are refused",
-                $"{FewerShards}. " + ExplainNewWorkers(context, worker));
-        var warning = new Violation(Severity.Warning, problem + consequence, advice) { WorkerIds = [worker.Id] };
+        var advice = worker.IsSearchOnly
+            ? (AdviceText)FewerShards
+            : $"{FewerShards}. " + ExplainNewWorkers(context, worker);
+        var warning = new Violation(Severity.Warning, problem, advice) { WorkerIds = [worker.Id] };
         return use with { Warning = warning };
     }
 

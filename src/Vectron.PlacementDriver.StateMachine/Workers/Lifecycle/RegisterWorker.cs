@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Answers;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Legacy;
@@ -77,6 +78,13 @@ public sealed record RegisterWorker(
         if (AnswerLimit.FindRefusalOfWorker(draft, GrpcAddress, RaftAddress) is { } tooLongList)
         {
             return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
+        }
+
+        var isSearchOnly = Capabilities.Contains(WorkerCapability.SearchOnly);
+        if (isSearchOnly && !AssignmentListSize.HasSearchOnlyListRoom(draft, addedBytes: 0))
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.LimitReached, MessageCode.SearchOnlyListTooLong.With(draft.ShardCount));
         }
 
         LostStateEvidence.SkipIdsIfNeeded(draft);

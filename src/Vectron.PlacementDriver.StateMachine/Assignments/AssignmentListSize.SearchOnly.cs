@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Assignments;
+
+/// <summary>Measures the list of the search-only workers, which has every shard of the cluster.</summary>
+public static partial class AssignmentListSize
+{
+    /// <summary>Finds a healthy search-only worker whose list would become too long with a new collection.</summary>
+    /// <returns>The worker; null if there is none, or the list has room.</returns>
+    internal static Worker? FindSearchOnlyWorkerOverLimit(
+        PlacementDraft state, string collection, ImmutableArray<ReplicaSet> replicaSets)
+    {
+        var worker = state.AllWorkers.FirstOrDefault(each => each is { IsSearchOnly: true, Healthy: true });
+        if (worker is null)
+        {
+            return null;
+        }
+
+        var addedBytes = replicaSets.Sum(set => EstimateSearchOnlyEntry(collection, set.Replicas));
+        return HasSearchOnlyListRoom(state, addedBytes) ? null : worker;
+    }
+
+    /// <summary>Whether the list stays within <see cref="MaxBytes"/> if it grows by so many bytes.</summary>
+    internal static bool HasSearchOnlyListRoom(PlacementDraft state, long addedBytes)
+    {
+        if (state.FeatureLevel < FeatureLevels.AnswerLimits)
+        {
+            return true;
+        }
+
+        // Only the shards of a cluster that might fit are scanned, so the cost has a bound.
+        var leastBytes = state.ShardCount * EstimateSearchOnlyEntry("", []);
+        return leastBytes <= MaxBytes && EstimateSearchOnlyList(state.AllShards) + addedBytes <= MaxBytes;
+    }
+
+    private static long EstimateSearchOnlyList(IEnumerable<Shard> shards) =>
+        shards.Sum(shard => EstimateSearchOnlyEntry(shard.Collection, shard.Replicas));
+
+    // Such an entry has neither addresses nor node ids.
+    private static long EstimateSearchOnlyEntry(string collection, ImmutableArray<ulong> replicas) =>
+        EstimateEntry(CountJsonBytes(collection), replicas.Length, addressBytes: 0);
+}
