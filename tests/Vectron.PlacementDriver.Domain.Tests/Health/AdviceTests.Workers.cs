@@ -210,8 +210,8 @@ public sealed partial class AdviceTests
         fleet.StopWorkers([.. fleet.State.Workers.Keys.Where(id => id != 10)]);
         var creations = Enumerable.Range(0, 5)
             .Select(number => new CreateCollection($"tenant-{number}", 4, Distance.Cosine));
-        Apply(fleet, [.. creations]).StartWorkers(10);
-        return Apply(fleet, TestCluster.Heartbeat(10));
+        fleet.Workers.DeadWorkers.Remove(10);
+        return Apply(fleet, [.. creations, TestCluster.Heartbeat(10)]);
     }
 
     // The worker's replicas were replaced, and it cannot get them back.
