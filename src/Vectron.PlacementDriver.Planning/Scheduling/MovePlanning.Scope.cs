@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Scheduling;
 
@@ -11,12 +12,14 @@ internal sealed partial class MovePlanning
     /// <summary>A cluster with no more shards than this is always planned as a whole.</summary>
     public const int MaxShardsOfSmallCluster = 1_024;
 
+    private ILookup<ulong, ulong>? sampleByWorker;
+
     /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
     public ImmutableSortedSet<ulong>? Scope { get; init; }
 
     /// <summary>
-    /// The only collections that are fixed and spread; null for all. The workers' totals and loads are still balanced,
-    /// with any shards. A collection that does not exist has no shards.
+    /// The only collections that are fixed and spread; null for all. The workers' totals and loads are still balanced.
+    /// A collection that does not exist has no shards.
     /// </summary>
     public ImmutableSortedSet<string>? Focus
     {
@@ -51,5 +54,23 @@ internal sealed partial class MovePlanning
         var focus = collections.ToImmutableSortedSet(StringComparer.Ordinal);
         var ownShardCount = focus.Sum(name => snapshot.FindCollection(name)?.Routes.ShardIds.Length ?? 0);
         return snapshot.Shards.Count - ownShardCount > MaxShardsOfSmallCluster ? focus : null;
+    }
+
+    /// <summary>The ids of the shards that a worker may give up to even out the totals, in ascending order.</summary>
+    /// <remarks>
+    /// Totals often stay uneven for good, as between zones of different sizes, and the search then tries every shard in
+    /// vain. So with a <see cref="Focus"/>, a sample stands in for the shards of the other collections.
+    /// </remarks>
+    public IEnumerable<ulong> FindShardsToBalance(Worker worker)
+    {
+        if (Focus is null)
+        {
+            return worker.Shards;
+        }
+
+        sampleByWorker ??= Scope!.Union(Snapshot.Shards.Keys.Take(MaxShardsOfSmallCluster))
+            .SelectMany(id => Snapshot.Shards[id].Replicas, (id, workerId) => (ShardId: id, WorkerId: workerId))
+            .ToLookup(replica => replica.WorkerId, replica => replica.ShardId);
+        return sampleByWorker[worker.Id];
     }
 }

@@ -108,13 +108,14 @@ internal sealed class RebalancePlanner
 
     private MoveSearchResult FindMove(Candidate source)
     {
-        var isWorthSearching = planning.ShouldTry(source.Id) && source.Worker.Shards.Any(planning.CanCopySafely);
+        var shardIds = planning.FindShardsToBalance(source.Worker);
+        var isWorthSearching = planning.ShouldTry(source.Id) && shardIds.Any(planning.CanCopySafely);
         if (!isWorthSearching)
         {
             return MoveSearchResult.None;
         }
 
-        var shards = source.Worker.Shards.Select(id => planning.Snapshot.Shards[id]);
+        var shards = shardIds.Select(id => planning.Snapshot.Shards[id]);
         return new BalancingSearch(planning, source, EvenTotalsGoal.Instance).Find(shards);
     }
 

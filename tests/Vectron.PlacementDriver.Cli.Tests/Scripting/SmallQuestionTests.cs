@@ -198,6 +198,22 @@ public sealed class SmallQuestionTests : IAsyncLifetime
         (await RunAsync("explain 1")).Output.Should().Match("*drain*of shard 1 * is due*");
     }
 
+    [Fact]
+    public async Task Explain_WhileTheTotalsMustStayUneven_ReadsOnlyASample()
+    {
+        CreateCollection("last", 3 * SmallShardCount);
+        foreach (var name in replication.Current.Collections.Keys)
+        {
+            Apply(new SetCollectionPlacement(name, 3, new CollectionPlacement([], [], ["barred"]), Forced: false));
+        }
+
+        Apply(BusyFleet.CreateRegistration(WorkerCount + 1) with { Location = new("", "barred", "") });
+        SendHeartbeats();
+        DamageShards(shard => shard.Collection == "last");
+
+        (await RunAsync("explain 1")).Output.Should().Contain("No move is due.");
+    }
+
     // Placing a new shard reads a few of each worker's newest shards, so only the plan is tested on damaged ones.
     [Fact]
     public void PlanForACreation_ReadsNoShardOfAnotherCollection()
