@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -12,7 +13,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <remarks>
 /// A shard's leader is in a <em>stall</em> while its membership report is overdue, and a follower while it is far
 /// behind. The <em>stuck point</em> is the time of the leader's last report, or the follower's applied index. A replica
-/// is hung if its stall lasts too long at the same stuck point. Stalls are kept only in memory.
+/// is hung if its stall lasts too long at the same stuck point. Time without a live majority does not count,
+/// because no replica can work then. Stalls are kept only in memory.
 /// </remarks>
 internal sealed class HungReplicaDetector
 {
@@ -67,19 +69,28 @@ internal sealed class HungReplicaDetector
                 continue;
             }
 
-            var replica = new ReplicaKey(worker.Id, shardId);
-            var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
-            var isLeader = shard.LeaderId == worker.Id;
+            var key = new ReplicaKey(worker.Id, shardId);
+            var replica = state.GetReplica(shard, worker);
+            var isAlreadyHung = replica.IsHung;
+
+            // The state keeps a shard's last leader, but a replica that has stepped down owes no reports.
+            var isLeader = shard.LeaderId == worker.Id && replica.ClaimsToLead;
             var stuckPoint = isLeader
                 ? FindLeaderStuckPoint(shard, worker, isAlreadyHung, nowUnixMs)
                 : FindFollowerStuckPoint(state, shard, worker);
             if (stuckPoint is null)
             {
-                stalls.Remove(replica);
+                stalls.Remove(key);
                 continue;
             }
 
-            var stall = StartOrContinueStall(replica, stuckPoint.Value, nowUnixMs);
+            // The stall begins anew for as long as the majority is missing.
+            if (ShardTally.Of(state, shard).Health == ShardHealth.NoMajority)
+            {
+                stalls.Remove(key);
+            }
+
+            var stall = StartOrContinueStall(key, stuckPoint.Value, nowUnixMs);
             var stalledMs = nowUnixMs - stall.SinceUnixMs;
             var limitMs = isLeader ? LeaderStallMs : FollowerStallMs;
 

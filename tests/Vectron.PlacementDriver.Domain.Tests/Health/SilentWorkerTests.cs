@@ -154,6 +154,17 @@ public sealed class SilentWorkerTests
     }
 
     [Fact]
+    public void HungWorker_WhoseShardLosesItsMajority_IsNotToBeRestarted()
+    {
+        var fleet = new Fleet("a a a").CreateCollection();
+        fleet.Cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [1])]));
+
+        fleet.Cluster.MarkUnhealthy(1, 3);
+
+        fleet.State.GetFinding("worker-hung")!.Advice.Should().Match("*do not restart it*last copies");
+    }
+
+    [Fact]
     public void CrashedWorkers_AreOneWarning_UntilTheyAreSilent()
     {
         var fleet = Crash(new Fleet("a a a").CreateCollection(), 1, 2, 3);

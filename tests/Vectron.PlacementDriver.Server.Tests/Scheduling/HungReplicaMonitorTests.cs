@@ -58,22 +58,66 @@ public sealed class HungReplicaMonitorTests
         replication.Current.Workers[2].HungShards.Should().BeNull();
     }
 
+    [Fact]
+    public void GetNextCommand_LeaderHasSteppedDown_MarksNoReplicaHung()
+    {
+        RunFor(DetectionTime, reportedShardIds: [1, 2]);
+
+        RunFor(DetectionTime, reportedShardIds: [], leaderId: 0);
+
+        replication.Current.Workers[1].HungShards.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void GetNextCommand_OtherWorkersStop_DoesNotMarkTheSurvivor(ulong survivorId)
+    {
+        RunFor(TimeSpan.FromSeconds(70), reportedShardIds: [1, 2], stalledWorkerId: 3);
+
+        StopAllWorkersExcept(survivorId);
+        RunFor(DetectionTime, reportedShardIds: [], stalledWorkerId: 3);
+
+        replication.Current.Workers[survivorId].HungShards.Should().BeNull();
+    }
+
+    [Fact]
+    public void GetNextCommand_OtherWorkersStopAfterAHang_KeepsTheMark()
+    {
+        RunFor(DetectionTime, reportedShardIds: [1, 2], stalledWorkerId: 3);
+
+        StopAllWorkersExcept(3);
+        RunFor(DetectionTime, reportedShardIds: [], stalledWorkerId: 3);
+
+        replication.Current.Workers[3].HungShards.Should().Equal(1UL);
+    }
+
+    private void StopAllWorkersExcept(ulong survivorId)
+    {
+        foreach (var worker in replication.Current.Workers.Values.Where(worker => worker.Id != survivorId))
+        {
+            var state = replication.Current;
+            var workers = state.Workers.SetItem(worker.Id, worker with { Healthy = false });
+            replication.Restore(state with { Workers = workers });
+        }
+    }
+
     private static RecordHeartbeat CreateHeartbeat(ulong workerId) => new(workerId, WorkerLoad.None, [], [], [], []);
 
-    // Advances the clock while all workers send heartbeats. Worker 1 leads both shards.
-    private void RunFor(TimeSpan duration, ulong[] reportedShardIds, ulong stalledWorkerId = 0)
+    // Advances the clock while the healthy workers send heartbeats. Only worker 1 reports members.
+    private void RunFor(TimeSpan duration, ulong[] reportedShardIds, ulong stalledWorkerId = 0, ulong leaderId = 1)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {
             time.Advance(TimeSpan.FromSeconds(1));
             if (second % 5 == 0)
             {
-                foreach (var id in replication.Current.Workers.Keys)
+                foreach (var id in replication.Current.Workers.Keys.Where(id => replication.Current.Workers[id].Healthy))
                 {
                     replication.Apply(CreateHeartbeat(id) with
                     {
                         RunningShards = [1, 2],
-                        Leaders = [new ShardLeaderReport(1, 1), new ShardLeaderReport(2, 1)],
+                        Leaders = [new ShardLeaderReport(1, leaderId), new ShardLeaderReport(2, leaderId)],
                         Memberships = id == 1 && second % 15 == 0
                             ? [.. reportedShardIds.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
                             : [],

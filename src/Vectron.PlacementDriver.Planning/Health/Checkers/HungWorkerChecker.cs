@@ -23,11 +23,10 @@ internal sealed class HungWorkerChecker : WorkerChecker
             return null;
         }
 
-        // A former leader counts as hung while its shard cannot elect one.
-        var isOpening = hungShardIds.All(id => DelaysElection(context.Snapshot, context.Snapshot.Shards[id], worker));
-        var advice = isOpening
-            ? "check its log, but do not restart it while it may be opening its shards"
-            : HangAdvice.WithHeartbeats(isUnchanged: !worker.HasFullSnapshots);
+        var reasonToWait = FindReasonToWait(context.Snapshot, worker);
+        var advice = reasonToWait is null
+            ? HangAdvice.WithHeartbeats(isUnchanged: !worker.HasFullSnapshots)
+            : "check its log, but do not restart it " + reasonToWait;
         return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it sends heartbeats, "
@@ -35,8 +34,22 @@ internal sealed class HungWorkerChecker : WorkerChecker
             advice)
         {
             Essential = advice.Text,
-            WarnsAgainstRestart = isOpening,
+            WarnsAgainstRestart = reasonToWait is not null,
         };
+    }
+
+    // Returns null if a restart may help.
+    private static string? FindReasonToWait(PlacementSnapshot snapshot, Worker worker)
+    {
+        var shards = worker.GetHungShardIds().Select(id => snapshot.Shards[id]).ToArray();
+        if (shards.All(shard => DelaysElection(snapshot, shard, worker)))
+        {
+            return "while it may be opening its shards";
+        }
+
+        return shards.All(shard => ShardTally.Of(snapshot, shard).Health == ShardHealth.NoMajority)
+            ? "until its shards have a majority again, because it may hold their last copies"
+            : null;
     }
 
     private static bool DelaysElection(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
