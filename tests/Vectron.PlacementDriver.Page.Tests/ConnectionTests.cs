@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
-/// <summary>Tests the connection status in the page's header.</summary>
+/// <summary>The page says when its node has stopped answering, and how old its data is.</summary>
 [Collection(Browser.CollectionName)]
 public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
 {
@@ -33,6 +33,76 @@ public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
 
         await fixture.Page.Clock.SetFixedTimeAsync("2026-01-02T03:01:00Z");
         await fixture.Server.StopAsync();
-        await Assertions.Expect(statusLine).ToContainTextAsync("connection lost 0 s ago");
+        await Assertions.Expect(statusLine).ToContainTextAsync("connection lost");
+        await Assertions.Expect(statusLine).ToContainTextAsync("from 30 s ago");
     }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Overview_NodeHangs_ShowsAnUnknownStateUntilItAnswersAgain()
+    {
+        Browser.SkipIfNotInstalled();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        var page = fixture.Page;
+        await page.Clock.SetFixedTimeAsync("2026-01-02T03:00:00Z");
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(page.Locator(".node [data-role]")).ToHaveTextAsync("leader");
+
+        await page.Clock.SetFixedTimeAsync("2026-01-02T03:00:30Z");
+
+        await Assertions.Expect(page.Locator(".health")).ToHaveTextAsync("Unknown");
+        await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Node 1 does not answer");
+        await Assertions.Expect(page.Locator(".node [data-role]")).ToHaveTextAsync("unknown");
+        await Assertions.Expect(page.Locator("main")).Not.ToContainTextAsync("No problems");
+        await Assertions.Expect(page.Locator("section:has(.levels)")).ToHaveCSSAsync("filter", "grayscale(1)");
+
+        time.Advance(TimeSpan.FromSeconds(1));
+        await Assertions.Expect(page.Locator(".health")).ToContainTextAsync("Healthy");
+        await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToHaveCountAsync(0);
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task PanelOnAPhone_NodeDies_ShowsTheBannerAboveIt()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, width: 390, height: 400);
+        await fixture.NavigateAsync("workers/1");
+        var panel = fixture.Page.GetByRole(AriaRole.Dialog);
+        await panel.Locator(".shards").ScrollIntoViewIfNeededAsync();
+
+        await fixture.Server.StopAsync();
+
+        await Assertions.Expect(panel.Locator(".outage")).ToContainTextAsync("the state of the cluster is unknown");
+        await Assertions.Expect(panel.Locator(".outage")).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        await panel.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
+        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("does not answer");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task HiddenTab_ReturnsAfterItsNodeDied_GivesTheAgeOfItsData()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        var page = fixture.Page;
+        await page.Clock.SetFixedTimeAsync("2026-01-02T03:00:00Z");
+        await fixture.NavigateAsync("overview");
+        await SetHiddenAsync(page, isHidden: true);
+        await fixture.Server.StopAsync();
+        await page.Clock.SetFixedTimeAsync("2026-01-02T03:20:00Z");
+
+        await SetHiddenAsync(page, isHidden: false);
+
+        await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("connection lost");
+        await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("from 20 min ago");
+        await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("is 20 min old");
+    }
+
+    // A headless browser never hides a tab by itself.
+    private static async Task SetHiddenAsync(IPage page, bool isHidden) => await page.EvaluateAsync(
+        "value => { Object.defineProperty(document, 'hidden', { value, configurable: true });"
+            + " document.dispatchEvent(new Event('visibilitychange')); }",
+        isHidden);
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Microsoft.Playwright;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Collections;
@@ -27,6 +28,30 @@ public sealed class DetailTests(Browser browser)
             await Assertions.Expect(cell.Locator("[data-live=false]")).ToHaveTextAsync([$"{workerId}"]);
             fixture.SetWorkerHealth(workerId, isHealthy: true);
         }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task ShardDetails_WithASilentLeader_NameNoLeaderAndKeepCounting()
+    {
+        Browser.SkipIfNotInstalled();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        var leaderId = fixture.Replication.Current.Shards[5].LeaderId;
+        fixture.SetWorkerHealth(leaderId, isHealthy: false);
+
+        await fixture.NavigateAsync("shards/5");
+
+        var panel = fixture.Page.GetByRole(AriaRole.Dialog);
+        await Assertions.Expect(panel).ToContainTextAsync($"Leadernone (last: worker {leaderId})");
+        await Assertions.Expect(panel).ToContainTextAsync("Unless it returns, repair starts in 60 min");
+        await Assertions.Expect(panel).Not.ToContainTextAsync($"{leaderId} leads");
+        await Assertions.Expect(fixture.Page.Locator("#shard-5 [data-leads=true]")).ToHaveCountAsync(0);
+
+        // Only the time changes, so the feed says nothing about the shard.
+        time.Advance(TimeSpan.FromMinutes(20));
+        await Assertions.Expect(panel).ToContainTextAsync("Unless it returns, repair starts in 40 min");
+        fixture.BrowserErrors.Should().BeEmpty();
     }
 
     [SkippableFact]

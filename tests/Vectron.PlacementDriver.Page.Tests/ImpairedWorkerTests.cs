@@ -1,5 +1,6 @@
 using Microsoft.Playwright;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -22,6 +23,33 @@ public sealed class ImpairedWorkerTests(Browser browser)
         fixture.Replication.Apply(new MarkHungReplicas([new HungReplicas(2, [shardId])]));
 
         await AssertWorkerIsFlaggedAsync(fixture, "impaired", "is impaired: it sends heartbeats, but does not serve");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Worker_ThatSurvivesTheOtherTwo_IsNotFlagged()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 3);
+        var state = fixture.Replication.Current;
+        var detector = new HungReplicaDetector();
+        detector.Restart(state.ClockUnixMs);
+        detector.RecordMembershipReport(1, state.Workers[1].Shards.First(), state.ClockUnixMs);
+        fixture.SetWorkerHealth(2, isHealthy: false);
+        fixture.SetWorkerHealth(3, isHealthy: false);
+
+        foreach (var elapsedMs in (long[])[60_000, 600_000])
+        {
+            var current = fixture.Replication.Current;
+            var hungShardIds = detector.ObserveReplicas(current, current.Workers[1], state.ClockUnixMs + elapsedMs);
+            fixture.Replication.Apply(new MarkHungReplicas([new HungReplicas(1, [.. hungShardIds])]));
+        }
+
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator(".problems")).ToContainTextAsync("no live majority");
+        await Assertions.Expect(fixture.Page.Locator("main")).Not.ToContainTextAsync("impaired");
+        await fixture.NavigateAsync("workers/1");
+        await Assertions.Expect(fixture.Page.Locator("#drawer-title .badge")).ToHaveTextAsync("● up");
     }
 
     [SkippableFact]

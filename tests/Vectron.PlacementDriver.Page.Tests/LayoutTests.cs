@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Page.Tests;
@@ -14,10 +13,7 @@ public sealed class LayoutTests(Browser browser)
     {
         Browser.SkipIfNotInstalled();
         await using var fixture = await PageFixture.OpenAsync(browser, width: 1200, height: 860);
-        await fixture.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
-        var operations = new OperationsService.OperationsServiceClient(fixture.Server.Channel);
-        var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
-        await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
+        await fixture.StartDrainAsync(1);
         await fixture.NavigateAsync("moves");
         await Assertions.Expect(fixture.Page.Locator(".row").First).ToBeVisibleAsync();
 
@@ -78,7 +74,7 @@ public sealed class LayoutTests(Browser browser)
 
         await fixture.NavigateAsync("workers");
 
-        var cell = fixture.Page.GetByRole(AriaRole.Gridcell, new() { Name = address });
+        var cell = fixture.Page.Locator("[role=gridcell]", new() { HasText = address });
         (await IsCutOffAsync(cell)).Should().BeFalse();
         (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
     }
@@ -180,10 +176,10 @@ public sealed class LayoutTests(Browser browser)
 
         await fixture.NavigateAsync("workers");
 
-        var cell = fixture.Page.GetByRole(AriaRole.Gridcell, new() { Name = Address });
+        var cell = fixture.Page.Locator("[role=gridcell]", new() { HasText = Address });
         await Assertions.Expect(cell).ToContainTextAsync("0 replicas, leads 0");
         (await IsCutOffAsync(cell)).Should().BeFalse();
-        (await IsCutOffAsync(cell.GetByText(Address))).Should().BeFalse();
+        (await cell.Locator(".shortened").EvaluateAsync<string>(VisibleText.Script)).Should().Be(Address);
         (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
     }
 

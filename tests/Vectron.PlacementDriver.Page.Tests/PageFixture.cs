@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Playwright;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 
@@ -72,6 +73,36 @@ internal sealed class PageFixture : IAsyncDisposable
         });
     }
 
+    /// <summary>Reports the first replica of each shard as its leader.</summary>
+    public async Task ReportShardLeadersAsync()
+    {
+        var shardsByLeader = Replication.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
+        foreach (var worker in Replication.Current.Workers.Values)
+        {
+            var heartbeat = new HeartbeatRequest
+            {
+                WorkerId = $"{worker.Id}",
+                CpuUsagePercent = 10 + (worker.Id % 80),
+                MemoryUsagePercent = 40,
+                DiskUsagePercent = 30,
+                QueriesPerSecond = 12,
+                VectorCount = 1000 * (long)worker.Id,
+            };
+            heartbeat.RunningShards.Add(worker.Shards);
+            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
+            await Server.Placement.HeartbeatAsync(heartbeat);
+        }
+    }
+
+    /// <summary>Drains a worker and starts its moves, which a new leader would delay for a heartbeat timeout.</summary>
+    public async Task StartDrainAsync(ulong workerId)
+    {
+        await Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = $"{workerId}" });
+        var operations = new OperationsService.OperationsServiceClient(Server.Channel);
+        var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
+        await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
+    }
+
     public async ValueTask DisposeAsync()
     {
         Page.Console -= OnConsoleMessage;
@@ -117,26 +148,5 @@ internal sealed class PageFixture : IAsyncDisposable
         }
 
         await ReportShardLeadersAsync();
-    }
-
-    // Reports the first replica of each shard as its leader.
-    private async Task ReportShardLeadersAsync()
-    {
-        var shardsByLeader = Replication.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
-        foreach (var worker in Replication.Current.Workers.Values)
-        {
-            var heartbeat = new HeartbeatRequest
-            {
-                WorkerId = $"{worker.Id}",
-                CpuUsagePercent = 10 + (worker.Id % 80),
-                MemoryUsagePercent = 40,
-                DiskUsagePercent = 30,
-                QueriesPerSecond = 12,
-                VectorCount = 1000 * (long)worker.Id,
-            };
-            heartbeat.RunningShards.Add(worker.Shards);
-            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
-            await Server.Placement.HeartbeatAsync(heartbeat);
-        }
     }
 }

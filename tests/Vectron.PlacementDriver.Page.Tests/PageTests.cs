@@ -125,11 +125,7 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
         await fixture.NavigateAsync("moves");
         await Assertions.Expect(fixture.Page.GetByText("No moves are in progress or needed.")).ToBeVisibleAsync();
 
-        await fixture.Server.Placement.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
-        // Start the moves explicitly, because a new leader waits for one heartbeat timeout before it starts any.
-        var operations = new OperationsService.OperationsServiceClient(fixture.Server.Channel);
-        var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
-        await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
+        await fixture.StartDrainAsync(1);
 
         var rows = fixture.Page.Locator(".row");
         await Assertions.Expect(rows.First).ToContainTextAsync("drain");

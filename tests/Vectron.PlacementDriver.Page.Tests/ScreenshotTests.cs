@@ -14,10 +14,10 @@ public sealed class ScreenshotTests(Browser browser)
     private static readonly string PageAddress = Environment.GetEnvironmentVariable("VECTRON_PAGE") ?? "http://localhost:8001";
 
     [SkippableTheory]
-    [InlineData("overview", "overview")]
-    [InlineData("shards/21", "shards")]
-    [InlineData("moves", "moves")]
-    public async Task View_OfARunningCluster_IsCapturedInLightAndDarkMode(string view, string fileName)
+    [InlineData("overview")]
+    [InlineData("shards")]
+    [InlineData("moves")]
+    public async Task View_OfARunningCluster_IsCapturedInLightAndDarkMode(string view)
     {
         Browser.SkipIfNotInstalled();
         Skip.If(OutputFolder is null, "VECTRON_SCREENSHOTS is not set");
@@ -27,15 +27,16 @@ public sealed class ScreenshotTests(Browser browser)
             var page = await browser.GetSharedPageAsync(1200, 860, scheme);
             await page.GotoAsync($"{PageAddress}/ui/#/{view}");
             await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("live from node");
-            if (view.Contains('/', StringComparison.Ordinal))
+            if (view == "shards")
             {
+                await page.Locator(".cell").Nth(4).ClickAsync();
                 await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("As of revision");
             }
 
             // Wait for charts and animations to finish.
             await page.WaitForTimeoutAsync(3000);
             var suffix = scheme == ColorScheme.Dark ? "-dark" : "";
-            var screenshot = await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(OutputFolder!, $"{fileName}{suffix}.png") });
+            var screenshot = await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(OutputFolder!, $"{view}{suffix}.png") });
 
             screenshot.Should().NotBeEmpty();
         }

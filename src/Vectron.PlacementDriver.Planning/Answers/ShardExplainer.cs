@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
+using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -74,8 +75,19 @@ public static class ShardExplainer
         var name = InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)}");
         var workers = Wording.FormatWorkers(shard.Replicas);
         var redundancy = ShardTally.Of(snapshot, shard).Describe();
-        var hasLeader = shard.LeaderId != 0;
-        var leader = hasLeader ? InvariantText.Of($"worker {shard.LeaderId} leads it") : "no leader was reported yet";
+        var leader = DescribeLeader(snapshot, shard);
         return InvariantText.Of($"{name} is at epoch {shard.Epoch} on {workers}, {redundancy}; {leader}.");
+    }
+
+    private static string DescribeLeader(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (shard.LeaderId == 0)
+        {
+            return "no leader was reported yet";
+        }
+
+        return snapshot.HasLeader(shard)
+            ? InvariantText.Of($"worker {shard.LeaderId} leads it")
+            : InvariantText.Of($"no leader is known since worker {shard.LeaderId} led it");
     }
 }

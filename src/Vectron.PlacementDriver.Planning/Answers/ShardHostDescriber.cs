@@ -16,7 +16,7 @@ internal static class ShardHostDescriber
     public static string Describe(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
         var worker = snapshot.Workers[id];
-        var role = DescribeRole(shard, id);
+        var role = DescribeRole(snapshot, shard, id);
         var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
         var status = worker switch
         {
@@ -48,7 +48,7 @@ internal static class ShardHostDescriber
             : "has the shard in its assignment list";
     }
 
-    private static string DescribeRole(Shard shard, ulong id)
+    private static string DescribeRole(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
         if (id == shard.JoiningWorkerId)
         {
@@ -60,7 +60,12 @@ internal static class ShardHostDescriber
             return "leaving";
         }
 
-        return id == shard.LeaderId ? "leader" : "follower";
+        if (id != shard.LeaderId)
+        {
+            return "follower";
+        }
+
+        return snapshot.HasLeader(shard) ? "leader" : "former leader";
     }
 
     private static string DescribeLag(in Replica replica)

@@ -26,7 +26,7 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     /// </summary>
     public Task ServeExplanationAsync(HttpContext context)
     {
-        var state = replication.Current;
+        var state = GetStateAtPresentTime();
         var shardParameter = context.GetRouteValue("id") as string;
         if (!TryParseId(shardParameter, out var id))
         {
@@ -64,6 +64,15 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     {
         var progress = await forecasts.RunAsync(context, GetProgress, context.RequestAborted);
         await WriteJsonAsync(context, progress, PageJson.Default.PageProgress);
+    }
+
+    // The state's clock stands still between log entries, and these are rare while workers are silent. Whole seconds
+    // let browsers share an answer.
+    private PlacementSnapshot GetStateAtPresentTime()
+    {
+        var state = replication.Current;
+        var nowUnixMs = replication.NowUnixMs / TimeSpan.MillisecondsPerSecond * TimeSpan.MillisecondsPerSecond;
+        return state with { ClockUnixMs = Math.Max(state.ClockUnixMs, nowUnixMs) };
     }
 
     // Needs no lock, because forecasts run one at a time.

@@ -30,13 +30,14 @@ internal sealed record PageExplanation(
     public static PageExplanation Of(PlacementSnapshot state, Shard shard, Worker? candidate, CancellationToken cancellationToken)
     {
         var explanation = ShardExplainer.Explain(state, shard, candidate, cancellationToken);
+        var tally = ShardTally.Of(state, shard);
         return new PageExplanation(
             shard.Id,
             state.Revision,
-            Summarize(shard, ShardTally.Of(state, shard)),
+            Summarize(shard, tally),
             explanation.Sentences,
             [.. explanation.Decisions.Select(PageDecision.Of)],
-            [.. shard.Replicas.Select(workerId => DescribeReplica(state, shard, workerId))]);
+            [.. shard.Replicas.Select(workerId => DescribeReplica(state, tally, workerId))]);
     }
 
     private static string Summarize(Shard shard, ShardTally replicaCounts)
@@ -56,16 +57,16 @@ internal sealed record PageExplanation(
         };
     }
 
-    private static PageReplica DescribeReplica(PlacementSnapshot state, Shard shard, ulong workerId)
+    private static PageReplica DescribeReplica(PlacementSnapshot state, ShardTally tally, ulong workerId)
     {
-        var replica = state.GetReplica(shard, workerId);
+        var replica = state.GetReplica(tally.Shard, workerId);
         return new PageReplica(
             Worker: workerId,
             Address: replica.Worker?.GrpcAddress ?? "",
             Place: DescribeLocation(replica.Worker),
             Health: HealthNames.OfReplica(replica),
             Copy: HealthNames.Of(replica.Copy),
-            Leads: workerId == shard.LeaderId,
+            Leads: tally.HasLeader && workerId == tally.Shard.LeaderId,
             Names: replica.LeaderView, // The id of the leader that the replica names.
             Founder: replica.IsInitialMember);
     }

@@ -37,6 +37,16 @@ public sealed class ExplainerTests
     }
 
     [Fact]
+    public void Explain_SilentLeader_IsNotSaidToLead()
+    {
+        ReportLeader();
+        cluster.MarkUnhealthy(2);
+
+        Explain()[0].Should().EndWith("no leader is known since worker 2 led it.");
+        Explain().Should().ContainMatch("Worker 2 (former leader) is silent*");
+    }
+
+    [Fact]
     public void Explain_ReplicaOnASilentWorker_ReportsTheSilentWorker()
     {
         ReportLeader();

@@ -1,6 +1,8 @@
-import { html, render, useEffect, useState } from "./vendor.js";
-import { store, connect, isUnavailable, subscribe } from "./store.js";
-import { formatCount } from "./model.js";
+import { html, render, useEffect, useLayoutEffect, useState } from "./vendor.js";
+import { store, connect, getAgeMs, isOutdated, isUnavailable, subscribe } from "./store.js";
+import { formatCount, formatDuration } from "./model.js";
+import { getRoute, subscribeToRoute } from "./route.js";
+import { Banner } from "./banner.js";
 import { Overview } from "./overview.js";
 import { ShardMap } from "./map.js";
 import { Moves } from "./moves.js";
@@ -10,8 +12,6 @@ import { Nodes } from "./nodes.js";
 import { Activity } from "./activity.js";
 import { Drawer } from "./drawer.js";
 import { ThemeButton } from "./theme.js";
-
-const STALE_AFTER_SECONDS = 8;
 
 const VIEWS = {
   overview: ["Overview", Overview],
@@ -23,20 +23,12 @@ const VIEWS = {
   activity: ["Activity", Activity],
 };
 
-function parseRoute() {
-  const [view = "", id = ""] = location.hash.replace(/^#\//, "").split("/");
-  return { view: VIEWS[view] ? view : "overview", id: decodeURIComponent(id) };
-}
-
 function App() {
-  const [{ view, id }, setRoute] = useState(parseRoute());
   const [, redraw] = useState(0);
-  useEffect(() => subscribe(() => redraw(n => n + 1)), []);
-  useEffect(() => {
-    const onHashChange = () => setRoute(parseRoute());
-    addEventListener("hashchange", onHashChange);
-    return () => removeEventListener("hashchange", onHashChange);
-  }, []);
+  useLayoutEffect(() => subscribe(() => redraw(n => n + 1)), []);
+  useLayoutEffect(() => subscribeToRoute(() => redraw(n => n + 1)), []);
+  const { view: requestedView, id } = getRoute();
+  const view = Object.hasOwn(VIEWS, requestedView) ? requestedView : "overview";
   const [title, View] = VIEWS[view];
   useEffect(() => { document.title = `${title} · Vectron placement driver`; }, [title]);
   return html`
@@ -46,23 +38,28 @@ function App() {
       ${Object.entries(VIEWS).map(([key, [name]]) => html`
         <a key=${key} href=${`#/${key}`} aria-current=${key === view ? "page" : undefined}>${name}</a>`)}
     </nav>
-    <main id="main" tabindex="-1">
+    <main id="main" tabindex="-1" data-outdated=${isOutdated()}>
       <h1 class="hidden">${title}</h1>
-      ${isUnavailable() && html`<p class="outage card" role="alert">
-        Node ${store.node.id} does not serve${store.node.waitingFor ? `: ${store.node.waitingFor}` : ""}. This page may be outdated, and nothing is repaired or moved while the driver has no leader.</p>`}
+      <${Banner} role="alert" />
       ${store.loaded ? html`<${View} selectedId=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
     </main>
     ${store.loaded && id && html`<${Drawer} key=${`${view}/${id}`} view=${view} id=${id} />`}`;
 }
 
-function Header() {
+// Returns the state that gives the badge its colour, and its text.
+function describeHealth() {
+  if (isOutdated()) return ["unknown", "Unknown"];
   const { status, servesNoShard, problems, risks, findings = [] } = store.health ?? {};
   const counts = [problems && formatCount(problems, "problem"), risks && formatCount(risks, "risk")].filter(Boolean).join(", ");
-  const [healthState, healthText] = servesNoShard ? ["critical", "Outage: no shard is served"] : {
+  return servesNoShard ? ["critical", "Outage: no shard is served"] : {
     healthy: ["good", counts ? `Healthy, ${counts}` : "Healthy"],
     degraded: [findings.some(finding => finding.severity === "error") ? "critical" : "warning", `Degraded: ${counts}`],
     unavailable: ["critical", "Unavailable"],
   }[status] ?? ["unknown", "Connecting"];
+}
+
+function Header() {
+  const [healthState, healthText] = describeHealth();
   return html`
     <header>
       <a class="brand" href="#/overview"><img src="icon.svg" alt="" width="28" height="28" /><span>Vectron <b>placement driver</b></span></a>
@@ -79,11 +76,10 @@ function Header() {
 function ConnectionStatus() {
   const renderStatus = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
   if (!store.loaded) return renderStatus("lost", "no answer yet");
-  const secondsSince = time => Math.round((Date.now() - time) / 1000);
   const revisionText = `revision ${store.revision.toLocaleString("en")}`;
-  if (!store.connected) return renderStatus("lost", `connection lost ${secondsSince(store.lostAt)} s ago: showing ${revisionText}`);
-  const secondsSinceUpdate = secondsSince(store.updatedAt);
-  if (secondsSinceUpdate >= STALE_AFTER_SECONDS) return renderStatus("quiet", `no update from node ${store.node.id} for ${secondsSinceUpdate} s: showing ${revisionText}`);
+  const age = formatDuration(getAgeMs());
+  if (!store.connected) return renderStatus("lost", `connection lost: showing ${revisionText} from ${age} ago`);
+  if (isOutdated()) return renderStatus("quiet", `no update from node ${store.node.id} for ${age}: showing ${revisionText}`);
   if (isUnavailable()) return renderStatus("lost", `node ${store.node.id} does not serve: showing ${revisionText}`);
   return renderStatus("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revisionText}`}</span>`);
 }

@@ -1,24 +1,27 @@
-import { html, useState } from "./vendor.js";
+import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVEL_DESCRIPTIONS, formatElapsed, model } from "./model.js";
+import { LEVEL_DESCRIPTIONS, formatElapsed, matchesShardId, model } from "./model.js";
+import { bindParameter, selectItem } from "./route.js";
 import { Grid } from "./virtual.js";
-import { ShardStatusBadge } from "./parts.js";
+import { Name, SearchField, ShardStatusBadge } from "./parts.js";
 
 const LEVELS_WORST_FIRST = ["none", "no_majority", "reduced", "full"];
 
 /** The Collections view: a searchable table of all collections. */
 export function Collections() {
-  const [search, setSearch] = useState("");
+  const [search, setSearch] = bindParameter("find");
   const { byCollection, levels } = model();
+  const searchText = search.trim().toLowerCase();
   const rows = [...store.collections.values()]
-    .filter(collection => collection.name.toLowerCase().includes(search.trim().toLowerCase()))
+    .filter(collection => collection.name.toLowerCase().includes(searchText)
+      || byCollection.get(collection.name).some(shard => matchesShardId(shard, searchText)))
     .map(collection => {
       const shards = byCollection.get(collection.name) ?? [];
       const shardLevels = new Set(shards.map(shard => levels.get(shard.id)));
       return { ...collection, shards: shards.length, shardsWithLeader: shards.filter(shard => shard.led).length, worstLevel: LEVELS_WORST_FIRST.find(level => shardLevels.has(level)) ?? "full" };
     });
   const columns = [
-    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: row => row.name, cell: row => html`<b class="clip" title=${row.name}>${row.name}</b>` },
+    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
     { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
@@ -29,11 +32,11 @@ export function Collections() {
   ];
   return html`
     <div class="bar-top">
-      <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="name" /></label>
+      <${SearchField} value=${search} onInput=${setSearch} placeholder="name or shard id" />
       <p class="muted" role="status">${rows.length.toLocaleString("en")} of ${store.collections.size.toLocaleString("en")} collections</p>
     </div>
     <${Grid} label="Collections" columns=${columns} rows=${rows} rowKey=${row => row.name}
-      onOpen=${row => { location.hash = `#/collections/${encodeURIComponent(row.name)}`; }}
+      onOpen=${row => selectItem(row.name)}
       emptyText=${store.collections.size ? "No collection matches." : "There is no collection yet."} />
     <p class="muted">${LEVELS_WORST_FIRST.toReversed().map(level => `${level.replace("_", " ")}: ${LEVEL_DESCRIPTIONS[level]}`).join(" · ")}</p>`;
 }

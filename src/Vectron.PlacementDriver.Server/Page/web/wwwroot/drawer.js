@@ -1,17 +1,21 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
-import { store } from "./store.js";
+import { store, isOutdated } from "./store.js";
 import { capitalize, formatElapsed, model, formatLocation, formatCompact } from "./model.js";
+import { usePolledAnswer } from "./polling.js";
+import { selectItem } from "./route.js";
+import { Banner } from "./banner.js";
 import { Advice } from "./advice.js";
 import { ShardStatusBadge, Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
+const POLL_PAUSE_MS = 1000;
 const DETAILS_BY_VIEW = { shards: ShardDetails, moves: ShardDetails, workers: WorkerDetails, collections: CollectionDetails };
 
 /** A side panel with the details of the selected item. Escape closes the panel and restores the previous focus. */
 export function Drawer({ view, id }) {
   const closeButton = useRef(null);
   const previouslyFocused = useRef(document.activeElement);
-  const closeDrawer = () => { location.hash = `#/${view}`; };
+  const closeDrawer = () => selectItem("");
   useEffect(() => {
     closeButton.current?.focus();
     const onKeyDown = event => { if (event.key === "Escape") closeDrawer(); };
@@ -20,9 +24,12 @@ export function Drawer({ view, id }) {
   }, []);
   const Details = DETAILS_BY_VIEW[view];
   return Details && html`
-    <div class="drawer" role="dialog" aria-labelledby="drawer-title">
-      <button ref=${closeButton} class="close" onClick=${closeDrawer} aria-label="Close">✕</button>
-      <${Details} id=${id} />
+    <div class="drawer" role="dialog" aria-labelledby="drawer-title" data-outdated=${isOutdated()}>
+      <${Banner} />
+      <div class="details">
+        <button ref=${closeButton} class="close" onClick=${closeDrawer} aria-label="Close">✕</button>
+        <${Details} id=${id} />
+      </div>
     </div>`;
 }
 
@@ -32,29 +39,17 @@ function NotFound({ title }) {
 
 // PageShard in the server documents the short field names of a shard (c, s, e, ep, l, r, m, sc).
 function ShardDetails({ id }) {
-  const [details, setDetails] = useState(null);
-  const [candidateWorkerId, setCandidateWorkerId] = useState("");
   const shard = store.shards.get(Number(id));
   const level = shard && model().levels.get(shard.id);
-  // Reloads the details when the shard, its health or the candidate worker changes.
-  useEffect(() => {
-    const abortController = new AbortController();
-    fetch(`api/shards/${encodeURIComponent(id)}${candidateWorkerId ? `?worker=${encodeURIComponent(candidateWorkerId)}` : ""}`, { signal: abortController.signal })
-      .then(async response => {
-        const result = response.ok ? await response.json() : { error: await response.text() };
-        // If the candidate worker is unknown, keep the shard's details and show the error only in the worker's section.
-        setDetails(previous => (result.error && candidateWorkerId && previous?.sentences ? { ...previous, decisions: [], candidateError: result.error } : result));
-      })
-      .catch(error => { if (error.name !== "AbortError") setDetails({ error: `the node does not answer: ${error.message}` }); });
-    return () => abortController.abort();
-  }, [id, shard, level, candidateWorkerId]);
+  // The explanation depends on the clock and on other shards and workers, so the feed cannot say when it changes.
+  const details = usePolledAnswer(shard && `api/shards/${shard.id}`, POLL_PAUSE_MS);
   if (!shard) return html`<${NotFound} title=${`Shard ${id}`} />`;
   return html`
     <h2 id="drawer-title">Shard ${id} <${ShardStatusBadge} level=${level} /></h2>
     <dl class="facts">
       <dt>Collection</dt><dd><a href=${`#/collections/${encodeURIComponent(shard.c)}`}>${shard.c}</a></dd>
       <dt>Hashes</dt><dd><code>${shard.s}</code> to <code>${shard.e}</code></dd>
-      <dt>Leader</dt><dd>${shard.l ? html`<a href=${`#/workers/${shard.l}`}>worker ${shard.l}</a>` : "none yet"}</dd>
+      <dt>Leader</dt><dd><${Leader} shard=${shard} /></dd>
       <dt>Epoch</dt><dd>${shard.ep}</dd>
       <dt>Last clean scrub</dt><dd>${shard.sc ? `${formatElapsed(shard.sc)} ago` : "none recorded"}</dd>
     </dl>
@@ -71,17 +66,39 @@ function ShardDetails({ id }) {
           <td>${replica.place || html`<span class="muted">unknown</span>`}</td>
           <td>${highlightIfUnexpected(replica.health, "live")}</td>
           <td>${highlightIfUnexpected(replica.copy, "complete")}</td>
-          <td>${replica.names || html`<span class="muted">none</span>`}</td></tr>`)}
+          <td>${shard.d?.includes(replica.worker)
+            ? html`<span class="muted">unknown</span>`
+            : replica.names || html`<span class="muted">none</span>`}</td></tr>`)}
       </tbody></table>
-      <h3>Why not on another worker?</h3>
-      <label>Worker <input type="number" min="1" value=${candidateWorkerId} onChange=${event => setCandidateWorkerId(event.target.value)} placeholder="id" /></label>
-      ${candidateWorkerId && details.candidateError && html`<p class="bad">${details.candidateError}</p>`}
-      ${candidateWorkerId && !details.candidateError && (details.decisions?.length
-        ? html`<table><thead><tr><th>Decider</th><th>Verdict</th><th>Reason</th></tr></thead><tbody>
-            ${details.decisions.map(decision => html`<tr key=${decision.decider}><td>${decision.decider}</td><td>${highlightIfUnexpected(decision.verdict, "yes")}</td><td>${decision.sentence}</td></tr>`)}
-          </tbody></table>`
-        : html`<p class="muted">${details.sentences.at(-1)}</p>`)}
-      <p class="muted">As of revision ${details.revision}.</p>`}`;
+      <p class="muted">As of revision ${details.revision}.</p>`}
+    <h3>Why not on another worker?</h3>
+    <${CandidateQuestion} shardId=${shard.id} />`;
+}
+
+function Leader({ shard }) {
+  if (!shard.l) return "none yet";
+  const link = html`<a href=${`#/workers/${shard.l}`}>worker ${shard.l}</a>`;
+  return shard.led ? link : html`<b class="bad">none</b> (last: ${link})`;
+}
+
+function CandidateQuestion({ shardId }) {
+  const [workerId, setWorkerId] = useState("");
+  // The field has no value attribute, so that a redraw does not undo what is being typed.
+  return html`
+    <label>Worker <input type="number" min="1" onChange=${event => setWorkerId(event.target.value)} placeholder="id" /></label>
+    ${workerId && html`<${CandidateAnswer} key=${workerId} shardId=${shardId} workerId=${workerId} />`}`;
+}
+
+function CandidateAnswer({ shardId, workerId }) {
+  const answer = usePolledAnswer(`api/shards/${shardId}?worker=${encodeURIComponent(workerId)}`, POLL_PAUSE_MS);
+  if (!answer) return html`<p class="muted">Loading…</p>`;
+  if (answer.error) return html`<p class="bad">${answer.error}</p>`;
+  return html`
+    <p>${answer.sentences.at(-1)}</p>
+    ${answer.decisions?.length > 0 && html`
+      <table><thead><tr><th>Decider</th><th>Verdict</th><th>Reason</th></tr></thead><tbody>
+        ${answer.decisions.map(decision => html`<tr key=${decision.decider}><td>${decision.decider}</td><td>${highlightIfUnexpected(decision.verdict, "yes")}</td><td>${decision.sentence}</td></tr>`)}
+      </tbody></table>`}`;
 }
 
 function highlightIfUnexpected(value, expected) {
@@ -142,7 +159,7 @@ function CollectionDetails({ id }) {
   const { byCollection, levels } = model();
   const shards = byCollection.get(id) ?? [];
   return html`
-    <h2 id="drawer-title" class="clip">${collection.name}</h2>
+    <h2 id="drawer-title">${collection.name}</h2>
     <dl class="facts">
       <dt>Dimension</dt><dd>${collection.dimension}</dd><dt>Distance</dt><dd>${collection.distance}</dd>
       <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${formatElapsed(collection.created)} ago</dd>

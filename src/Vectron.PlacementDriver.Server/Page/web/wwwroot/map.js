@@ -1,12 +1,15 @@
 import { html, memo, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVEL_DESCRIPTIONS, model, formatCount } from "./model.js";
+import { LEVEL_DESCRIPTIONS, model, formatCount, matchesShardId } from "./model.js";
+import { bindParameter, selectItem } from "./route.js";
 import { useIsNarrowScreen, useVirtualRows } from "./virtual.js";
-import { LevelBar } from "./parts.js";
+import { LevelBar, Name, SearchField } from "./parts.js";
 
 const SHARDS_PER_LINE = 64;
 const SHARDS_PER_NARROW_LINE = 8;
 const MAX_SHARDS_PER_LABELED_LINE = 16;
+const SHORT_ID_DIGITS = 3;
+const FILTER_LEVELS = Object.keys(LEVEL_DESCRIPTIONS).filter(level => level !== "retiring");
 const HASH_SPACE_SIZE = 2n ** 64n;
 
 /**
@@ -15,15 +18,17 @@ const HASH_SPACE_SIZE = 2n ** 64n;
  */
 export function ShardMap({ selectedId }) {
   const isNarrowScreen = useIsNarrowScreen();
-  const [search, setSearch] = useState("");
-  const [levelFilter, setLevelFilter] = useState("");
-  const [highlightedWorkerId, setHighlightedWorkerId] = useState("");
+  const [search, setSearch] = bindParameter("find");
+  const [requestedLevel, setLevelFilter] = bindParameter("health");
+  const levelFilter = FILTER_LEVELS.includes(requestedLevel) ? requestedLevel : "";
+  const [requestedWorkerId, setHighlightedWorkerId] = bindParameter("worker");
+  const highlightedWorkerId = Number.isFinite(Number(requestedWorkerId)) ? requestedWorkerId : "";
   const [activeId, setActiveId] = useState(null);
   const { byCollection, levels, counts } = model();
   const lines = buildLines(byCollection, search.trim().toLowerCase(), isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE, levelFilter && (shard => levels.get(shard.id) === levelFilter));
   const { scroller, virtualizer } = useVirtualRows(lines.length, isNarrowScreen ? 72 : 54);
   const items = virtualizer.getVirtualItems();
-  const openShard = shard => { location.hash = `#/shards/${shard.id}`; };
+  const openShard = shard => selectItem(shard.id);
   const onKeyDown = event => {
     const [line, cell] = findShardPosition(lines, activeId);
     const positionByKey = { ArrowRight: [line, cell + 1], ArrowLeft: [line, cell - 1], ArrowDown: [line + 1, cell], ArrowUp: [line - 1, cell], PageDown: [line + 8, cell], PageUp: [line - 8, cell], Home: [0, 0], End: [lines.length - 1, 0] };
@@ -42,10 +47,10 @@ export function ShardMap({ selectedId }) {
   return html`
     <section class="card"><${LevelBar} counts=${counts} /></section>
     <div class="bar-top">
-      <label>Collection <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="name" /></label>
+      <${SearchField} value=${search} onInput=${setSearch} placeholder="collection or shard id" />
       <label>Worker <input type="number" min="1" value=${highlightedWorkerId} onInput=${event => setHighlightedWorkerId(event.target.value)} placeholder="id" /></label>
       <label>Health <select value=${levelFilter} onChange=${event => setLevelFilter(event.target.value)}>
-        <option value="">all</option>${Object.keys(LEVEL_DESCRIPTIONS).filter(key => key !== "retiring").map(key => html`<option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
+        <option value="">all</option>${FILTER_LEVELS.map(key => html`<option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
       <p class="muted" role="status">${formatCount(lines.reduce((sum, line) => sum + line.shards.length, 0), "shard")}</p>
     </div>
     ${!lines.length ? html`<p class="empty card">${store.shards.size ? "No shard matches." : "There is no shard yet: create a collection."}</p>` : html`
@@ -60,42 +65,44 @@ export function ShardMap({ selectedId }) {
       </div>
     </div>`}
     <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left.
-      It shows the shard's id above the workers that hold its replicas. The leader is underlined, and a replica that is
-      not live is in a white box.</p>`;
+      ${" "}It shows the shard's id, or its last ${SHORT_ID_DIGITS} digits, above the workers that hold its replicas.
+      ${" "}The leader is underlined, and a replica that is not live is in a white box.</p>`;
 }
 
 function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
   return html`
     <div role="row" aria-rowindex=${row} class="line" style=${{ height: `${height}px`, transform: `translateY(${top}px)` }}>
-      <div role="rowheader" class="name"><b class="clip" title=${line.name}>${line.name}</b><small>${line.note}</small></div>
+      <div role="rowheader" class="name"><b><${Name} text=${line.name} /></b><small>${line.note}</small></div>
       <div role="presentation" class="space">
         ${line.shards.map(shard => html`
           <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} hasServingLeader=${Boolean(shard.led)} hashSpaceShare=${getHashSpaceShare(shard)}
-            highlight=${highlightedWorkerId ? (shard.l === highlightedWorkerId ? "leads" : shard.r.includes(highlightedWorkerId) ? "holds" : "dim") : ""}
+            highlight=${highlightedWorkerId ? (shard.led && shard.l === highlightedWorkerId ? "leads" : shard.r.includes(highlightedWorkerId) ? "holds" : "dim") : ""}
             isActive=${shard.id === activeId} isSelected=${shard.id === selectedId} showsText=${line.shards.length <= MAX_SHARDS_PER_LABELED_LINE} onOpen=${onOpen} onActivate=${onActivate} />`)}
       </div>
     </div>`;
 }
 
 const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, isActive, isSelected, showsText, onOpen, onActivate }) => {
-  const leaderText = shard.l ? `leader worker ${shard.l}${hasServingLeader ? "" : ", not serving"}` : "no leader";
+  const leaderText = hasServingLeader ? `leader worker ${shard.l}` : "no leader";
   const notLiveText = shard.d ? `, not live on ${shard.d.join(", ")}` : "";
   const description = `of ${shard.c}: ${level.replace("_", " ")}, ${leaderText}${notLiveText}, replicas`;
+  const idStart = `${shard.id}`.slice(0, -SHORT_ID_DIGITS);
   const label = `Shard ${shard.id} ${description} ${shard.r.join(", ")}`;
   return html`
     <div role="gridcell" id=${`shard-${shard.id}`} class="cell" data-level=${level} data-led=${hasServingLeader} data-mark=${highlight} data-active=${isActive} aria-selected=${isSelected}
       aria-label=${showsText ? undefined : label} title=${`${label}\n${shard.s} to ${shard.e}`} style=${{ flexGrow: hashSpaceShare }} onClick=${() => { onActivate(shard.id); onOpen(shard); }}>
-      ${showsText && html`<span class="hidden">Shard </span><b>${shard.id}</b><span class="hidden">${` ${description} `}</span>
-        <small>${shard.r.map((id, index) => html`${index ? " " : ""}<span key=${id} data-leads=${id === shard.l} data-live=${!shard.d?.includes(id)}>${id}</span>`)}</small>`}
+      ${showsText && html`<span class="hidden">${`Shard ${shard.id} ${description} `}</span>
+        <b aria-hidden="true">${idStart && html`<span class="start"><span>${idStart}</span></span>`}${`${shard.id}`.slice(-SHORT_ID_DIGITS)}</b>
+        <small>${shard.r.map((id, index) => html`${index ? " " : ""}<span key=${id} data-leads=${hasServingLeader && id === shard.l} data-live=${!shard.d?.includes(id)}>${id}</span>`)}</small>`}
     </div>`;
 });
 
 function buildLines(byCollection, search, shardsPerLine, shardFilter) {
   const lines = [];
   for (const name of [...byCollection.keys()].sort((a, b) => a.localeCompare(b, "en", { numeric: true }))) {
-    if (search && !name.toLowerCase().includes(search)) continue;
     const allShards = byCollection.get(name);
-    const shards = shardFilter ? allShards.filter(shardFilter) : allShards;
+    const found = name.toLowerCase().includes(search) ? allShards : allShards.filter(shard => matchesShardId(shard, search));
+    const shards = shardFilter ? found.filter(shardFilter) : found;
     for (let startIndex = 0; startIndex < shards.length; startIndex += shardsPerLine) {
       const lineShards = shards.slice(startIndex, startIndex + shardsPerLine);
       lines.push({

@@ -68,6 +68,11 @@ function getFindingLink({ shards = [], workers = [], nodes = [] }) {
   return shards.length ? `#/shards/${shards[0]}` : workers.length ? `#/workers/${workers[0]}` : nodes.length ? "#/nodes" : "#/activity";
 }
 
+/** Whether a search is for the shard's id or its last digits. */
+export function matchesShardId(shard, search) {
+  return `${shard.id}`.endsWith(search);
+}
+
 /** Makes a clause begin like a sentence. */
 export function capitalize(text) {
   // Names of settings and commands keep their case.
@@ -87,8 +92,12 @@ export function formatCount(n, singular, plural = `${singular}s`) {
 
 /** Formats the time elapsed since a timestamp, measured by the cluster's clock, such as "5 min". */
 export function formatElapsed(unixMs) {
-  if (!unixMs) return "never";
-  const seconds = Math.max(0, Math.round((store.clock - unixMs) / 1000));
+  return unixMs ? formatDuration(store.clock - unixMs) : "never";
+}
+
+/** Formats a duration in the largest unit that fits, such as "5 min". */
+export function formatDuration(ms) {
+  const seconds = Math.max(0, Math.round(ms / 1000));
   return seconds < 60 ? `${seconds} s` : seconds < 3600 ? `${Math.floor(seconds / 60)} min` : seconds < 86400 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86400)} d`;
 }
 

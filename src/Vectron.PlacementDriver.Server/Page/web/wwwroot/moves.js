@@ -1,42 +1,31 @@
-import { html, useEffect, useState } from "./vendor.js";
-import { store, isUnavailable } from "./store.js";
+import { html } from "./vendor.js";
+import { isUnavailable } from "./store.js";
 import { formatElapsed, formatCount, model, formatCompact } from "./model.js";
+import { usePolledAnswer } from "./polling.js";
+import { bindParameter, selectItem } from "./route.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
+import { Name, SearchField } from "./parts.js";
 
-const POLL_INTERVAL_MS = 4000;
-
-/** Returns the overall progress of the moves. It is expensive to compute, so it is polled only in the Moves view. */
-export function useProgress() {
-  const [progress, setProgress] = useState(null);
-  useEffect(() => {
-    const abortController = new AbortController();
-    const poll = () => fetch("api/progress", { signal: abortController.signal })
-      .then(async response => setProgress(response.ok ? await response.json() : { sentences: [await response.text()] }))
-      .catch(() => { /* Ignored: the page header already reports that the node is unreachable. */ });
-    poll();
-    const timer = setInterval(poll, POLL_INTERVAL_MS);
-    return () => { abortController.abort(); clearInterval(timer); };
-  }, []);
-  return progress;
-}
+// The overall progress is expensive to compute, so only this view asks for it.
+const POLL_PAUSE_MS = 4000;
 
 /**
  * The Moves view: the moves in progress, with their phases and reasons.
  * Each row is a shard: `shard.m` is its move, and `shard.c` is the name of its collection.
  */
 export function Moves() {
-  const progress = useProgress();
-  const [search, setSearch] = useState("");
+  const progress = usePolledAnswer("api/progress", POLL_PAUSE_MS);
+  const [search, setSearch] = bindParameter("find");
   const movingShards = model().movingShards;
   const rows = movingShards.filter(shard => getSearchText(shard).includes(search.trim().toLowerCase()));
   // A narrow screen has room for three columns, so two of them show two values each.
   const columns = useIsNarrowScreen() ? [
-    { key: "id", title: "Shard", width: "minmax(3.5rem, .5fr)", showOnNarrowScreen: true, sortValue: shard => shard.id, cell: shard => shard.id },
-    { key: "kind", title: "Move", width: "minmax(5.5rem, .8fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.kind, cell: shard => html`<span class="pair">${shard.m.kind}<small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
-    { key: "phase", title: "Phase and reason", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.phase, cell: shard => html`<span class="pair">${shard.m.phase}<small class="muted clip" title=${shard.m.reason}>${shard.m.reason}</small></span>` },
+    { key: "id", title: "Shard", width: "6.25rem", showOnNarrowScreen: true, sortValue: shard => shard.id, cell: shard => shard.id },
+    { key: "kind", title: "Move", width: "minmax(4.75rem, .8fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.kind, cell: shard => html`<span class="pair">${shard.m.kind}<small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
+    { key: "phase", title: "Phase and reason", width: "minmax(7.5rem, 2fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.phase, cell: shard => html`<span class="pair">${shard.m.phase}<small class="muted clip" title=${shard.m.reason}>${shard.m.reason}</small></span>` },
   ] : [
-    { key: "id", title: "Shard", width: "minmax(4.5rem, .5fr)", sortValue: shard => shard.id, cell: shard => shard.id },
-    { key: "c", title: "Collection", width: "minmax(7rem, 1fr)", sortValue: shard => shard.c, cell: shard => html`<span class="clip" title=${shard.c}>${shard.c}</span>` },
+    { key: "id", title: "Shard", width: "6.25rem", sortValue: shard => shard.id, cell: shard => shard.id },
+    { key: "c", title: "Collection", width: "minmax(7rem, 1fr)", sortValue: shard => shard.c, cell: shard => html`<${Name} text=${shard.c} />` },
     { key: "kind", title: "Move", width: "minmax(6rem, .7fr)", sortValue: shard => shard.m.kind, cell: shard => shard.m.kind },
     { key: "from", title: "From", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: shard => shard.m.from ?? 0, cell: shard => shard.m.from || "–" },
     { key: "to", title: "To", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: shard => shard.m.to ?? 0, cell: shard => shard.m.to || "–" },
@@ -48,15 +37,15 @@ export function Moves() {
     <section class="card" aria-label="Progress" aria-live="polite">
       ${isUnavailable() ? html`<p class="muted">No move starts or continues while the driver is unavailable.</p>` : !progress ? html`<p class="muted">Loading…</p>` : html`
         ${getPercentComplete(progress) !== null && html`<progress max="100" value=${getPercentComplete(progress)} aria-label="Share of moves completed">${getPercentComplete(progress)}%</progress>`}
-        <ul class="findings">${progress.sentences.map(message => html`
+        <ul class="findings">${(progress.sentences ?? [progress.error]).map(message => html`
           <li key=${message}>${message}</li>`)}</ul>`}
     </section>
     <div class="bar-top">
-      <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="shard, collection, worker, drain…" /></label>
+      <${SearchField} value=${search} onInput=${setSearch} placeholder="shard, collection, worker, drain…" />
       <p class="muted" role="status">${formatCount(rows.length, "move")} in progress</p>
     </div>
     <${Grid} label="Moves" columns=${columns} rows=${rows} rowKey=${shard => shard.id}
-      onOpen=${shard => { location.hash = `#/moves/${shard.id}`; }}
+      onOpen=${shard => selectItem(shard.id)}
       emptyText=${movingShards.length ? "No move matches." : "No moves in progress."} />`;
 }
 

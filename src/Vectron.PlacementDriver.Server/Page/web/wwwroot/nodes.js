@@ -1,14 +1,15 @@
 import { html } from "./vendor.js";
-import { store } from "./store.js";
+import { store, isOutdated } from "./store.js";
 import { formatBytes, formatCount } from "./model.js";
 
 /** One card for each driver node, with the status that the node reports. */
 export function NodeCards() {
   const { node } = store;
   if (!store.members.length) return html`<p class="empty card">No node has announced itself yet.</p>`;
+  const getRole = member => (isOutdated() ? "unknown" : member.role || "silent");
   return html`<div class="nodes">${store.members.map(member => html`
     <article key=${member.id} class="card node" data-state=${member.problem ? "bad" : member.waitingFor ? "waits" : "good"} aria-label=${`Node ${member.id}`}>
-      <h3>Node ${member.id} <span class="badge" data-role=${member.role}>${member.role || "silent"}</span>${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
+      <h3>Node ${member.id} <span class="badge" data-role=${getRole(member)}>${getRole(member)}</span>${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
       ${(member.problem || member.waitingFor) && html`
         <p class="bad">${member.problem || member.waitingFor}</p>`}
       <dl>

@@ -1,5 +1,5 @@
 import { html } from "./vendor.js";
-import { store } from "./store.js";
+import { store, isOutdated } from "./store.js";
 import { model, formatCompact } from "./model.js";
 import { LevelBar } from "./parts.js";
 import { Advice } from "./advice.js";
@@ -26,7 +26,7 @@ export function Overview() {
                 <small key=${index} class="effect muted">${effect}</small>`)}
             </span>
           </li>`)}</ul>`
-      : html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
+      : !isOutdated() && html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
     <section class="tiles" aria-label="Counts">
       <${Tile} title="Workers up" value=${`${workerCountByStatus.up}`} total=${store.workers.size} note=${otherStatusCounts.join(", ")} link="#/workers" />
       <${Tile} title="Collections" value=${formatCompact(store.collections.size)} link="#/collections" />

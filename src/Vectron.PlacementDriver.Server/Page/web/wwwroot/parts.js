@@ -3,6 +3,26 @@ import { html } from "./vendor.js";
 import { LEVEL_DESCRIPTIONS, WORKER_LEVELS, formatCompact, formatWorkerStatus } from "./model.js";
 
 const SYMBOL_BY_LEVEL = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
+const NAME_END_LENGTH = 10;
+const segmenter = new Intl.Segmenter();
+
+/**
+ * A name that loses its middle if it does not fit, because similar names often differ only at their end. With
+ * `mayWrap`, its second half takes a second line first.
+ */
+export function Name({ text, mayWrap = false }) {
+  const letters = Array.from(segmenter.segment(text), ({ segment }) => segment);
+  const middle = Math.ceil(letters.length / 2);
+  const endIndex = mayWrap ? middle : Math.max(middle, letters.length - NAME_END_LENGTH);
+  return html`<span class="shortened" data-wraps=${mayWrap} dir="auto" title=${text}>
+    <span>${letters.slice(0, endIndex).join("")}</span><span>${letters.slice(endIndex).join("")}</span></span>`;
+}
+
+/** A search field. */
+export function SearchField({ value, onInput, placeholder }) {
+  return html`<label>Find <input type="search" value=${value} placeholder=${placeholder}
+    onInput=${event => onInput(event.target.value)} /></label>`;
+}
 
 /** A shard's status as a badge. */
 export function ShardStatusBadge({ level }) {

@@ -1,10 +1,12 @@
 // The page's copy of the cluster state. The feed sends the full state, then only changes; see PageChange in the server.
 export const store = {
-  connected: false, loaded: false, updatedAt: 0, lostAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
+  connected: false, loaded: false, updatedAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
   samples: [], hasSeenQueries: false, version: 0,
 };
 
+// A node sends a message at least every five seconds, even if nothing has changed.
+const OUTDATED_AFTER_MS = 8000;
 const MAX_EVENTS = 500;
 const MAX_SAMPLES = 180;
 const listeners = new Set();
@@ -20,6 +22,16 @@ export function subscribe(listener) {
 /** Whether the node that serves this page has no leader, so that its state may be outdated. */
 export function isUnavailable() {
   return store.health?.status === "unavailable";
+}
+
+/** Returns the time since the node's last message. */
+export function getAgeMs() {
+  return Date.now() - store.updatedAt;
+}
+
+/** Whether the node has died, hangs or is out of reach, so that the present state is unknown. */
+export function isOutdated() {
+  return store.loaded && (!store.connected || getAgeMs() >= OUTDATED_AFTER_MS);
 }
 
 function notifyChanged() {
@@ -40,11 +52,9 @@ export function connect(url = "api/feed") {
   const openFeed = () => {
     if (currentSource || document.hidden) return;
     const source = currentSource = new EventSource(url);
-    source.onopen = () => { store.connected = true; notifyChanged(); };
     source.onmessage = message => { applyChange(JSON.parse(message.data)); notifyChanged(); };
     source.onerror = () => {
       if (source !== currentSource) return;
-      if (store.connected) store.lostAt = Date.now();
       store.connected = false;
       notifyChanged();
       // The browser retries by itself, unless the response was not an event stream.
@@ -53,6 +63,7 @@ export function connect(url = "api/feed") {
   };
   document.addEventListener("visibilitychange", () => {
     if (document.hidden) { currentSource?.close(); currentSource = null; } else openFeed();
+    notifyChanged();
   });
   openFeed();
   setInterval(notifyChanged, 1000);

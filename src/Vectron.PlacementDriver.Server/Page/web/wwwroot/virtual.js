@@ -1,5 +1,6 @@
 // Virtual scrolling for long lists: only the rows in or near the visible area are rendered.
 import { html, useEffect, useLayoutEffect, useRef, useState, Virtualizer, elementScroll, observeElementOffset, observeElementRect } from "./vendor.js";
+import { bindParameter } from "./route.js";
 
 /** Tracks which rows of a scrollable element are visible. Attach the returned `scroller` ref to that element. */
 export function useVirtualRows(count, rowHeight, headerHeight = 0) {
@@ -45,13 +46,15 @@ const HEADER_HEIGHT_PX = 42;
  * A table that the user can sort by clicking a column header and navigate with the arrow keys.
  * Each column is { key, title, width, alignRight, showOnNarrowScreen, sortValue(row), cell(row) }.
  */
-export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, emptyText }) {
+export function Grid({ label, columns, rows, rowKey, onOpen, emptyText }) {
   const isNarrowScreen = useIsNarrowScreen();
   const visibleColumns = isNarrowScreen ? columns.filter(column => column.showOnNarrowScreen) : columns;
-  const [sort, setSort] = useState(initialSort ?? { key: columns[0].key, isDescending: false });
+  // The parameter is a column's key, after a minus for descending order. That column may have gone.
+  const [sortParameter, setSortParameter] = bindParameter("sort");
+  const sortColumn = columns.find(column => column.key === sortParameter.replace(/^-/, "")) ?? columns[0];
+  const sort = { key: sortColumn.key, isDescending: sortParameter.startsWith("-") };
   const [activeKey, setActiveKey] = useState(null);
-  // The column that the rows were sorted by may have gone.
-  const sorted = sortRows(rows, columns.find(column => column.key === sort.key) ?? columns[0], sort.isDescending);
+  const sorted = sortRows(rows, sortColumn, sort.isDescending);
   const { scroller, virtualizer } = useVirtualRows(sorted.length, isNarrowScreen ? 52 : 40, HEADER_HEIGHT_PX);
   const columnStyle = { gridTemplateColumns: visibleColumns.map(column => column.width).join(" ") };
   const activeIndex = sorted.findIndex(row => rowKey(row) === activeKey);
@@ -77,7 +80,7 @@ export function Grid({ label, columns, rows, rowKey, onOpen, initialSort, emptyT
         ${visibleColumns.map(column => html`
           <div key=${column.key} role="columnheader" class=${column.alignRight ? "end" : ""}
             aria-sort=${sort.key === column.key ? (sort.isDescending ? "descending" : "ascending") : "none"}>
-            <button onClick=${() => setSort({ key: column.key, isDescending: sort.key === column.key && !sort.isDescending })}>
+            <button onClick=${() => setSortParameter(sort.key === column.key && !sort.isDescending ? `-${column.key}` : column.key)}>
               ${column.title}<span aria-hidden="true">${sort.key === column.key ? (sort.isDescending ? " ↓" : " ↑") : ""}</span></button>
           </div>`)}
       </div></div>

@@ -1,16 +1,12 @@
-import { html, useState } from "./vendor.js";
+import { html } from "./vendor.js";
 import { store } from "./store.js";
 import { formatCount, formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
+import { bindParameter, selectItem } from "./route.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
-import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
+import { Figure, Meter, Name, SearchField, WorkerStatusBadge } from "./parts.js";
 
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
   + "See docs/start/connect.md for real ones, or docs/start/try-it.md for simulated ones.";
-
-/** A text that takes a second line if its column is too narrow. The tooltip has all of it. */
-function LongText({ text }) {
-  return html`<span class="twice anywhere" title=${text}>${text}</span>`;
-}
 
 function meterColumn(key, title) {
   return {
@@ -35,7 +31,7 @@ function getColumns(rows, isNarrowScreen) {
   const isReported = key => workers.some(worker => worker[key] !== undefined);
   // A narrow screen has no room for the columns of replicas and leads, so they stand below the address.
   const renderAddress = worker => html`
-    <span class="pair"><${LongText} text=${worker.grpc} />${isNarrowScreen && html`
+    <span class="pair"><${Name} text=${worker.grpc} mayWrap />${isNarrowScreen && html`
       <small class="muted">${formatCount(worker.replicas ?? 0, "replica")}, leads ${countLeads(worker)}</small>`}
     </span>`;
   // The addresses get the room that they need before the other columns share the rest.
@@ -50,7 +46,7 @@ function getColumns(rows, isNarrowScreen) {
     workers.some(formatLocation) && { key: "place", title: "Location", width: "minmax(7rem, 1fr)",
       sortValue: formatLocation,
       cell: worker => formatLocation(worker)
-        ? html`<${LongText} text=${formatLocation(worker)} />`
+        ? html`<${Name} text=${formatLocation(worker)} mayWrap />`
         : html`<span class="muted">unknown</span>` },
     isReported("cpu") && meterColumn("cpu", "CPU"),
     isReported("memory") && meterColumn("memory", "Memory"),
@@ -68,19 +64,19 @@ function getColumns(rows, isNarrowScreen) {
 
 /** The Workers view: a searchable table of all workers. */
 export function Workers() {
-  const [search, setSearch] = useState("");
+  const [search, setSearch] = bindParameter("find");
   const searchText = search.trim().toLowerCase();
   const rows = [...store.workers.values()].filter(worker => !searchText
     || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
   const columns = getColumns(rows, useIsNarrowScreen());
   return html`
     <div class="bar-top">
-      <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="id, address, zone, silent…" /></label>
+      <${SearchField} value=${search} onInput=${setSearch} placeholder="id, address, zone, silent…" />
       <p class="muted" role="status">${rows.length.toLocaleString("en")} of ${store.workers.size.toLocaleString("en")} workers</p>
     </div>
     ${rows.some(worker => worker.disk === undefined) && html`<p class="muted">
       Where disk use is not reported, the driver cannot see a full disk: watch those disks yourself.</p>`}
     <${Grid} label="Workers" columns=${columns} rows=${rows} rowKey=${worker => worker.id}
-      onOpen=${worker => { location.hash = `#/workers/${worker.id}`; }}
+      onOpen=${worker => selectItem(worker.id)}
       emptyText=${store.workers.size ? "No worker matches." : NO_WORKERS_TEXT} />`;
 }

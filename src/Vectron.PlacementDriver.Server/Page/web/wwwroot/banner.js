@@ -1,0 +1,16 @@
+import { html } from "./vendor.js";
+import { store, getAgeMs, isOutdated, isUnavailable } from "./store.js";
+import { formatDuration } from "./model.js";
+
+/** Says why the page may not show the present state, if there is a reason. */
+export function Banner({ role }) {
+  if (isOutdated()) {
+    // An alert is read out whenever its text changes, so the age is left to the header's status line.
+    return html`<p class="outage card" role=${role}>
+      Node ${store.node.id} does not answer, so the state of the cluster is unknown. Open another node's page.
+      ${" "}<b aria-hidden="true">What you see here is ${formatDuration(getAgeMs())} old.</b></p>`;
+  }
+  return isUnavailable() && html`<p class="outage card" role=${role}>
+    Node ${store.node.id} does not serve${store.node.waitingFor ? `: ${store.node.waitingFor}` : ""}.
+    ${" "}This page may be outdated, and nothing is repaired or moved while the driver has no leader.</p>`;
+}
