@@ -61,7 +61,7 @@ public sealed class ImpairedWorkerTests(Browser browser)
 
         fixture.Replication.Apply(new MarkCopies(2, [fixture.Replication.Current.Workers[2].Shards.First()]));
 
-        await AssertWorkerIsFlaggedAsync(fixture, "up, 1 incomplete copy", "vectors on worker 2");
+        await AssertWorkerIsFlaggedAsync(fixture, "up, 1 unverified or incomplete copy", "vectors on worker 2");
     }
 
     [SkippableFact]

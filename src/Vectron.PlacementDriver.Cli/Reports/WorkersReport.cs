@@ -171,7 +171,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         if (worker.IncompleteCopies > 0)
         {
             var noun = worker.IncompleteCopies == 1 ? "copy" : "copies";
-            parts.Add($"{worker.IncompleteCopies} incomplete {noun}");
+            parts.Add($"{worker.IncompleteCopies} unverified or incomplete {noun}");
         }
 
         return string.Join(", ", parts);

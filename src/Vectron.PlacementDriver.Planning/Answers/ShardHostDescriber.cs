@@ -88,13 +88,13 @@ internal static class ShardHostDescriber
 
         if (replica.Reason == CopyReason.Stale)
         {
-            return " Its copy is stale: a scrub found old values or deleted vectors.";
+            return " Its copy is incomplete: a scrub found old values or deleted vectors.";
         }
 
         // The copy has its disk and is not marked, so any evidence means that it is late or has a gap.
         if (replica.HasEvidence)
         {
-            var cause = replica.Reason == CopyReason.Late ? "it started late" : "it has a gap";
+            var cause = replica.Reason == CopyReason.Late ? "it joined the shard later" : "it may have missed writes";
             return $" Its copy is unverified and might lack vectors: {cause}.";
         }
 

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
 /// <remarks>
-/// Unlike the glossary, the page calls a copy "incomplete" if it is marked or unverified. Lost disks and replicas that
-/// are still joining do not count.
+/// A worker's count of incomplete copies includes its unverified ones. Lost disks and replicas that are still joining
+/// do not count.
 /// </remarks>
 internal sealed class PageState
 {

@@ -53,7 +53,7 @@ public sealed class ScrubAllTests
         await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         await fixture.ScrubAsync();
 
-        (await fixture.RunAsync("workers")).Output.Should().Contain("up, 2 incomplete copies");
+        (await fixture.RunAsync("workers")).Output.Should().Contain("up, 2 unverified or incomplete copies");
         (await fixture.RunAsync("can-stop", "1")).Output.Should().Contain("2 shards (1, 2) would keep only one complete copy");
         (await fixture.RunAsync("can-stop", "3")).Output.Should().NotContain("only one complete copy");
         (await GetColumnAsync(fixture, "workers", "incompleteCopies")).Should().Equal("0", "0", "2");

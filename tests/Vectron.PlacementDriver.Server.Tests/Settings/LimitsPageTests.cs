@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Access;
@@ -52,6 +53,9 @@ public sealed class LimitsPageTests
             ("a line of a backup", ByteSize.Format(FileSizeLimit.MaxBackupLineBytes)),
             (", compressed", ByteSize.Format(RestoreRule.MaxBytes)),
             (", uncompressed", ByteSize.Format(RestoreRule.MaxDecompressedBytes)),
+            ("a line of a backup", $"1/{GetPrivate(typeof(IncomingStateGuard), "LongestLinesPerHeap")}"),
+            ("a compressed backup", $"1/{GetPrivate(typeof(IncomingStateGuard), "CopiesOfUpload")}"),
+            ("estimated memory", $"{Math.Round(100 * GetPrivate<double>(typeof(MemoryUse), "MaxShareAfterGrowth"))} %"),
             ("segment", Format(FileSizeLimit.LogSegment)),
             ("data directory", Format(FileSizeLimit.NodeRecord)),
             ("scenario", Format(FileSizeLimit.Scenario)),
@@ -88,8 +92,10 @@ public sealed class LimitsPageTests
         .TakeWhile(line => line.StartsWith('|'))
         .Select(line => line.Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
 
-    private static int GetPrivate(Type type, string constant) =>
-        (int)type.GetField(constant, BindingFlags.NonPublic | BindingFlags.Static)!.GetRawConstantValue()!;
+    private static int GetPrivate(Type type, string constant) => GetPrivate<int>(type, constant);
+
+    private static T GetPrivate<T>(Type type, string constant) =>
+        (T)type.GetField(constant, BindingFlags.NonPublic | BindingFlags.Static)!.GetRawConstantValue()!;
 
     private static string Format(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
 

@@ -81,7 +81,8 @@ export function capitalize(text) {
 
 /** Formats a worker's health, followed by "suspect", its incomplete copies, "draining" or "drained", and "in maintenance" where they apply. */
 export function formatWorkerStatus(worker) {
-  const incomplete = worker.incomplete && formatCount(worker.incomplete, "incomplete copy", "incomplete copies");
+  const incomplete = worker.incomplete
+    && formatCount(worker.incomplete, "unverified or incomplete copy", "unverified or incomplete copies");
   return [worker.health, worker.suspect && "suspect", incomplete, worker.draining && (worker.drained ? "drained" : "draining"), worker.maintenance && "in maintenance"].filter(Boolean).join(", ");
 }
 
