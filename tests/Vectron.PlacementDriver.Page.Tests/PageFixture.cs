@@ -89,7 +89,8 @@ internal sealed class PageFixture : IAsyncDisposable
                 VectorCount = 1000 * (long)worker.Id,
             };
             heartbeat.RunningShards.Add(worker.Shards);
-            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id].Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
+            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id]
+                .Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
             await Server.Placement.HeartbeatAsync(heartbeat);
         }
     }

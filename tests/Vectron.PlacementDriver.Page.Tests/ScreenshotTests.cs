@@ -36,7 +36,8 @@ public sealed class ScreenshotTests(Browser browser)
             // Wait for charts and animations to finish.
             await page.WaitForTimeoutAsync(3000);
             var suffix = scheme == ColorScheme.Dark ? "-dark" : "";
-            var screenshot = await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(OutputFolder!, $"{view}{suffix}.png") });
+            var path = Path.Combine(OutputFolder!, $"{view}{suffix}.png");
+            var screenshot = await page.ScreenshotAsync(new PageScreenshotOptions { Path = path });
 
             screenshot.Should().NotBeEmpty();
         }

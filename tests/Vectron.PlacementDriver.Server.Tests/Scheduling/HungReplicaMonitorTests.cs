@@ -112,7 +112,8 @@ public sealed class HungReplicaMonitorTests
             time.Advance(TimeSpan.FromSeconds(1));
             if (second % 5 == 0)
             {
-                foreach (var id in replication.Current.Workers.Keys.Where(id => replication.Current.Workers[id].Healthy))
+                var workers = replication.Current.Workers;
+                foreach (var id in workers.Keys.Where(id => workers[id].Healthy))
                 {
                     replication.Apply(CreateHeartbeat(id) with
                     {
