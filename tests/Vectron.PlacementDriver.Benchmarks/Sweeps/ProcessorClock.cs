@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Vectron.PlacementDriver.Benchmarks.Sweeps;
 
-/// <summary>Reads processor time in milliseconds. /proc counts in steps of 10 ms, which most calls stay below.</summary>
+/// <summary>Reads processor time in ms. /proc counts in steps of 10 ms, which most calls stay below.</summary>
 internal static partial class ProcessorClock
 {
     private const int Children = -1;

@@ -36,7 +36,8 @@ public sealed class ClientFileTests : IAsyncLifetime
         var (_, key) = authority.IssueCertificateFiles("bert", "vectron://1/operator/bert");
 
         CreateClientAction(new ClientSecurity { CaFile = authority.CertificatePath, CertificateFile = certificate, KeyFile = key })
-            .Should().Throw<ArgumentException>().WithMessage("*bert.key does not hold the unencrypted private key of *anna.pem*");
+            .Should().Throw<ArgumentException>()
+            .WithMessage("*bert.key does not hold the unencrypted private key of *anna.pem*");
     }
 
     [Theory]

@@ -1,4 +1,5 @@
-# The driver's part of the trial with real workers. The sample worker stands in for Vectron's, and vectron-pd for its gateway.
+# The driver's part of the trial with real workers. The sample worker stands in for Vectron's,
+# and vectron-pd for its gateway.
 unset VECTRON_PD_SHARDS_PER_COLLECTION
 export VECTRON_PD_FIRST_SHARD_ID=512345001
 as=node example try-it.md '-replication-factor 1' >>node.log &
