@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 

@@ -176,7 +176,7 @@ public static class ChangeWarnings
 
         // A spare worker helps only if a repair could put a complete replica on it.
         var wouldSpareHelp = context.Advice.WouldNewReplicasBeComplete(collection.Routes.ShardIds);
-        var weakShards = new WeakShards();
+        var weakShards = new WeakShards { AreNew = true };
         foreach (var shard in context.GetShards(collection))
         {
             if (shard.Replicas.Length < shard.ReplicationFactor)

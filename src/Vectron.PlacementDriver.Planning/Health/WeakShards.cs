@@ -7,6 +7,11 @@ namespace Vectron.PlacementDriver.Planning.Health;
 /// <summary>Collects the shards that an operator's change will leave less resilient, by kind of weakness.</summary>
 internal sealed class WeakShards
 {
+    /// <summary>
+    /// Whether the change creates the shards. The warnings then name no ids, because a forecast cannot know them.
+    /// </summary>
+    public bool AreNew { get; init; }
+
     public List<Shard> WithFewReplicas { get; } = [];
 
     public List<Shard> VulnerableToZoneLoss { get; } = [];
@@ -44,9 +49,10 @@ internal sealed class WeakShards
 
     private static Shard PickExample(List<Shard> shards) => shards.MinBy(shard => shard.Id)!;
 
-    private static string Warn(List<Shard> shards, string effect)
+    private string Warn(List<Shard> shards, string effect)
     {
         var sortedIds = shards.Select(shard => shard.Id).Order().ToArray();
-        return Wording.ToSentence($"{Wording.FormatShards(sortedIds)} {effect}");
+        var subject = AreNew ? Plural.Of(shards.Count, "new shard") : Wording.FormatShards(sortedIds);
+        return Wording.ToSentence($"{subject} {effect}");
     }
 }

@@ -80,7 +80,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
                 {
                     Shards = worker.Shards.Union(shardIds),
                     LastShard = GetLastShardAfterAdding(worker),
-                    HungShards = worker.HungShards is { IsEmpty: true } ? null : worker.HungShards,
+                    HungShards = GetHungShardsToStore(worker),
                 });
             }
         }
@@ -120,17 +120,19 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             return;
         }
 
-        var hungShardIds = worker.GetHungShardIds();
         draft.Put(worker with
         {
             Shards = worker.Shards.Add(shardId),
             LastShard = GetLastShardAfterAdding(worker),
-            HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
+            HungShards = GetHungShardsToStore(worker),
             RetiringShards = AddOrRemove(worker.RetiringShards, shardId, shard.Retiring),
             MovingShards = AddOrRemove(worker.MovingShards, shardId, shard.IsMoving),
             SeesNodeIds = shard.Nodes is null ? worker.SeesNodeIds : true,
         });
     }
+
+    private static ImmutableSortedSet<ulong>? GetHungShardsToStore(Worker worker) =>
+        worker.GetHungShardIds() is { IsEmpty: false } ids ? ids : null;
 
     // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Early feature levels clear
     // it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the worker runs

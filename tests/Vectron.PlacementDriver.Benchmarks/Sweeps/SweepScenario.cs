@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Benchmarks.References;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.Scenarios;
 using Vectron.PlacementDriver.Benchmarks.Sweeps.Rows;
-using Vectron.PlacementDriver.Cli.Tests.Usage;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.TextFormats;
 

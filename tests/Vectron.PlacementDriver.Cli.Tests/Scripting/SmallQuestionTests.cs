@@ -40,11 +40,7 @@ public sealed class SmallQuestionTests : IAsyncLifetime
     {
         replication = new InMemoryReplicationHost(time);
         server = await RunningServer.StartAsync(replication, time);
-        client = new(new PlacementDriverClientOptions
-        {
-            Addresses = [server.Grpc.Authority],
-            CallTimeout = Eventually.Limit,
-        });
+        client = Connect(server);
         await Eventually.TrueAsync(() => replication.Current.Peers.Count == 1);
         Apply(new UpdateSettings([new SettingValue("newcomer_wait_ms", 0)]));
         for (var id = 1UL; id <= WorkerCount; id++)
@@ -64,6 +60,12 @@ public sealed class SmallQuestionTests : IAsyncLifetime
         await client.DisposeAsync();
         await server.DisposeAsync();
     }
+
+    private static PlacementDriverClient Connect(RunningServer server) => new(new PlacementDriverClientOptions
+    {
+        Addresses = [server.Grpc.Authority],
+        CallTimeout = Eventually.Limit,
+    });
 
     [Theory]
     [InlineData("shards docs")]

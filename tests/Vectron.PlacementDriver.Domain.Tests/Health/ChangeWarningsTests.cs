@@ -156,9 +156,9 @@ public sealed class ChangeWarningsTests
         new Fleet("a b c a").ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine)).Should().BeEmpty();
 
     [Theory]
-    [InlineData("a a a", "8 shards * will have no spare worker*")]
-    [InlineData("a a", "8 shards * will have only 2 replicas.")]
-    [InlineData("a a b b", "8 shards * will have so many replicas in one zone*")]
+    [InlineData("a a a", "8 new shards will have no spare worker*")]
+    [InlineData("a a", "8 new shards will have only 2 replicas.")]
+    [InlineData("a a b b", "8 new shards will have so many replicas in one zone*")]
     public void CreateCollection_WithTooFewWorkersOrZones_Warns(string locations, string expected)
     {
         var warnings = new Fleet(locations).ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine));

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Commands;
 
-namespace Vectron.PlacementDriver.Cli.Tests.Usage;
+namespace Vectron.PlacementDriver.Testing;
 
 /// <summary>Every command of the tree.</summary>
 internal static class CommandPaths
@@ -10,5 +10,6 @@ internal static class CommandPaths
     public static IReadOnlyDictionary<string, Command> All { get; } = Walk(CommandTree.Build(), "").ToDictionary();
 
     private static IEnumerable<(string Path, Command Command)> Walk(Command command, string path) =>
-        command.Subcommands.SelectMany(subcommand => Walk(subcommand, $"{path} {subcommand.Name}".Trim())).Prepend((path, command));
+        command.Subcommands.SelectMany(subcommand => Walk(subcommand, $"{path} {subcommand.Name}".Trim()))
+            .Prepend((path, command));
 }
