@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Cli.Tests.Usage;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Cli.Tests.Usage;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 
