@@ -73,6 +73,7 @@ internal sealed partial class BackupService
             NextWorkerId = state.NextWorkerId,
             NextShardId = state.NextShardId,
             AssignmentsEpoch = state.AssignmentsEpoch,
+            MemoryWarning = memory.WarnOfRestored(state) ?? "",
         };
     }
 

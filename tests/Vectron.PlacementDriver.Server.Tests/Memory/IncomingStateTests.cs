@@ -53,6 +53,18 @@ public sealed class IncomingStateTests : ServiceFixture
         Replication.Current.Shards.Should().HaveCount(1_000);
     }
 
+    [Theory]
+    [InlineData(1.0, "")]
+    [InlineData(1.15, "the driver may run out of memory when the freeze ends: .* First give node 1 more memory.*")]
+    public async Task Restore_WarnsIfTheAssignmentListsDoNotFit(double share, string warning)
+    {
+        await SetLimitAsync((long)(MemoryEstimate.Of(Source) / share));
+
+        var restored = await RestoreAsync(WriteBackup());
+
+        restored.MemoryWarning.Should().MatchRegex($"^{warning}$");
+    }
+
     [Fact]
     public async Task Restore_ThatCannotBeCounted_IsRefusedAsDamaged()
     {
@@ -165,10 +177,10 @@ public sealed class IncomingStateTests : ServiceFixture
         return backup.ToArray();
     }
 
-    private async Task RestoreAsync(byte[] backup)
+    private async Task<FinishRestoreResponse> RestoreAsync(byte[] backup)
     {
         await using var client = new PlacementDriverClient(new() { Addresses = [Server.Channel.Target] });
-        await client.Admin.RestoreBackupAsync(new MemoryStream(backup));
+        return await client.Admin.RestoreBackupAsync(new MemoryStream(backup));
     }
 
     private async Task SetLimitAsync(long bytes)

@@ -43,6 +43,11 @@ internal static class RestoreCommand
 
         Confirmation.Require(session, DescribeRestore(backup, target.ClusterNumber));
         var restored = await SendAsync(session, backup, file, cancellationToken);
+        if (restored.MemoryWarning.Length > 0)
+        {
+            CommandOutput.WriteNote($"warning: {restored.MemoryWarning}");
+        }
+
         return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.RestoredState.Of(restored));
     }
 

@@ -85,6 +85,12 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
         }
     }
 
+    /// <summary>Warns if the members cannot hold a restored state with its assignment lists; otherwise null.</summary>
+    public string? WarnOfRestored(PlacementSnapshot state) =>
+        MemoryUse.Find(state, members.Reports) is { } use && !use.CanHold(use.NeededBytes)
+            ? use.DescribeRiskOfUnfreezing()
+            : null;
+
     /// <summary>Checks a part of an import together with the earlier parts.</summary>
     public async Task CheckImportAsync(ImportCluster part, PlacementSnapshot state, ServerCallContext call)
     {
