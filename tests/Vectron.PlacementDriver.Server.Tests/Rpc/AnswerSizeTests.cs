@@ -65,6 +65,28 @@ public sealed class AnswerSizeTests
     }
 
     [Fact]
+    public void Route_OfDeadReplicas_KeepsItsSearchOnlyWorker()
+    {
+        var state = BusyFleet.Create(workerCount: 3, shardCount: 1);
+        var searcher = state.Workers[1] with
+        {
+            Id = 4,
+            GrpcAddress = "searcher:1",
+            Capabilities = [WorkerCapability.Backfill, WorkerCapability.SearchOnly],
+            Shards = [],
+            Copies = [.. state.Shards.Keys],
+        };
+        var dead = state.Workers.Select(each => KeyValuePair.Create(each.Key, each.Value with { Healthy = false }));
+        state = state with { Workers = state.Workers.SetItems(dead).Add(4, searcher), SearchOnlyWorkerIds = [4] };
+        var complete = CollectionDescription.Of(state, state.Collections["docs"]);
+
+        var limited = CollectionDescription.Of(state, state.Collections["docs"], complete.CalculateSize() - 1);
+
+        complete.Shards.Single().ReplicaGrpcAddresses.Should().HaveCount(4);
+        limited.Shards.Single().ReplicaGrpcAddresses.Should().HaveCount(3).And.EndWith("searcher:1");
+    }
+
+    [Fact]
     public void Route_ThatEndsWithItsLeader_KeepsIt()
     {
         var state = BusyFleet.Create(workerCount: 3, shardCount: 1);

@@ -29,26 +29,50 @@ internal static class CollectionDescription
             response.Shards.Add(Describe(status));
         }
 
-        ShortenRoutes(response, maxBytes);
+        ShortenRoutes(response, snapshot, maxBytes);
         return response;
     }
 
-    // Any worker of a route can answer, so a shorter route still works. The longest routes lose their last address
-    // until the response fits. Those of search-only workers go first, and the leader's always stays.
-    private static void ShortenRoutes(GetCollectionStatusResponse response, int maxBytes)
+    // Any serving worker of a route can answer, so a shorter route still works. The longest routes lose an address
+    // until the response fits.
+    private static void ShortenRoutes(GetCollectionStatusResponse response, PlacementSnapshot snapshot, int maxBytes)
     {
         var excessBytes = response.CalculateSize() - maxBytes;
+        if (excessBytes <= 0)
+        {
+            return;
+        }
+
+        var servingAddresses = snapshot.Workers.Values
+            .Where(worker => worker.IsServing)
+            .Select(worker => worker.GrpcAddress)
+            .ToHashSet(StringComparer.Ordinal);
         while (excessBytes > 0 && response.Shards.Max(shard => shard.ReplicaGrpcAddresses.Count) is > 1 and var longest)
         {
             foreach (var shard in response.Shards.Where(shard => shard.ReplicaGrpcAddresses.Count == longest))
             {
-                var addresses = shard.ReplicaGrpcAddresses;
-                var index = addresses[^1] == shard.LeaderGrpcAddress ? longest - 2 : longest - 1;
-                excessBytes -= CodedOutputStream.ComputeStringSize(addresses[index])
+                var index = ChooseAddressToDrop(shard, servingAddresses);
+                excessBytes -= CodedOutputStream.ComputeStringSize(shard.ReplicaGrpcAddresses[index])
                     + CodedOutputStream.ComputeTagSize(Protocol.V1.ShardStatus.ReplicaGrpcAddressesFieldNumber);
-                addresses.RemoveAt(index);
+                shard.ReplicaGrpcAddresses.RemoveAt(index);
             }
         }
+    }
+
+    // The leader always stays. Replicas that do not serve go first, and then the last address: that of a search-only
+    // worker, if the route has one.
+    private static int ChooseAddressToDrop(Protocol.V1.ShardStatus shard, HashSet<string> servingAddresses)
+    {
+        var addresses = shard.ReplicaGrpcAddresses;
+        for (var i = 0; i < Math.Min(shard.Replicas.Count, addresses.Count); i++)
+        {
+            if (addresses[i] != shard.LeaderGrpcAddress && !servingAddresses.Contains(addresses[i]))
+            {
+                return i;
+            }
+        }
+
+        return addresses[^1] == shard.LeaderGrpcAddress ? addresses.Count - 2 : addresses.Count - 1;
     }
 
     private static Protocol.V1.ShardStatus Describe(ShardStatus status)
