@@ -69,8 +69,8 @@ internal static class MovePlanDescriber
         if (plan.Focus is not null)
         {
             sentences.Add(
-                "To limit the cost, only the collections that this change concerns were checked. "
-                + "'vectron-pd plan' covers all.");
+                "To limit the cost, only the collections that this change concerns were checked, so the real plan may "
+                + "have many more moves. After the change, 'vectron-pd plan' covers all.");
         }
 
         if (stateOfOngoingWork.Freeze is { } freeze)

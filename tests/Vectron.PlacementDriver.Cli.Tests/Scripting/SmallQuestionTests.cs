@@ -189,7 +189,7 @@ public sealed class SmallQuestionTests : IAsyncLifetime
             .DryRunAsync(new DryRunRequest { SetPlacement = change });
 
         dryRun.Plan[0].Should().StartWith("4 moves");
-        dryRun.Plan[^1].Should().Contain(FocusNote);
+        dryRun.Plan[^1].Should().Contain($"{FocusNote}, so the real plan may have many more moves.");
     }
 
     [Fact]
