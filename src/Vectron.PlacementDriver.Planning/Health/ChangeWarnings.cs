@@ -172,7 +172,7 @@ public static class ChangeWarnings
         }
 
         var context = new HealthContext(snapshot);
-        var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
+        var hasMultipleZones = context.KnownWorkers.ZoneCount > 1;
 
         // A spare worker helps only if a repair could put a complete replica on it.
         var wouldSpareHelp = context.Advice.WouldNewReplicasBeComplete(collection.Routes.ShardIds);

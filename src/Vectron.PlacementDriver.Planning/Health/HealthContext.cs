@@ -45,6 +45,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 
+    /// <summary>The workers that could hold replicas of a collection without rules.</summary>
+    public Topology KnownWorkers => field ??= GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+
     /// <summary>Whether any collection has placement rules.</summary>
     public bool HasPlacementRules =>
         hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
@@ -84,8 +87,8 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
         if (!spreadsByCollection.TryGetValue(collectionName, out var spread))
         {
             var collection = snapshot.Collections[collectionName];
-            var shares = GetMatchingWorkers(collection.Placement).GetShares(collection.ReplicationFactor);
-            spread = new CollectionSpread(shares, GetShards(collection), collection.Routes.ShardIds.Length);
+            FairShares GetShares() => GetMatchingWorkers(collection.Placement).GetShares(collection.ReplicationFactor);
+            spread = new CollectionSpread(GetShares, GetShards(collection), collection.Routes.ShardIds.Length);
             spreadsByCollection.Add(collectionName, spread);
         }
 

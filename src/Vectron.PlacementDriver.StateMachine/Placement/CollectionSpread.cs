@@ -12,7 +12,7 @@ internal sealed class CollectionSpread
 {
     private const int TypicalReplicationFactor = 3;
 
-    private readonly FairShares shares;
+    private readonly Func<FairShares> getShares;
     private readonly int shardCount;
 
     // These parallel lists are sorted by worker id. Lists are much faster to build than a tree, which matters because
@@ -21,12 +21,12 @@ internal sealed class CollectionSpread
     private readonly List<int> counts = [];
 
     /// <summary>Counts the replicas.</summary>
-    /// <param name="shares">The workers' shares.</param>
+    /// <param name="getShares">Returns the workers' shares. Most checks of a small collection need none.</param>
     /// <param name="shards">The collection's shards that have been placed.</param>
     /// <param name="shardCount">The number of shards, including those that are about to be placed.</param>
-    public CollectionSpread(FairShares shares, IEnumerable<Shard> shards, int shardCount)
+    public CollectionSpread(Func<FairShares> getShares, IEnumerable<Shard> shards, int shardCount)
     {
-        this.shares = shares;
+        this.getShares = getShares;
         this.shardCount = shardCount;
         var holderIds = new List<ulong>(shardCount * TypicalReplicationFactor);
         foreach (var shard in shards)
@@ -49,6 +49,8 @@ internal sealed class CollectionSpread
             }
         }
     }
+
+    private FairShares Shares => field ??= getShares();
 
     /// <summary>
     /// Finds the holders whose excess is at least <paramref name="minExcess"/>. A holder is a worker that has replicas
@@ -80,7 +82,7 @@ internal sealed class CollectionSpread
     }
 
     /// <summary>A worker's share, rounded down.</summary>
-    public int GetShare(ulong workerId) => shares.GetShare(workerId, shardCount);
+    public int GetShare(ulong workerId) => Shares.GetShare(workerId, shardCount);
 
     /// <summary>How many replicas a worker holds beyond its share; negative if it holds fewer.</summary>
     public int GetExcess(ulong workerId) => GetCount(workerId) - GetShare(workerId);
@@ -89,7 +91,7 @@ internal sealed class CollectionSpread
     public int FindLowestExcess(Topology workers)
     {
         var lowest = int.MaxValue;
-        foreach (var id in shares.LargestFirst)
+        foreach (var id in Shares.LargestFirst)
         {
             // A worker with a share of 3 has an excess of at least -3. Shares only get smaller from here, so once this
             // worker cannot go below the lowest excess so far, no later worker can.

@@ -17,7 +17,6 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     // All fields are caches, which are filled on first use.
     private readonly SortedDictionary<int, FairShares> sharesByReplicationFactor = [];
     private ImmutableArray<Worker>? eligibleWorkers;
-    private WorkerIndex? eligibleIndex;
     private Topology? knownTopology;
     private Topology? eligibleTopology;
     private Topology? stable;
@@ -29,7 +28,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>
     /// All matching workers that are neither retired nor search-only, even if they are down, draining or full.
     /// </summary>
-    public Topology Known => knownTopology ??= CreateKnownTopology();
+    public Topology Known => knownTopology ??= CreateTopology(rules.Filter(context.PossibleHosts));
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
     public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.Filter(context.Eligible);
@@ -112,19 +111,11 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
 
         void SubtractIfEligible(ulong workerId)
         {
-            if (EligibleIndex.Contains(workerId))
+            if (Eligible.Contains(workerId))
             {
                 spareCount--;
             }
         }
-    }
-
-    private WorkerIndex EligibleIndex => eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
-
-    private Topology CreateKnownTopology()
-    {
-        var possibleHosts = context.State.AllWorkers.Where(worker => !worker.IsRetired && !worker.IsSearchOnly);
-        return CreateTopology([.. possibleHosts.Where(rules.Allows)]);
     }
 
     private Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>

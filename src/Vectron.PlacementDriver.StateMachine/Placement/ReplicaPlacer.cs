@@ -57,7 +57,7 @@ internal sealed class ReplicaPlacer
         {
             ImmutableArray<Worker> workersById = [.. workers.OrderBy(worker => worker.Id)];
             var shares = new FairShares(workersById, getCapacity, replicationFactor, featureLevel);
-            spread = new CollectionSpread(shares, siblings, shardCount + siblings.Count);
+            spread = new CollectionSpread(() => shares, siblings, shardCount + siblings.Count);
         }
 
         var candidates = new CandidatePool(workers, countReplicas, getCapacity, featureLevel, spread);

@@ -34,7 +34,7 @@ internal sealed partial class Topology
             return Workers.Any(worker => !shard.Replicas.Contains(worker.Id));
         }
 
-        foreach (var racks in racksByZone)
+        foreach (var racks in RacksByZone)
         {
             // As a shortcut, skip the zone if even a rack without neighbours would reach the limit.
             var inZone = CountInZoneAndRack(state, shard, racks[0].Location, excludedId: sourceId).InZone;

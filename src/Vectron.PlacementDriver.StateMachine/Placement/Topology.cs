@@ -4,42 +4,23 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement;
 
-/// <summary>A set of workers, grouped by zone, rack and host.</summary>
-internal sealed partial class Topology
+/// <summary>A set of workers, grouped by zone, rack and host. Not thread-safe.</summary>
+/// <remarks>Each grouping is made on first use, because a cluster can have a topology for each collection.</remarks>
+/// <param name="workers">The workers, which must be sorted by id.</param>
+/// <param name="featureLevel">The cluster's feature level.</param>
+internal sealed partial class Topology(ImmutableArray<Worker> workers, int featureLevel)
 {
-    private readonly WorkerIndex workersById;
-    private readonly RackWorkers[][] racksByZone;
+    private WorkerIndex? workersById;
+    private int? rackCount;
     private int? hostCount;
 
-    /// <summary>Groups the workers, which must be sorted by id.</summary>
-    public Topology(ImmutableArray<Worker> workers, int featureLevel)
-    {
-        var racksByLocation = new SortedDictionary<WorkerLocation, RackWorkers>(LocationComparer.ByRack(featureLevel));
-        foreach (var worker in workers)
-        {
-            if (!racksByLocation.TryGetValue(worker.Location, out var rack))
-            {
-                rack = new RackWorkers(worker.Location);
-                racksByLocation.Add(worker.Location, rack);
-            }
-
-            rack.Workers.Add(worker);
-        }
-
-        Workers = workers;
-        RackCount = racksByLocation.Count;
-        workersById = new WorkerIndex([.. workers]);
-        var zones = racksByLocation.Values.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
-        racksByZone = [.. zones.Select(zone => zone.ToArray())];
-    }
-
-    public ImmutableArray<Worker> Workers { get; }
+    public ImmutableArray<Worker> Workers => workers;
 
     public int Count => Workers.Length;
 
-    public int ZoneCount => racksByZone.Length;
+    public int ZoneCount => RacksByZone.Length;
 
-    public int RackCount { get; }
+    public int RackCount => rackCount ??= RacksByZone.Sum(racks => racks.Length);
 
     /// <summary>The number of hosts, except those whose workers are all being drained.</summary>
     public int HostCount => hostCount ??= Hosts.Count(host => host.Any(worker => !worker.IsDraining));
@@ -49,7 +30,9 @@ internal sealed partial class Topology
 
     private ILookup<string, Worker> Hosts => field ??= Workers.ToLookup(HostName.Of, StringComparer.Ordinal);
 
-    public bool Contains(ulong workerId) => workersById.Contains(workerId);
+    private RackWorkers[][] RacksByZone => field ??= GroupByZoneAndRack();
+
+    public bool Contains(ulong workerId) => (workersById ??= new WorkerIndex([.. workers])).Contains(workerId);
 
     /// <summary>
     /// Counts a shard's replicas in a worker's failure domains. Replicas on the excluded workers are ignored. With
@@ -118,6 +101,24 @@ internal sealed partial class Topology
     {
         var survivorCount = shard.Replicas.Length - CountMaxColocated(state, shard).InZone;
         return survivorCount > shard.Replicas.Length / 2;
+    }
+
+    private RackWorkers[][] GroupByZoneAndRack()
+    {
+        var racksByLocation = new SortedDictionary<WorkerLocation, RackWorkers>(LocationComparer.ByRack(featureLevel));
+        foreach (var worker in workers)
+        {
+            if (!racksByLocation.TryGetValue(worker.Location, out var rack))
+            {
+                rack = new RackWorkers(worker.Location);
+                racksByLocation.Add(worker.Location, rack);
+            }
+
+            rack.Workers.Add(worker);
+        }
+
+        var zones = racksByLocation.Values.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
+        return [.. zones.Select(zone => zone.ToArray())];
     }
 
     private static (int InZone, int InRack) CountInZoneAndRack(

@@ -60,13 +60,13 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
 
         var spread = context.GetSpread(collection.Name);
-        var eligibleWorkers = context.GetMatchingWorkers(collection.Placement).Eligible;
+        var workers = context.GetMatchingWorkers(collection.Placement);
         Worker? fullest = null;
         var highestExcess = int.MinValue;
         foreach (var (workerId, excess) in spread.FindHoldersWithExcess(MinExcess))
         {
             var exceedsTolerance = excess * 100 > spread.GetShare(workerId) * TolerancePercent;
-            if (exceedsTolerance && eligibleWorkers.Contains(workerId) && excess > highestExcess)
+            if (exceedsTolerance && workers.Eligible.Contains(workerId) && excess > highestExcess)
             {
                 fullest = context.Snapshot.FindWorker(workerId);
                 highestExcess = excess;

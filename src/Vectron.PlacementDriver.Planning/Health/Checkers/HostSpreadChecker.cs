@@ -62,16 +62,6 @@ internal sealed class HostSpreadChecker : SpreadChecker
         MessageCode.PlanCrowdedHost.With(shard.Id, replicaCount, HostName.Of(source));
 
     // Whether a host has several of the replicas, and the rest are no majority.
-    private bool DependsOnOneHost(HealthContext context, Shard shard)
-    {
-        // A moving shard has an extra replica for a while, which may share the host of the one that it replaces.
-        var hasExtraReplica = shard.Replicas.Length > shard.ReplicationFactor;
-        if (hasExtraReplica || !HasEnoughLocations(context.GetMatchingWorkers(shard).Known))
-        {
-            return false;
-        }
-
-        var count = CountInFullestDomain(context.Snapshot, shard);
-        return count > 1 && 2 * count >= shard.Replicas.Length;
-    }
+    private bool DependsOnOneHost(HealthContext context, Shard shard) =>
+        CountSharingDomain(context, shard) is > 0 and var count && 2 * count >= shard.Replicas.Length;
 }

@@ -56,7 +56,7 @@ internal sealed class LocationSpellingChecker : ClusterChecker
     }
 
     private static ImmutableArray<Worker> GetWorkers(HealthContext context) =>
-        context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.Workers;
+        context.KnownWorkers.Workers;
 
     private static IEnumerable<Worker>[] GroupAlike(
         IEnumerable<Worker> workers, Func<WorkerLocation, string> getName) =>

@@ -83,6 +83,22 @@ internal abstract class SpreadChecker : ShardChecker
     protected static int GetEvenShare(Shard shard, int domainCount) =>
         (shard.Replicas.Length + domainCount - 1) / domainCount;
 
+    /// <summary>The most replicas that share a domain; 0 if none do, or the check does not apply.</summary>
+    protected int CountSharingDomain(HealthContext context, Shard shard)
+    {
+        // Every moving shard has an extra replica for a while, which must not count as crowding.
+        var hasExtraReplica = shard.Replicas.Length > shard.ReplicationFactor;
+        if (hasExtraReplica || !HasEnoughLocations(context.KnownWorkers))
+        {
+            return 0;
+        }
+
+        // The workers of the collection's rules come last, because grouping them for every set of rules is slow. They
+        // include those that are down, draining or full, so a violation can be reported although its move must wait.
+        var count = CountInFullestDomain(context.Snapshot, shard);
+        return count > 1 && HasEnoughLocations(context.GetMatchingWorkers(shard).Known) ? count : 0;
+    }
+
     private static bool HasRoomForMoves(MovePlanning planning) =>
         !planning.MustStopBalancing && planning.ThrottledMoveCount < MaxThrottledMoves;
 
@@ -94,21 +110,8 @@ internal abstract class SpreadChecker : ShardChecker
 
     private bool IsShardCrowded(HealthContext context, Shard shard)
     {
-        // The known workers include those that are down, draining or full. So a violation can be reported although its
-        // move has to wait for an eligible target.
-        var topology = context.GetMatchingWorkers(shard).Known;
-        if (!HasEnoughLocations(topology))
-        {
-            return false;
-        }
-
-        // Every moving shard has an extra replica for a while, which must not count as crowding.
-        if (shard.Replicas.Length > shard.ReplicationFactor)
-        {
-            return false;
-        }
-
-        return IsCrowded(shard, topology, CountInFullestDomain(context.Snapshot, shard));
+        var count = CountSharingDomain(context, shard);
+        return count > 0 && IsCrowded(shard, context.GetMatchingWorkers(shard).Known, count);
     }
 
     // Yields the worker of each replica that is in a crowded place and has a better place to go.

@@ -33,7 +33,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
     /// <summary>The zones and capabilities of all workers that can hold replicas.</summary>
     public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindKnownNames(HealthContext context)
     {
-        var workers = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.Workers;
+        var workers = context.KnownWorkers.Workers;
         var zones = workers.Select(worker => worker.Location.Zone).Where(zone => zone.Length > 0);
         var capabilities = workers.SelectMany(worker => worker.Capabilities);
         return (new(zones, StringComparer.Ordinal), new(capabilities, StringComparer.Ordinal));

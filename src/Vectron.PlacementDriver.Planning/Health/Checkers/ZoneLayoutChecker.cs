@@ -20,7 +20,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
     public override IEnumerable<Violation> Check(HealthContext context)
     {
         // The known workers include those that are down, draining or full.
-        var topology = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+        var topology = context.KnownWorkers;
         if (topology.ZoneCount < 2)
         {
             yield break;

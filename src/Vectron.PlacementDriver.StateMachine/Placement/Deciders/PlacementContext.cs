@@ -25,6 +25,7 @@ internal sealed class PlacementContext(
     private (string? Collection, CollectionPlacement Rules, MatchingWorkers? Workers) lastLookup;
     private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
+    private ImmutableArray<Worker>? possibleHosts;
 
     /// <summary>The state.</summary>
     public IPlacementState State { get; } = state;
@@ -51,6 +52,10 @@ internal sealed class PlacementContext(
             return eligibleWorkers;
         }
     }
+
+    /// <summary>The workers that are neither retired nor search-only, in order of their ids.</summary>
+    internal ImmutableArray<Worker> PossibleHosts =>
+        possibleHosts ??= [.. State.AllWorkers.Where(worker => !worker.IsRetired && !worker.IsSearchOnly)];
 
     private SortedSet<string> ExistingZones =>
         field ??= new(State.AllWorkers.Select(worker => worker.Location.Zone).Distinct(), StringComparer.Ordinal);
