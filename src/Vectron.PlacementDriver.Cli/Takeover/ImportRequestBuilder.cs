@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -61,6 +62,9 @@ internal static class ImportRequestBuilder
             Collections = (uint)collections.Count,
             Shards = (uint)collections.Sum(collection => collection.Shards.Count),
             Replicas = (ulong)collections.Sum(each => (long)each.Shards.Count * each.ReplicationFactor),
+            NameBytes = (ulong)collections.Sum(
+                each => (long)each.Shards.Count * each.ReplicationFactor * Encoding.UTF8.GetByteCount(each.Name)),
+            AddressBytes = (ulong)parts.SelectMany(part => part.Workers).Sum(worker => worker.RaftAddress.Length),
         };
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Platform.Files;
@@ -21,6 +22,12 @@ internal readonly record struct StateCounts
     /// <summary>The replicas that the collections' factors ask for.</summary>
     public long Replicas { get; init; }
 
+    /// <summary>The length of each replica's collection name, summed up.</summary>
+    public long NameBytes { get; init; }
+
+    /// <summary>The length of all workers' Raft addresses.</summary>
+    public long AddressBytes { get; init; }
+
     /// <summary>The former hosts of all shards.</summary>
     public long FormerHosts { get; init; }
 
@@ -34,6 +41,7 @@ internal readonly record struct StateCounts
         {
             Workers = Workers + 1,
             SearchOnlyWorkers = SearchOnlyWorkers + (IsSearchOnly(content.Value) ? 1 : 0),
+            AddressBytes = AddressBytes + CountTextBytes(content.Value, "raftAddress"),
         },
         "shard" => this with
         {
@@ -43,7 +51,8 @@ internal readonly record struct StateCounts
         "collection" => this with
         {
             Collections = Collections + 1,
-            Replicas = Replicas + (CountItems(content.Value, "shardIds") * GetFactor(content.Value)),
+            Replicas = Replicas + CountReplicas(content.Value),
+            NameBytes = NameBytes + (CountReplicas(content.Value) * CountTextBytes(content.Value, "name")),
             OtherBytes = OtherBytes + CountBytes(Find(content.Value, "placement", JsonValueKind.Object)),
         },
         _ => this with { OtherBytes = OtherBytes + CountBytes(content.Value) },
@@ -53,6 +62,12 @@ internal readonly record struct StateCounts
         Find(worker, "capabilities", JsonValueKind.Array) is { } capabilities
         && capabilities.EnumerateArray()
             .Any(each => each.ValueKind == JsonValueKind.String && each.ValueEquals("search_only"));
+
+    private static long CountReplicas(JsonElement collection) =>
+        CountItems(collection, "shardIds") * GetFactor(collection);
+
+    private static long CountTextBytes(JsonElement record, string name) =>
+        Encoding.UTF8.GetByteCount(Find(record, name, JsonValueKind.String)?.GetString() ?? "");
 
     private static long GetFactor(JsonElement collection) =>
         Find(collection, "replicationFactor", JsonValueKind.Number) is { } number && number.TryGetByte(out var factor)

@@ -73,7 +73,6 @@ internal sealed partial class BackupService
             NextWorkerId = state.NextWorkerId,
             NextShardId = state.NextShardId,
             AssignmentsEpoch = state.AssignmentsEpoch,
-            MemoryWarning = memory.WarnOfRestored(state) ?? "",
         };
     }
 

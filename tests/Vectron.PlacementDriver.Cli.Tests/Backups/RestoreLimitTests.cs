@@ -65,11 +65,22 @@ public sealed class RestoreLimitTests : IDisposable
     {
         var part = new ImportClusterRequest
         {
-            Workers = { new ImportedWorker(), new ImportedWorker { SearchOnly = true } },
-            Collections = { new ImportedCollection { ReplicationFactor = 3, Shards = { new ImportedShard() } } },
+            Workers = { new ImportedWorker { RaftAddress = "w:1" }, new ImportedWorker { SearchOnly = true } },
+            Collections =
+            {
+                new ImportedCollection { Name = "docs", ReplicationFactor = 3, Shards = { new ImportedShard() } },
+            },
         };
 
-        ImportRequestBuilder.Measure([part, part]).Should().Be(
-            new StateSize { Workers = 4, SearchOnlyWorkers = 2, Collections = 2, Shards = 2, Replicas = 6 });
+        ImportRequestBuilder.Measure([part, part]).Should().Be(new StateSize
+        {
+            Workers = 4,
+            SearchOnlyWorkers = 2,
+            Collections = 2,
+            Shards = 2,
+            Replicas = 6,
+            NameBytes = 24,
+            AddressBytes = 6,
+        });
     }
 }

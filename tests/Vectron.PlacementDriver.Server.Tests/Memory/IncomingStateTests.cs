@@ -53,16 +53,15 @@ public sealed class IncomingStateTests : ServiceFixture
         Replication.Current.Shards.Should().HaveCount(1_000);
     }
 
-    [Theory]
-    [InlineData(1.0, "")]
-    [InlineData(1.15, "the driver may run out of memory when the freeze ends: .* First give node 1 more memory.*")]
-    public async Task Restore_WarnsIfTheAssignmentListsDoNotFit(double share, string warning)
+    [Fact]
+    public async Task Restore_ThatFitsOnlyWithoutItsAssignmentLists_IsRefused()
     {
-        await SetLimitAsync((long)(MemoryEstimate.Of(Source) / share));
+        await SetLimitAsync((long)(MemoryEstimate.Of(Source) / 1.15));
 
-        var restored = await RestoreAsync(WriteBackup());
+        var failure = await FluentActions.Awaiting(() => RestoreAsync(WriteBackup()))
+            .Should().ThrowAsync<PlacementDriverException>();
 
-        restored.MemoryWarning.Should().MatchRegex($"^{warning}$");
+        failure.Which.StatusCode.Should().Be(StatusCode.ResourceExhausted);
     }
 
     [Fact]
@@ -103,6 +102,8 @@ public sealed class IncomingStateTests : ServiceFixture
             SearchOnlyWorkers = uint.MaxValue,
             Shards = uint.MaxValue,
             Replicas = ulong.MaxValue,
+            NameBytes = ulong.MaxValue,
+            AddressBytes = ulong.MaxValue,
         };
 
         Status[] refusals =
@@ -177,10 +178,10 @@ public sealed class IncomingStateTests : ServiceFixture
         return backup.ToArray();
     }
 
-    private async Task<FinishRestoreResponse> RestoreAsync(byte[] backup)
+    private async Task RestoreAsync(byte[] backup)
     {
         await using var client = new PlacementDriverClient(new() { Addresses = [Server.Channel.Target] });
-        return await client.Admin.RestoreBackupAsync(new MemoryStream(backup));
+        await client.Admin.RestoreBackupAsync(new MemoryStream(backup));
     }
 
     private async Task SetLimitAsync(long bytes)

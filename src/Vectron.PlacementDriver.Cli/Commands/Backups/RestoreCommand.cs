@@ -43,11 +43,6 @@ internal static class RestoreCommand
 
         Confirmation.Require(session, DescribeRestore(backup, target.ClusterNumber));
         var restored = await SendAsync(session, backup, file, cancellationToken);
-        if (restored.MemoryWarning.Length > 0)
-        {
-            CommandOutput.WriteNote($"warning: {restored.MemoryWarning}");
-        }
-
         return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.RestoredState.Of(restored));
     }
 
@@ -73,6 +68,8 @@ internal static class RestoreCommand
         Collections = (uint)counts.Collections,
         Shards = (uint)counts.Shards,
         Replicas = (ulong)counts.Replicas,
+        NameBytes = (ulong)counts.NameBytes,
+        AddressBytes = (ulong)counts.AddressBytes,
         FormerHosts = (ulong)counts.FormerHosts,
         OtherBytes = (ulong)counts.OtherBytes,
     };

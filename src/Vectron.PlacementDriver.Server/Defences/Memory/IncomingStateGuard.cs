@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
 using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Platform.Files;
@@ -85,12 +86,6 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
         }
     }
 
-    /// <summary>Warns if the members cannot hold a restored state with its assignment lists; otherwise null.</summary>
-    public string? WarnOfRestored(PlacementSnapshot state) =>
-        MemoryUse.Find(state, members.Reports) is { } use && !use.CanHold(use.NeededBytes)
-            ? use.DescribeRiskOfUnfreezing()
-            : null;
-
     /// <summary>Checks a part of an import together with the earlier parts.</summary>
     public async Task CheckImportAsync(ImportCluster part, PlacementSnapshot state, ServerCallContext call)
     {
@@ -103,10 +98,11 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
 
         // The first part replaces whatever an interrupted import has left.
         var earlier = part.Part == 0 ? PlacementSnapshot.Empty : state;
-        (long Shards, int Factor)[] collections =
+        (string Name, long Shards, int Factor)[] collections =
         [
-            .. earlier.Collections.Values.Select(each => (each.Routes.ShardIds.Length, each.ReplicationFactor)),
-            .. part.Collections.Select(each => (each.Shards.Length, each.ReplicationFactor)),
+            .. earlier.Collections.Values
+                .Select(each => (each.Name, each.Routes.ShardIds.Length, each.ReplicationFactor)),
+            .. part.Collections.Select(each => (each.Name, each.Shards.Length, each.ReplicationFactor)),
         ];
         var counts = new StateCounts
         {
@@ -115,6 +111,9 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
             Collections = collections.Length,
             Shards = collections.Sum(each => each.Shards),
             Replicas = collections.Sum(each => each.Shards * each.Factor),
+            NameBytes = collections.Sum(each => each.Shards * each.Factor * Encoding.UTF8.GetByteCount(each.Name)),
+            AddressBytes = earlier.Workers.Values.Sum(worker => worker.RaftAddress.Length)
+                + part.Workers.Sum(worker => worker.RaftAddress.Length),
         };
         ThrowUnlessHeld(part.Part + 1 == part.Parts ? "import" : "import so far", counts, use);
     }
@@ -126,6 +125,8 @@ internal sealed class IncomingStateGuard(MemberMonitor members, DeadlineTokens d
         Collections = size.Collections,
         Shards = size.Shards,
         Replicas = (long)Math.Min(size.Replicas, MaxCount),
+        NameBytes = (long)Math.Min(size.NameBytes, MaxCount),
+        AddressBytes = (long)Math.Min(size.AddressBytes, MaxCount),
         FormerHosts = (long)Math.Min(size.FormerHosts, MaxCount),
         OtherBytes = (long)Math.Min(size.OtherBytes, MaxCount),
     };

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Defences.Memory;
 
@@ -84,15 +85,18 @@ internal sealed class MemoryEstimate
     /// <summary>The bytes that a node needs for a state.</summary>
     public static long Of(PlacementSnapshot state) => For(state).totalBytes;
 
-    /// <summary>The bytes that a node needs to load and hold a backup or an import, without assignment lists.</summary>
+    /// <summary>The bytes that a node needs for a backup or an import whose workers are evenly loaded.</summary>
     public static long OfIncoming(StateCounts counts)
     {
         var replicaCount = counts.Replicas + (counts.SearchOnlyWorkers * counts.Shards);
-
-        // A node that installs a snapshot holds the former hosts twice.
+        var longestCount = counts.SearchOnlyWorkers > 0 ? counts.Shards : counts.Replicas / Math.Max(1, counts.Workers);
+        var entryBytes = OfMeanEntry(counts);
+        var listBytes = OfLists(entryBytes * replicaCount, entryBytes * longestCount);
+        var pastBytes = RecordSize.OfFormerHost * counts.FormerHosts;
         return OfMainRecords(counts.Workers, counts.Collections, counts.Shards, replicaCount)
-            + (2 * RecordSize.OfFormerHost * counts.FormerHosts)
-            + (sizeof(char) * counts.OtherBytes);
+            + (sizeof(char) * counts.OtherBytes)
+            + pastBytes
+            + Math.Max(listBytes, pastBytes);
     }
 
     /// <summary>The bytes that a new collection or a higher factor adds; 0 for any other command.</summary>
@@ -136,6 +140,16 @@ internal sealed class MemoryEstimate
             absentWorkers, _ => new(absentWorkers.Values.Sum(absent => RecordSize.Of(absent.Worker))));
         var nodeBytes = state.Peers.Values.Sum(RecordSize.Of);
         return (RecordSize.OfFormerHost * state.FormerHostCount) + workerBytes.Value + nodeBytes;
+    }
+
+    // The means come from a caller, so they are held to what a valid state can have.
+    private static long OfMeanEntry(StateCounts counts)
+    {
+        static int GetMean(long total, long count, int most) => (int)Math.Min(total / Math.Max(1, count), most);
+        var factor = GetMean(counts.Replicas, counts.Shards, CollectionRule.MaxReplicationFactor);
+        var nameBytes = GetMean(counts.NameBytes, counts.Replicas, TextRule.MaxBytes);
+        var addressBytes = GetMean(counts.AddressBytes, counts.Workers, TextRule.MaxBytes);
+        return AssignmentListSize.EstimateEntry(nameBytes, factor, (long)factor * addressBytes);
     }
 
     private static long OfLists(long allBytes, long longestBytes) =>

@@ -56,11 +56,6 @@ internal sealed record MemoryUse(long NeededBytes, long LimitBytes, ImmutableArr
         + $"{ByteSize.Format(bytes / 3 * 4)} of memory, because the heap gets three quarters of a container's. "
         + "Then try again";
 
-    /// <summary>Explains why a restored cluster should stay frozen for now, and what to do.</summary>
-    public string DescribeRiskOfUnfreezing() =>
-        $"the driver may run out of memory when the freeze ends: {DescribeUse()}. "
-        + $"First give {Nodes} more memory, restarting one node at a time";
-
     /// <summary>Explains why the state may not grow by that many bytes, and what to do.</summary>
     public string DescribeRefusal(long addedBytes) => NeededBytes < LimitBytes
         ? $"the driver has too little memory for this change, which needs {ByteSize.Format(addedBytes)}: "
