@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.StateMachine.Collections;
 public static class CollectionRule
 {
     /// <summary>The highest replication factor.</summary>
-    internal const int MaxReplicationFactor = 7;
+    public const int MaxReplicationFactor = 7;
 
     /// <summary>The largest number of components of a vector.</summary>
     public const int MaxDimension = 65_536;
