@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -9,7 +10,6 @@ internal static class OptionsReader
 {
     private const int MaxShardsPerCollection = 4_096;
     private const int MaxFirstShardId = (1 << 30) - 1;
-    private const int MaxReplicationFactor = 7;
 
     /// <summary>Reads and validates all settings.</summary>
     /// <param name="values">The values merged from all sources.</param>
@@ -99,7 +99,7 @@ internal static class OptionsReader
         // An invalid value there, such as an even replication factor, is ignored with a warning.
         ShardsPerCollection = reader.ReadIntOrGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
         ReplicationFactor = reader.ReadIntOrGoVariable(
-            NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustGoValueBeOdd: true),
+            NodeSettings.ReplicationFactor, 1, CollectionRule.MaxReplicationFactor, mustGoValueBeOdd: true),
         UnhealthyAfterMs = reader.ReadDurationMs(NodeSettings.UnhealthyAfter, Seconds(1), Hours(1)),
         DownAfterMs = reader.ReadDurationMs(NodeSettings.DownAfter, Seconds(1), Days(1)),
         ForgottenAfterMs = reader.ReadDurationMs(NodeSettings.ForgottenAfter, Seconds(1), Days(30)),

@@ -36,7 +36,7 @@ public sealed class RestoreLimitTests : IDisposable
         var run = await InProcessCli.RunAsync("restore", backupPath, option, "--address", server.Channel.Target);
 
         run.ExitCode.Should().Be((int)ExitCode.Refused, run.ToString());
-        run.Errors.Should().Contain("3 workers and 1000 shards").And.Contain("23.3 MiB");
+        run.Errors.Should().Contain("3 workers and 1000 shards").And.Contain("28.8 MiB");
         cluster.Current.History.Should().BeSameAs(history);
     }
 

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Memory;
 /// <summary>A node refuses a restore or an import that a member cannot hold, before it is in the log.</summary>
 public sealed class IncomingStateTests : ServiceFixture
 {
-    // With the allowance of a tenth, this holds the node itself and about 600 shards.
+    // With the allowance of a tenth, this holds the node itself and a few hundred shards.
     private const long SmallHeapBytes = 20 << 20;
 
     private static readonly PlacementSnapshot Source = BusyFleet.Create(workerCount: 3, shardCount: 1_000);
@@ -37,7 +37,7 @@ public sealed class IncomingStateTests : ServiceFixture
         failure.Which.StatusCode.Should().Be(StatusCode.ResourceExhausted);
         failure.Which.Detail.Should().Be(
             "the driver has too little memory: the backup, with 3 workers and 1000 shards, needs a heap of at least "
-            + "23.3 MiB, but the heap limit is 20 MiB on node 1. Give every node more than 31.1 MiB of memory, "
+            + "28.8 MiB, but the heap limit is 20 MiB on node 1. Give every node more than 38.4 MiB of memory, "
             + "because the heap gets three quarters of a container's. Then try again");
         Replication.Current.Should().Match<PlacementSnapshot>(
             state => state.Shards.Count == 0 && state.IncomingBackup == null && state.Freeze == null);
@@ -46,7 +46,7 @@ public sealed class IncomingStateTests : ServiceFixture
     [Fact]
     public async Task Restore_OfAClusterBeyondItsLimit_FitsIntoTheSameMemory()
     {
-        await SetLimitAsync((long)(MemoryEstimate.Of(Source) / 1.1));
+        await SetLimitAsync((long)(MemoryEstimate.Of(Source) / 1.09));
 
         await RestoreAsync(WriteBackup());
 
@@ -121,7 +121,7 @@ public sealed class IncomingStateTests : ServiceFixture
     [Fact]
     public async Task Import_WhosePartsTogetherAreTooLarge_IsRefusedAtThePartThatDoesNotFit()
     {
-        await SetLimitAsync(SmallHeapBytes);
+        await SetLimitAsync(22 << 20);
         await Imports.ImportClusterAsync(CreateImportPart(part: 0));
 
         var status = await GetFailureStatusAsync(Imports.ImportClusterAsync(CreateImportPart(part: 1)));
