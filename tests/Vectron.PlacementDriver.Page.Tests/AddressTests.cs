@@ -52,6 +52,20 @@ public sealed class AddressTests(Browser browser)
     }
 
     [SkippableFact]
+    public async Task Link_WithASearchThatHidesAllMoves_StillCountsThem()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        await fixture.StartDrainAsync(1);
+        var moveCount = fixture.Replication.Current.Shards.Values.Count(shard => shard.Move is not null);
+
+        await fixture.NavigateAsync("moves?find=nothing-matches");
+
+        await Assertions.Expect(fixture.Page.Locator(".bar-top p"))
+            .ToHaveTextAsync($"0 of {moveCount} moves in progress");
+    }
+
+    [SkippableFact]
     public async Task Link_WithASortOrder_SortsTheTable()
     {
         Browser.SkipIfNotInstalled();

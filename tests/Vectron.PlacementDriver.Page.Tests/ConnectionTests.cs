@@ -53,6 +53,7 @@ public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
 
         await Assertions.Expect(page.Locator(".health")).ToHaveTextAsync("Unknown");
         await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Node 1 does not answer");
+        await Assertions.Expect(page.GetByRole(AriaRole.Alert)).Not.ToContainTextAsync("another node");
         await Assertions.Expect(page.Locator(".node [data-role]")).ToHaveTextAsync("unknown");
         await Assertions.Expect(page.Locator("main")).Not.ToContainTextAsync("No problems");
         await Assertions.Expect(page.Locator("section:has(.levels)")).ToHaveCSSAsync("filter", "grayscale(1)");

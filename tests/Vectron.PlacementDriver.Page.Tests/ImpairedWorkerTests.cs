@@ -90,11 +90,19 @@ public sealed class ImpairedWorkerTests(Browser browser)
             Capabilities = { WorkerCapability.SearchOnly },
         });
         await fixture.Server.Placement.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
+
+        // The driver refuses a collection that would make the list too long, so the worker is hidden meanwhile.
+        var state = fixture.Replication.Current;
+        var worker = state.Workers.Values.Single(each => each.IsSearchOnly);
+        fixture.Replication.Restore(state with { Workers = state.Workers.Remove(worker.Id) });
         fixture.Replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 4096)]));
         for (var i = 1; i <= 4; i++)
         {
             await fixture.Server.Placement.CreateCollectionAsync(new CreateCollectionRequest { Name = $"large-{i}", Dimension = 4 });
         }
+
+        state = fixture.Replication.Current;
+        fixture.Replication.Restore(state with { Workers = state.Workers.SetItem(worker.Id, worker) });
 
         await AssertWorkerIsFlaggedAsync(fixture, "search:9090", "longer than the 4 MiB");
     }

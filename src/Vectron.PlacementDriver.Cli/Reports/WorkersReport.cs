@@ -47,7 +47,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     public static WorkersReport Of(ClusterPicture picture, GetSchedulingResponse scheduling)
     {
         var shards = picture.Shards.Values.Where(shard => !shard.Retiring);
-        var leaderCounts = shards.CountBy(shard => shard.LeaderId).ToDictionary();
+        var leaderCounts = shards.Where(shard => shard.Health.HasLeader)
+            .CountBy(shard => shard.LeaderId)
+            .ToDictionary();
         var incompleteCounts = shards.SelectMany(shard => shard.Health.IncompleteWorkerIds)
             .CountBy(id => id)
             .ToDictionary();

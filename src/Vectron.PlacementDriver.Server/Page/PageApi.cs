@@ -26,7 +26,7 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     /// </summary>
     public Task ServeExplanationAsync(HttpContext context)
     {
-        var state = GetStateAtPresentTime();
+        var state = PresentState.Of(replication);
         var shardParameter = context.GetRouteValue("id") as string;
         if (!TryParseId(shardParameter, out var id))
         {
@@ -66,30 +66,17 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
         await WriteJsonAsync(context, progress, PageJson.Default.PageProgress);
     }
 
-    // The state's clock stands still between log entries, and these are rare while workers are silent. Whole seconds
-    // let browsers share an answer.
-    private PlacementSnapshot GetStateAtPresentTime()
-    {
-        var state = replication.Current;
-        var nowUnixMs = replication.NowUnixMs / TimeSpan.MillisecondsPerSecond * TimeSpan.MillisecondsPerSecond;
-        return state with { ClockUnixMs = Math.Max(state.ClockUnixMs, nowUnixMs) };
-    }
-
     // Needs no lock, because forecasts run one at a time.
     private PageProgress GetProgress(CancellationToken cancellationToken)
     {
-        var state = replication.Current;
-        if (cachedProgress is null || IsOutdated(cachedProgress, state))
+        if (cachedProgress is null || time.GetElapsedTime(progressTimestamp) >= MaxProgressAge)
         {
-            cachedProgress = PageProgress.Of(state, cancellationToken);
+            cachedProgress = PageProgress.Of(PresentState.Of(replication), cancellationToken);
             progressTimestamp = time.GetTimestamp();
         }
 
         return cachedProgress;
     }
-
-    private bool IsOutdated(PageProgress progress, PlacementSnapshot state) =>
-        progress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge;
 
     private async Task ExplainAsync(HttpContext context, PlacementSnapshot state, Shard shard, Worker? worker)
     {

@@ -96,7 +96,7 @@ internal sealed class PageFeed(
     {
         lock (sync)
         {
-            var stateWithHealth = healthReports.GetRecent(replication.Current);
+            var stateWithHealth = healthReports.GetRecent(PresentState.Of(replication));
             return sharedStates.GetValue(stateWithHealth, static source => new PageState(source));
         }
     }

@@ -70,11 +70,8 @@ internal sealed class HungReplicaDetector
             }
 
             var key = new ReplicaKey(worker.Id, shardId);
-            var replica = state.GetReplica(shard, worker);
-            var isAlreadyHung = replica.IsHung;
-
-            // The state keeps a shard's last leader, but a replica that has stepped down owes no reports.
-            var isLeader = shard.LeaderId == worker.Id && replica.ClaimsToLead;
+            var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
+            var isLeader = shard.LeaderId == worker.Id && IsLeaderStillNamed(state, shard, nowUnixMs);
             var stuckPoint = isLeader
                 ? FindLeaderStuckPoint(shard, worker, isAlreadyHung, nowUnixMs)
                 : FindFollowerStuckPoint(state, shard, worker);
@@ -103,6 +100,16 @@ internal sealed class HungReplicaDetector
 
         return hungShardIds;
     }
+
+    // The state keeps a shard's last leader, but a replica that has stepped down owes no reports. A hung leader may
+    // name no leader either, so the word of a follower counts too, unless that follower has fallen silent.
+    private static bool IsLeaderStillNamed(PlacementSnapshot state, Shard shard, long nowUnixMs) =>
+        state.GetReplica(shard, shard.LeaderId).ClaimsToLead || DoesFollowerNameLeader(state, shard, nowUnixMs);
+
+    private static bool DoesFollowerNameLeader(PlacementSnapshot state, Shard shard, long nowUnixMs) =>
+        state.GetReplicas(shard).Any(replica => replica.TakesPart
+            && replica.LeaderView == shard.LeaderId
+            && nowUnixMs - replica.Worker!.LastHeartbeatUnixMs < ReportOverdueMs);
 
     // Returns null if the leader is in no stall.
     private long? FindLeaderStuckPoint(Shard shard, Worker worker, bool isAlreadyHung, long nowUnixMs)

@@ -30,6 +30,18 @@ public sealed class WorkersReportTests
             .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty assignment lists");
     }
 
+    [Fact]
+    public void Leads_LeaveOutShardsWhoseLastLeaderDoesNotServe()
+    {
+        var state = new StateView { Workers = { CreateWorker(1), CreateWorker(2) } };
+        state.Shards.Add(new ShardView { ShardId = 1, LeaderId = 1, Health = new() { HasLeader = true } });
+        state.Shards.Add(new ShardView { ShardId = 2, LeaderId = 2, Health = new() { HasLeader = false } });
+
+        var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(state), new());
+
+        report.Workers.Select(worker => worker.Leads).Should().Equal(1, 0);
+    }
+
     [Theory]
     [InlineData(50_000, 0, "*not reported*not reported*not reported*not reported*watch the worker's disk*")]
     [InlineData(0, 700, "* 700 * 0% * 2% * 50%*")]

@@ -68,6 +68,16 @@ public sealed class HungReplicaMonitorTests
         replication.Current.Workers[1].HungShards.Should().BeNull();
     }
 
+    [Fact]
+    public void GetNextCommand_OnlyTheFollowersNameTheLeader_MarksItHung()
+    {
+        RunFor(DetectionTime, reportedShardIds: [1, 2]);
+
+        RunFor(DetectionTime, reportedShardIds: [], leaderlessWorkerId: 1);
+
+        replication.Current.Workers[1].HungShards.Should().Equal(1UL, 2UL);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
@@ -105,7 +115,12 @@ public sealed class HungReplicaMonitorTests
     private static RecordHeartbeat CreateHeartbeat(ulong workerId) => new(workerId, WorkerLoad.None, [], [], [], []);
 
     // Advances the clock while the healthy workers send heartbeats. Only worker 1 reports members.
-    private void RunFor(TimeSpan duration, ulong[] reportedShardIds, ulong stalledWorkerId = 0, ulong leaderId = 1)
+    private void RunFor(
+        TimeSpan duration,
+        ulong[] reportedShardIds,
+        ulong stalledWorkerId = 0,
+        ulong leaderId = 1,
+        ulong leaderlessWorkerId = 0)
     {
         for (var second = 0; second < duration.TotalSeconds; second++)
         {
@@ -118,13 +133,20 @@ public sealed class HungReplicaMonitorTests
                     replication.Apply(CreateHeartbeat(id) with
                     {
                         RunningShards = [1, 2],
-                        Leaders = [new ShardLeaderReport(1, leaderId), new ShardLeaderReport(2, leaderId)],
+                        Leaders = id == leaderlessWorkerId
+                            ? []
+                            : [new ShardLeaderReport(1, leaderId), new ShardLeaderReport(2, leaderId)],
                         Memberships = id == 1 && second % 15 == 0
                             ? [.. reportedShardIds.Select(shard => new ShardMembershipReport(shard, 3, [1, 2, 3]))]
                             : [],
                         Progress = [new ShardProgressReport(1, id == stalledWorkerId ? 500 : 1000 + (ulong)second, 1)],
                     });
                 }
+            }
+
+            if (replication.BufferedHeartbeats.BuildDueCommand(replication.Current, replication.NowUnixMs) is { } beats)
+            {
+                replication.Apply(beats);
             }
 
             if (monitor.GetNextCommand() is { } command)

@@ -79,7 +79,9 @@ function ConnectionStatus() {
   const revisionText = `revision ${store.revision.toLocaleString("en")}`;
   const age = formatDuration(getAgeMs());
   if (!store.connected) return renderStatus("lost", `connection lost: showing ${revisionText} from ${age} ago`);
-  if (isOutdated()) return renderStatus("quiet", `no update from node ${store.node.id} for ${age}: showing ${revisionText}`);
+  if (isOutdated()) {
+    return renderStatus("quiet", `no update from node ${store.node.id} for ${age}: showing ${revisionText}`);
+  }
   if (isUnavailable()) return renderStatus("lost", `node ${store.node.id} does not serve: showing ${revisionText}`);
   return renderStatus("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revisionText}`}</span>`);
 }

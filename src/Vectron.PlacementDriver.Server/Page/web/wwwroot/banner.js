@@ -7,7 +7,8 @@ export function Banner({ role }) {
   if (isOutdated()) {
     // An alert is read out whenever its text changes, so the age is left to the header's status line.
     return html`<p class="outage card" role=${role}>
-      Node ${store.node.id} does not answer, so the state of the cluster is unknown. Open another node's page.
+      Node ${store.node.id} does not answer, so the state of the cluster is unknown.
+      ${store.members.length > 1 && " Open another node's page."}
       ${" "}<b aria-hidden="true">What you see here is ${formatDuration(getAgeMs())} old.</b></p>`;
   }
   return isUnavailable() && html`<p class="outage card" role=${role}>

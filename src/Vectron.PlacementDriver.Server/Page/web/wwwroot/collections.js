@@ -21,7 +21,8 @@ export function Collections() {
       return { ...collection, shards: shards.length, shardsWithLeader: shards.filter(shard => shard.led).length, worstLevel: LEVELS_WORST_FIRST.find(level => shardLevels.has(level)) ?? "full" };
     });
   const columns = [
-    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true, sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
+    { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true,
+      sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
     { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },

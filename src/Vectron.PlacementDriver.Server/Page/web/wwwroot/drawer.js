@@ -85,7 +85,8 @@ function CandidateQuestion({ shardId }) {
   const [workerId, setWorkerId] = useState("");
   // The field has no value attribute, so that a redraw does not undo what is being typed.
   return html`
-    <label>Worker <input type="number" min="1" onChange=${event => setWorkerId(event.target.value)} placeholder="id" /></label>
+    <label>Worker <input type="number" min="1"
+      onChange=${event => setWorkerId(event.target.value)} placeholder="id" /></label>
     ${workerId && html`<${CandidateAnswer} key=${workerId} shardId=${shardId} workerId=${workerId} />`}`;
 }
 
@@ -97,7 +98,10 @@ function CandidateAnswer({ shardId, workerId }) {
     <p>${answer.sentences.at(-1)}</p>
     ${answer.decisions?.length > 0 && html`
       <table><thead><tr><th>Decider</th><th>Verdict</th><th>Reason</th></tr></thead><tbody>
-        ${answer.decisions.map(decision => html`<tr key=${decision.decider}><td>${decision.decider}</td><td>${highlightIfUnexpected(decision.verdict, "yes")}</td><td>${decision.sentence}</td></tr>`)}
+        ${answer.decisions.map(decision => html`<tr key=${decision.decider}>
+          <td>${decision.decider}</td>
+          <td>${highlightIfUnexpected(decision.verdict, "yes")}</td>
+          <td>${decision.sentence}</td></tr>`)}
       </tbody></table>`}`;
 }
 

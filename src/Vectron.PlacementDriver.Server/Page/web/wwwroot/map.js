@@ -50,7 +50,9 @@ export function ShardMap({ selectedId }) {
       <${SearchField} value=${search} onInput=${setSearch} placeholder="collection or shard id" />
       <label>Worker <input type="number" min="1" value=${highlightedWorkerId} onInput=${event => setHighlightedWorkerId(event.target.value)} placeholder="id" /></label>
       <label>Health <select value=${levelFilter} onChange=${event => setLevelFilter(event.target.value)}>
-        <option value="">all</option>${FILTER_LEVELS.map(key => html`<option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
+        <option value="">all</option>
+        ${FILTER_LEVELS.map(key => html`
+          <option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
       <p class="muted" role="status">${formatCount(lines.reduce((sum, line) => sum + line.shards.length, 0), "shard")}</p>
     </div>
     ${!lines.length ? html`<p class="empty card">${store.shards.size ? "No shard matches." : "There is no shard yet: create a collection."}</p>` : html`
@@ -76,10 +78,16 @@ function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, s
       <div role="presentation" class="space">
         ${line.shards.map(shard => html`
           <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} hasServingLeader=${Boolean(shard.led)} hashSpaceShare=${getHashSpaceShare(shard)}
-            highlight=${highlightedWorkerId ? (shard.led && shard.l === highlightedWorkerId ? "leads" : shard.r.includes(highlightedWorkerId) ? "holds" : "dim") : ""}
+            highlight=${getHighlight(shard, highlightedWorkerId)}
             isActive=${shard.id === activeId} isSelected=${shard.id === selectedId} showsText=${line.shards.length <= MAX_SHARDS_PER_LABELED_LINE} onOpen=${onOpen} onActivate=${onActivate} />`)}
       </div>
     </div>`;
+}
+
+function getHighlight(shard, workerId) {
+  if (!workerId) return "";
+  if (shard.led && shard.l === workerId) return "leads";
+  return shard.r.includes(workerId) ? "holds" : "dim";
 }
 
 const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, isActive, isSelected, showsText, onOpen, onActivate }) => {
@@ -92,8 +100,11 @@ const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, 
     <div role="gridcell" id=${`shard-${shard.id}`} class="cell" data-level=${level} data-led=${hasServingLeader} data-mark=${highlight} data-active=${isActive} aria-selected=${isSelected}
       aria-label=${showsText ? undefined : label} title=${`${label}\n${shard.s} to ${shard.e}`} style=${{ flexGrow: hashSpaceShare }} onClick=${() => { onActivate(shard.id); onOpen(shard); }}>
       ${showsText && html`<span class="hidden">${`Shard ${shard.id} ${description} `}</span>
-        <b aria-hidden="true">${idStart && html`<span class="start"><span>${idStart}</span></span>`}${`${shard.id}`.slice(-SHORT_ID_DIGITS)}</b>
-        <small>${shard.r.map((id, index) => html`${index ? " " : ""}<span key=${id} data-leads=${hasServingLeader && id === shard.l} data-live=${!shard.d?.includes(id)}>${id}</span>`)}</small>`}
+        <b aria-hidden="true">
+          ${idStart && html`<span class="start"><span>${idStart}</span></span>`}
+          ${`${shard.id}`.slice(-SHORT_ID_DIGITS)}</b>
+        <small>${shard.r.map((id, index) => html`${index ? " " : ""}<span key=${id}
+          data-leads=${hasServingLeader && id === shard.l} data-live=${!shard.d?.includes(id)}>${id}</span>`)}</small>`}
     </div>`;
 });
 
@@ -101,7 +112,9 @@ function buildLines(byCollection, search, shardsPerLine, shardFilter) {
   const lines = [];
   for (const name of [...byCollection.keys()].sort((a, b) => a.localeCompare(b, "en", { numeric: true }))) {
     const allShards = byCollection.get(name);
-    const found = name.toLowerCase().includes(search) ? allShards : allShards.filter(shard => matchesShardId(shard, search));
+    const found = name.toLowerCase().includes(search)
+      ? allShards
+      : allShards.filter(shard => matchesShardId(shard, search));
     const shards = shardFilter ? found.filter(shardFilter) : found;
     for (let startIndex = 0; startIndex < shards.length; startIndex += shardsPerLine) {
       const lineShards = shards.slice(startIndex, startIndex + shardsPerLine);

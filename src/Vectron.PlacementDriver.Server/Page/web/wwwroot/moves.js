@@ -20,12 +20,20 @@ export function Moves() {
   const rows = movingShards.filter(shard => getSearchText(shard).includes(search.trim().toLowerCase()));
   // A narrow screen has room for three columns, so two of them show two values each.
   const columns = useIsNarrowScreen() ? [
-    { key: "id", title: "Shard", width: "6.25rem", showOnNarrowScreen: true, sortValue: shard => shard.id, cell: shard => shard.id },
-    { key: "kind", title: "Move", width: "minmax(4.75rem, .8fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.kind, cell: shard => html`<span class="pair">${shard.m.kind}<small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
-    { key: "phase", title: "Phase and reason", width: "minmax(7.5rem, 2fr)", showOnNarrowScreen: true, sortValue: shard => shard.m.phase, cell: shard => html`<span class="pair">${shard.m.phase}<small class="muted clip" title=${shard.m.reason}>${shard.m.reason}</small></span>` },
+    { key: "id", title: "Shard", width: "6.25rem", showOnNarrowScreen: true,
+      sortValue: shard => shard.id, cell: shard => shard.id },
+    { key: "kind", title: "Move", width: "minmax(4.75rem, .8fr)", showOnNarrowScreen: true,
+      sortValue: shard => shard.m.kind,
+      cell: shard => html`<span class="pair">${shard.m.kind}
+        <small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
+    { key: "phase", title: "Phase and reason", width: "minmax(7.5rem, 2fr)", showOnNarrowScreen: true,
+      sortValue: shard => shard.m.phase,
+      cell: shard => html`<span class="pair">${shard.m.phase}
+        <small class="muted clip" title=${shard.m.reason}>${shard.m.reason}</small></span>` },
   ] : [
     { key: "id", title: "Shard", width: "6.25rem", sortValue: shard => shard.id, cell: shard => shard.id },
-    { key: "c", title: "Collection", width: "minmax(7rem, 1fr)", sortValue: shard => shard.c, cell: shard => html`<${Name} text=${shard.c} />` },
+    { key: "c", title: "Collection", width: "minmax(7rem, 1fr)",
+      sortValue: shard => shard.c, cell: shard => html`<${Name} text=${shard.c} />` },
     { key: "kind", title: "Move", width: "minmax(6rem, .7fr)", sortValue: shard => shard.m.kind, cell: shard => shard.m.kind },
     { key: "from", title: "From", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: shard => shard.m.from ?? 0, cell: shard => shard.m.from || "–" },
     { key: "to", title: "To", width: "minmax(4rem, .5fr)", alignRight: true, sortValue: shard => shard.m.to ?? 0, cell: shard => shard.m.to || "–" },
@@ -42,7 +50,9 @@ export function Moves() {
     </section>
     <div class="bar-top">
       <${SearchField} value=${search} onInput=${setSearch} placeholder="shard, collection, worker, drain…" />
-      <p class="muted" role="status">${formatCount(rows.length, "move")} in progress</p>
+      <p class="muted" role="status">
+        ${rows.length < movingShards.length && `${rows.length.toLocaleString("en")} of `}
+        ${formatCount(movingShards.length, "move")} in progress</p>
     </div>
     <${Grid} label="Moves" columns=${columns} rows=${rows} rowKey=${shard => shard.id}
       onOpen=${shard => selectItem(shard.id)}

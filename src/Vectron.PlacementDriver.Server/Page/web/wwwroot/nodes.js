@@ -9,7 +9,8 @@ export function NodeCards() {
   const getRole = member => (isOutdated() ? "unknown" : member.role || "silent");
   return html`<div class="nodes">${store.members.map(member => html`
     <article key=${member.id} class="card node" data-state=${member.problem ? "bad" : member.waitingFor ? "waits" : "good"} aria-label=${`Node ${member.id}`}>
-      <h3>Node ${member.id} <span class="badge" data-role=${getRole(member)}>${getRole(member)}</span>${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
+      <h3>Node ${member.id} <span class="badge" data-role=${getRole(member)}>${getRole(member)}</span>
+        ${member.id === node.id && html` <span class="badge">this page</span>`}</h3>
       ${(member.problem || member.waitingFor) && html`
         <p class="bad">${member.problem || member.waitingFor}</p>`}
       <dl>

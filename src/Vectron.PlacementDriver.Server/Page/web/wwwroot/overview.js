@@ -26,7 +26,10 @@ export function Overview() {
                 <small key=${index} class="effect muted">${effect}</small>`)}
             </span>
           </li>`)}</ul>`
-      : !isOutdated() && html`<p class="well card">${`No problems: node ${store.node.leader} leads in term ${store.node.term}, and ${workerCountByStatus.up} of ${store.workers.size} workers serve ${formatCompact(shardCount)} shards.`}</p>`}
+      : !isOutdated() && html`<p class="well card">
+          ${`No problems: node ${store.node.leader} leads in term ${store.node.term}, `
+            + `and ${workerCountByStatus.up} of ${store.workers.size} workers `
+            + `serve ${formatCompact(shardCount)} shards.`}</p>`}
     <section class="tiles" aria-label="Counts">
       <${Tile} title="Workers up" value=${`${workerCountByStatus.up}`} total=${store.workers.size} note=${otherStatusCounts.join(", ")} link="#/workers" />
       <${Tile} title="Collections" value=${formatCompact(store.collections.size)} link="#/collections" />

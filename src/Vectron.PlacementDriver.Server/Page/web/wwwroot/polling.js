@@ -20,7 +20,8 @@ export function usePolledAnswer(url, pauseMs) {
       const result = document.hidden ? null : await ask(url, abortController.signal);
       if (abortController.signal.aborted) return;
       setAnswer(result);
-      timer = setTimeout(poll, Math.min(MAX_PAUSE_MS, Math.max(pauseMs, (performance.now() - startedAt) * PAUSE_FACTOR)));
+      const answerMs = performance.now() - startedAt;
+      timer = setTimeout(poll, Math.min(MAX_PAUSE_MS, Math.max(pauseMs, answerMs * PAUSE_FACTOR)));
     };
     poll();
     return () => { abortController.abort(); clearTimeout(timer); };

@@ -53,6 +53,7 @@ export function Grid({ label, columns, rows, rowKey, onOpen, emptyText }) {
   const [sortParameter, setSortParameter] = bindParameter("sort");
   const sortColumn = columns.find(column => column.key === sortParameter.replace(/^-/, "")) ?? columns[0];
   const sort = { key: sortColumn.key, isDescending: sortParameter.startsWith("-") };
+  const sortBy = key => setSortParameter(sort.key === key && !sort.isDescending ? `-${key}` : key);
   const [activeKey, setActiveKey] = useState(null);
   const sorted = sortRows(rows, sortColumn, sort.isDescending);
   const { scroller, virtualizer } = useVirtualRows(sorted.length, isNarrowScreen ? 52 : 40, HEADER_HEIGHT_PX);
@@ -80,7 +81,7 @@ export function Grid({ label, columns, rows, rowKey, onOpen, emptyText }) {
         ${visibleColumns.map(column => html`
           <div key=${column.key} role="columnheader" class=${column.alignRight ? "end" : ""}
             aria-sort=${sort.key === column.key ? (sort.isDescending ? "descending" : "ascending") : "none"}>
-            <button onClick=${() => setSortParameter(sort.key === column.key && !sort.isDescending ? `-${column.key}` : column.key)}>
+            <button onClick=${() => sortBy(column.key)}>
               ${column.title}<span aria-hidden="true">${sort.key === column.key ? (sort.isDescending ? " ↓" : " ↑") : ""}</span></button>
           </div>`)}
       </div></div>
