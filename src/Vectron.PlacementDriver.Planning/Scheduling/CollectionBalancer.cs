@@ -61,7 +61,9 @@ internal sealed class CollectionBalancer
                 return;
             }
 
-            if (collection.Routes.ShardIds.Any(planning.CanCopySafely))
+            // If each replica has a worker to itself, the collection cannot be spread any wider.
+            if (collection.Routes.ShardIds.Any(planning.CanCopySafely)
+                && planning.Health.GetSpread(collection.Name).HasSharedWorker)
             {
                 var balancer = new CollectionBalancer(planning, collection);
                 balancer.Balance();

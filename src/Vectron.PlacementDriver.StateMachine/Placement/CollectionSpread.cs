@@ -50,6 +50,9 @@ internal sealed class CollectionSpread
         }
     }
 
+    /// <summary>Whether some worker holds more than one replica.</summary>
+    public bool HasSharedWorker => counts.Exists(count => count > 1);
+
     private FairShares Shares => field ??= getShares();
 
     /// <summary>
