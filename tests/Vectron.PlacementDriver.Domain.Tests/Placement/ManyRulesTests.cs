@@ -93,6 +93,19 @@ public sealed class ManyRulesTests
         pools.Get(restricted).Find(1)!.ReplicaCount.Should().Be(moveCount);
     }
 
+    [Theory]
+    [InlineData(6, false)]
+    [InlineData(7, true)]
+    public void CollectionSpread_OfFewShards_NeedsNoSharesToTellWhetherAWorkerHasSeveral(int shardCount, bool isShared)
+    {
+        CreateCollection(CollectionPlacement.Anywhere);
+        var shards = cluster.Current.Shards.Values.Take(shardCount);
+
+        var spread = new CollectionSpread(() => throw new InvalidOperationException(), shards, shardCount);
+
+        spread.HasSharedWorker.Should().Be(isShared);
+    }
+
     private static IEnumerable<CollectionPlacement> ListAllRules() =>
         from capabilities in ListSubsets(["gpu"])
         from used in ListSubsets(Zones)

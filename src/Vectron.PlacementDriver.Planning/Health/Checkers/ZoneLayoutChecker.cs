@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
-using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.TextFormats;
