@@ -12,17 +12,20 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 internal sealed class TargetPools(PlacementContext context)
 {
     private readonly SortedDictionary<CollectionPlacement, Entry> entriesByRules = new(RulesComparer.Instance);
+    private readonly Queue<CollectionPlacement> rulesByAge = [];
     private readonly List<(ulong SourceId, ulong TargetId)> moves = [];
 
     /// <summary>Returns the pool of these workers, with the loads that they have after all moves so far.</summary>
     public CandidatePool Get(MatchingWorkers workers)
     {
-        // A pool that has missed more moves than it has workers is cheaper to build again.
-        if (!entriesByRules.TryGetValue(workers.Rules, out var entry)
-            || moves.Count - entry.MoveCount > entry.Pool.Count)
+        if (!entriesByRules.TryGetValue(workers.Rules, out var entry) || IsOutdated(entry))
         {
             entry = new Entry(CreatePool(workers)) { MoveCount = moves.Count };
             entriesByRules[workers.Rules] = entry;
+            if (!workers.Rules.IsUnrestricted)
+            {
+                rulesByAge.Enqueue(workers.Rules);
+            }
         }
 
         CatchUp(entry);
@@ -38,6 +41,21 @@ internal sealed class TargetPools(PlacementContext context)
         if (entriesByRules.TryGetValue(CollectionPlacement.Anywhere, out var entry))
         {
             CatchUp(entry);
+        }
+
+        DropOutdatedPools();
+    }
+
+    // A pool that has missed more moves than it has workers is cheaper to build again.
+    private bool IsOutdated(Entry entry) => moves.Count - entry.MoveCount > entry.Pool.Count;
+
+    // Keeping a pool for each of thousands of rules would make garbage collections slow.
+    private void DropOutdatedPools()
+    {
+        while (rulesByAge.TryPeek(out var rules)
+            && (!entriesByRules.TryGetValue(rules, out var entry) || IsOutdated(entry)))
+        {
+            entriesByRules.Remove(rulesByAge.Dequeue());
         }
     }
 

@@ -72,8 +72,8 @@ public sealed record CollectionPlacement(
         }
 
         var zone = worker.Location.Zone;
-        var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
-        return isInAllowedZone && !AvoidZones.Contains(zone);
+        var isInAllowedZone = UseZones.IsEmpty || UseZones.AsSpan().Contains(zone);
+        return isInAllowedZone && !AvoidZones.AsSpan().Contains(zone);
     }
 
     /// <summary>The workers that satisfy the rules.</summary>

@@ -31,7 +31,9 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     public Topology Known => knownTopology ??= CreateTopology(rules.Filter(context.PossibleHosts));
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
-    public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.Filter(context.Eligible);
+    public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.IsUnrestricted
+        ? context.Eligible
+        : Known.Workers.RemoveAll(worker => !context.IsAmongEligible(worker));
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
     public Topology Eligible => eligibleTopology ??= Narrow(Known, subset: EligibleWorkers);

@@ -26,6 +26,7 @@ internal sealed class PlacementContext(
     private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
     private ImmutableArray<Worker>? possibleHosts;
+    private WorkerIndex? eligibleIndex;
 
     /// <summary>The state.</summary>
     public IPlacementState State { get; } = state;
@@ -59,6 +60,10 @@ internal sealed class PlacementContext(
 
     private SortedSet<string> ExistingZones =>
         field ??= new(State.AllWorkers.Select(worker => worker.Location.Zone).Distinct(), StringComparer.Ordinal);
+
+    /// <summary>Whether a worker is in <see cref="Eligible"/>.</summary>
+    internal bool IsAmongEligible(Worker worker) =>
+        (eligibleIndex ??= new WorkerIndex([.. Eligible])).Contains(worker.Id);
 
     /// <summary>The capacity of a worker relative to the others, at least 1.</summary>
     internal ulong GetCapacity(Worker worker)
