@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.Legacy;
 
 /// <summary>
-/// Converts between two ways of recording which copies hold all vectors. Feature level 4 keeps lists of complete,
-/// proven and marked copies. Later levels keep at most one reason to distrust each copy (<see cref="CopyReason"/>).
+/// Converts the records of which copies hold all vectors. Feature level 4 keeps lists of complete, proven and marked
+/// copies. Later levels keep at most one reason to distrust each copy (<see cref="CopyReason"/>).
 /// </summary>
 internal static class Level4Upgrade
 {
@@ -46,37 +46,6 @@ internal static class Level4Upgrade
         {
             ConvertToReasons(draft);
         }
-    }
-
-    /// <summary>Returns a shard as a snapshot of the given level stores it.</summary>
-    public static Shard ConvertForSnapshot(Shard shard, int stateLevel, int formatLevel)
-    {
-        var needsLists = stateLevel >= FeatureLevels.CopyReasons && formatLevel < FeatureLevels.CopyReasons;
-        return needsLists ? ConvertToLists(shard) : shard;
-    }
-
-    /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>
-    /// <remarks>The result keeps its <c>CopyRecords</c>, because the writer omits properties of later levels.</remarks>
-    public static Shard ConvertToLists(Shard shard)
-    {
-        // Initial members count as complete and proven without any list.
-        var hasOnlyProvenInitialMembers =
-            shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains);
-        if (hasOnlyProvenInitialMembers)
-        {
-            return shard;
-        }
-
-        var completeIds = shard.Replicas
-            .Where(id => shard.FindReasonRecord(id) is null or { Reason: CopyReason.Doubt });
-        var provenIds = shard.Replicas.Where(id => shard.FindReasonRecord(id) is null);
-        var markedIds = shard.GetMarkedWorkerIds();
-        return shard with
-        {
-            CompleteCopies = [.. completeIds.Order()],
-            ProvenCopies = [.. provenIds.Order()],
-            MarkedCopies = CopyRecords.NullIfEmpty(markedIds),
-        };
     }
 
     private static ImmutableArray<CopyRecord> DeriveRecords(PlacementDraft draft, Shard shard)

@@ -4,8 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
-using Vectron.PlacementDriver.StateMachine.Legacy;
-using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Serialization;
@@ -35,7 +33,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         WriteLine(new SnapshotHeader(level, SnapshotHeader.FormatName), DomainJson.Default.SnapshotHeader);
         foreach (var line in GetLines(snapshot))
         {
-            WriteLine(line, snapshot);
+            WriteLine(line, lineTypeInfo);
             if (buffer.WrittenCount >= partBytes)
             {
                 yield return HashBuffer();
@@ -97,14 +95,13 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         Incoming = snapshot.IncomingBackup,
     };
 
-    // Returns a Shard for a shard's line, which saves an object for each, and a SnapshotLine for any other line.
-    private IEnumerable<object> GetLines(PlacementSnapshot snapshot)
+    private IEnumerable<SnapshotLine> GetLines(PlacementSnapshot snapshot)
     {
         var settingsHistory = includeMessages ? snapshot.SettingsHistory.AsEnumerable() : [];
         var history = includeMessages ? snapshot.History.Entries.AsEnumerable() : [];
         var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
         var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
-        IEnumerable<object>[] sections =
+        IEnumerable<SnapshotLine>[] sections =
         [
             // This line holds the cluster-wide values, such as counters, identity and settings.
             [new SnapshotLine { Totals = CreateGlobals(snapshot, level) }],
@@ -113,7 +110,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
             snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }),
             snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }),
             snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }),
-            snapshot.Shards.Values,
+            snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = shard }),
             snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }),
             collections.Select(collection => new SnapshotLine { Collection = collection }),
             snapshot.Idempotency.KeysOldestFirst.Select(key => CreateIdempotencyLine(snapshot.Idempotency, key)),
@@ -130,19 +127,6 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         {
             Idempotency = new SnapshotIdempotencyRecord(key, record.RequestDigest, record.Outcome, record.UnixMs),
         };
-    }
-
-    private void WriteLine(object line, PlacementSnapshot snapshot)
-    {
-        if (line is not Shard shard)
-        {
-            WriteLine((SnapshotLine)line, lineTypeInfo);
-            return;
-        }
-
-        // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
-        var stored = Level4Upgrade.ConvertForSnapshot(shard, snapshot.FeatureLevel, level);
-        WriteLine(new SnapshotLine { Shard = stored }, lineTypeInfo);
     }
 
     private void WriteLine<T>(T line, JsonTypeInfo<T> type)

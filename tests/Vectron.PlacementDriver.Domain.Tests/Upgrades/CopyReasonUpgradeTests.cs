@@ -67,16 +67,36 @@ public sealed class CopyReasonUpgradeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.ProvenRemovals, Doubt, Doubt)]
-    [InlineData(FeatureLevels.ProvenRemovals, Late, Gap)]
-    [InlineData(FeatureLevels.ProvenRemovals, Stale, Lacking)]
-    [InlineData(FeatureLevels.MarkedCopies, Gap, Gap)]
-    [InlineData(FeatureLevels.CopyReasons, Stale, Stale)]
-    public void Backup_InAnyFormat_KeepsCopiesOutOfTheRoutes(int format, CopyReason saved, CopyReason restored)
+    [InlineData(FeatureLevels.ProvenRemovals, true, false, Doubt)]
+    [InlineData(FeatureLevels.ProvenRemovals, false, false, Gap)]
+    [InlineData(FeatureLevels.ProvenRemovals, false, true, Lacking)]
+    [InlineData(FeatureLevels.MarkedCopies, false, false, Gap)]
+    public void Backup_WithLists_KeepsCopiesOutOfTheRoutes(
+        int format, bool isComplete, bool isMarked, CopyReason restored)
     {
         var fixture = new SingleShardFixture();
+        fixture.Cluster.SetShard(fixture.Shard with
+        {
+            CompleteCopies = isComplete ? [1, 2, 3] : [1, 2],
+            ProvenCopies = [1, 2],
+            MarkedCopies = isMarked ? [3] : null,
+        });
+
+        AssertRestoredReason(fixture, format, restored);
+    }
+
+    [Fact]
+    public void Backup_WithReasons_KeepsThem()
+    {
+        var fixture = new SingleShardFixture();
+        fixture.Cluster.SetReasons(1, Stale, 3);
+
+        AssertRestoredReason(fixture, FeatureLevels.CopyReasons, Stale);
+    }
+
+    private static void AssertRestoredReason(SingleShardFixture fixture, int format, CopyReason restored)
+    {
         fixture.Cluster.Machine.Restore(fixture.State with { Identity = new ClusterIdentity(1, new string('a', 32)) });
-        fixture.Cluster.SetReasons(1, saved, 3);
         using var backup = new MemoryStream();
         using (var zip = new GZipStream(backup, CompressionLevel.Fastest))
         {

@@ -84,15 +84,6 @@ public sealed class EarlierLevelTests
     }
 
     [Fact]
-    public void ConvertToLists_WithoutReasons_ListsCopiesOnlyAfterAMove()
-    {
-        var shard = TestCluster.WithOneShard().Shard(1);
-
-        Level4Upgrade.ConvertToLists(shard).Should().BeSameAs(shard);
-        Level4Upgrade.ConvertToLists(shard with { Replicas = [4, 1] }).ProvenCopies!.Value.Should().Equal(1UL, 4UL);
-    }
-
-    [Fact]
     public void Level4_IsProvenComplete_TakesAProofADiskAndNoRecentRestart()
     {
         var fixture = new SingleShardFixture(featureLevel: 4);
