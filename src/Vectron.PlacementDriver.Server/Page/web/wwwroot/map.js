@@ -68,7 +68,8 @@ export function ShardMap({ selectedId }) {
     </div>`}
     <p class="muted">Each cell is a shard. Its width is its share of the 64-bit hash space, starting at 0 on the left.
       ${" "}It shows the shard's id, or its last ${SHORT_ID_DIGITS} digits, above the workers that hold its replicas.
-      ${" "}The leader is underlined, and a replica that is not live is in a white box.</p>`;
+      ${" "}The leader is underlined, and a replica that is not live is in a white box.
+      ${" "}A shard without a leader is striped.</p>`;
 }
 
 function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
