@@ -7,13 +7,11 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <summary>Opens the first release's log, which is DotNext's write-ahead log, so that it can be converted.</summary>
 internal static class LegacyLogReader
 {
-    private const int PageSize = 1 << 20;
-
     /// <summary>Returns the options with which the log was written.</summary>
     public static WriteAheadLog.Options CreateOptions(string path) => new()
     {
         Location = path,
-        ChunkSize = PageSize,
+        ChunkSize = LogFiles.DataPageSize,
         MemoryManagement = WriteAheadLog.MemoryManagementStrategy.PrivateMemory,
         HashAlgorithm = WriteAheadLog.IntegrityHashAlgorithm.XxHash3,
     };
@@ -24,6 +22,7 @@ internal static class LegacyLogReader
     {
         var path = directory.LegacyLogPath;
         LogCheck.CheckAndRepair(path, LogSealRecord.ReadNewest(directory.SealPath), logger);
+        LogFiles.PadShortPages(path);
         var skipper = new EntrySkipper(snapshot);
         var log = new WriteAheadLog(CreateOptions(path), skipper);
         try

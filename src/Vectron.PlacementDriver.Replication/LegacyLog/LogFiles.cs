@@ -32,11 +32,16 @@ internal static class LogFiles
     /// <summary>Where the term begins in the state file.</summary>
     public const int TermOffset = VoteOffset + MemberIdSize;
 
+    /// <summary>The size of each file that holds the entries' contents.</summary>
+    public const int DataPageSize = 1 << 20;
+
+    private const int MetadataPageSize = 4096;
     private const int MemberIdSize = 28;
     private const int CheckpointSize = LastIndexOffset + sizeof(long);
     private const int NodeStateSize = TermOffset + sizeof(long);
 
     private const string MetadataFolderName = "metadata";
+    private const string DataFolderName = "data";
 
     /// <summary>Whether entries were ever stored.</summary>
     public static bool HasEntries(string logPath)
@@ -76,6 +81,26 @@ internal static class LogFiles
     {
         ThrowIfMissingOrTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
         ThrowIfMissingOrTruncated(Path.Combine(logPath, CheckpointFileName), CheckpointSize);
+    }
+
+    /// <summary>Fills truncated page files with zeros, so that their lost entries fail the check.</summary>
+    /// <remarks>
+    /// DotNext reads a page into memory that it has not cleared. That memory can hold another page, whose entries
+    /// would pass, because an entry's hash does not cover its index.
+    /// </remarks>
+    public static void PadShortPages(string logPath)
+    {
+        PadFiles(Path.Combine(logPath, MetadataFolderName), MetadataPageSize);
+        PadFiles(Path.Combine(logPath, DataFolderName), DataPageSize);
+    }
+
+    private static void PadFiles(string folder, int size)
+    {
+        foreach (var file in Directory.CreateDirectory(folder).GetFiles().Where(file => file.Length < size))
+        {
+            using var handle = File.OpenHandle(file.FullName, access: FileAccess.Write);
+            RandomAccess.SetLength(handle, size);
+        }
     }
 
     private static void ThrowIfMissingOrTruncated(string path, int size)

@@ -74,6 +74,36 @@ public sealed class LogConversionTests : IDisposable
         await AssertConvertsAsync(expectedEntryCount: 1);
     }
 
+    // Without the zeros, the result would depend on what the memory held before.
+    [Theory]
+    [InlineData("metadata", 128)]
+    [InlineData("data", 3)]
+    public async Task Open_WithATruncatedPage_IsRefused(string pageFolder, int keptBytes)
+    {
+        await LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1, 1, 1));
+        var pagePath = Path.Combine(LegacyLogPath, pageFolder, "0");
+        var page = File.ReadAllBytes(pagePath);
+        File.WriteAllBytes(pagePath, page[..keptBytes]);
+
+        var open = () => LogFixture.OpenAsync(folder.Path);
+
+        (await open.Should().ThrowAsync<DataDirectoryException>()).Which.Message.Should().Contain(LegacyLogPath);
+        page.AsSpan(keptBytes).Clear();
+        File.ReadAllBytes(pagePath).AsSpan().SequenceEqual(page).Should().BeTrue("the lost bytes must read as zeros");
+    }
+
+    [Theory]
+    [InlineData("metadata")]
+    [InlineData("data")]
+    public async Task Open_WithAPageThatLacksOnlyItsUnusedEnd_KeepsEveryEntry(string pageFolder)
+    {
+        await LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1, 1, 1));
+        var pagePath = Path.Combine(LegacyLogPath, pageFolder, "0");
+        File.WriteAllBytes(pagePath, File.ReadAllBytes(pagePath)[..1024]);
+
+        await AssertConvertsAsync(expectedEntryCount: 3);
+    }
+
     // An unused segment folder is left behind if the process is killed during its first start and is then restarted
     // with the legacy log format.
     [Fact]
