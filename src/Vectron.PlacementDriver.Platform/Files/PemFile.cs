@@ -39,7 +39,13 @@ internal static class PemFile
         string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
         var chain = ReadChain(certificatePath);
-        var own = TryAttachKey(chain[0], Read(keyPath)) ?? throw new InvalidDataException(
+        var keyPem = Read(keyPath);
+        if (string.IsNullOrWhiteSpace(keyPem))
+        {
+            throw new InvalidDataException($"{keyPath} is empty, but must hold the private key of {certificatePath}");
+        }
+
+        var own = TryAttachKey(chain[0], keyPem) ?? throw new InvalidDataException(
             $"{keyPath} does not hold the unencrypted private key of {certificatePath}");
 
         // The chain is built offline, so that a URL in a certificate cannot trigger a download.

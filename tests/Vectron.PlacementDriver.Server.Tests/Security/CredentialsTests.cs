@@ -226,6 +226,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     [InlineData("node.pem", "nothing", "node.pem holds no certificate in PEM form")]
     [InlineData("ca.pem", "", "ca.pem holds no certificate in PEM form")]
     [InlineData("node.key", "nothing", "node.key does not hold the unencrypted private key of *")]
+    [InlineData("node.key", "", "node.key is empty, but must hold the private key of *")]
     [InlineData("tokens", "operator anna", "tokens line 1 must be ROLE NAME SHA256 *")]
     public void Open_WithAnUnusableFile_ThrowsWithTheFileName(string file, string content, string expected)
     {
