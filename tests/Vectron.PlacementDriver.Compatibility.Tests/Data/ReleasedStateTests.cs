@@ -47,7 +47,7 @@ public sealed class ReleasedStateTests
 
         // One answer names a page of the manual, which has moved.
         var releasedResponses = JsonNode.Parse(GoldenFiles.ReadText(goldenPath)
-            .Replace("docs/vectron-workers.md", "docs/appendices/vectron-workers.md", StringComparison.Ordinal));
+            .Replace("/vectron-workers.md", "/appendices/vectron-workers.md", StringComparison.Ordinal));
         if (state.FeatureLevel >= FeatureLevels.CodedMessages)
         {
             // Ignore the message texts: the state stores only codes, and the wording for a code may change.
