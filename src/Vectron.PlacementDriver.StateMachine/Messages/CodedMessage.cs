@@ -22,6 +22,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel10 = MessageCode.LeaderReportsNoIndex;
     private const MessageCode FirstCodeOfLevel11 = MessageCode.RemovalAwaitsUptime;
     private const MessageCode FirstCodeOfLevel12 = MessageCode.OwnBackupAhead;
+    private const MessageCode FirstCodeOfLevel13 = MessageCode.GroupNotVerified;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -136,6 +137,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < FeatureLevels.IndexedSnapshots => FirstCodeOfLevel10,
         < FeatureLevels.RepeatedHeartbeats => FirstCodeOfLevel11,
         < FeatureLevels.DistinctShardIds => FirstCodeOfLevel12,
+        < FeatureLevels.DecidingFields => FirstCodeOfLevel13,
         _ => null,
     };
 

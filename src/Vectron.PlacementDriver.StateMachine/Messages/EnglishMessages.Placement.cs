@@ -83,6 +83,8 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderMayReturn, "worker {0} was a member of shard {1} before, and can return"),
         (MessageCode.ReturnNeedsProof,
             "worker {0} would erase its old copy of shard {1}, and no live replica is known to hold all vectors"),
+        (MessageCode.GroupNotVerified,
+            "the leader of shard {0} has not reported the members and node ids that this restored state expects"),
         (MessageCode.RegistrationWithoutRejoin,
             "worker {0} no longer announces rejoin, but holds shard {1} under a node id that needs it. "
             + "Start its former build again. To go back to a build without rejoin, drain the worker first"),

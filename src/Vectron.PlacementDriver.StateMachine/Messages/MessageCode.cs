@@ -221,7 +221,7 @@ internal enum MessageCode
     // This code was added at feature level 11.
     RemovalAwaitsUptime,
 
-    // The remaining codes were added at feature level 12. Add new codes at the end.
+    // These codes were added at feature level 12.
     OwnBackupAhead, BackupIdsSkipped,
     DotNotAnnounced, TooFewWorkersPresent,
     PlanCrowdedHost, DeciderSameHost,
@@ -231,4 +231,7 @@ internal enum MessageCode
     NodeAdded, NodeRemoved, NodeReadmitted, LeadershipHandedOver,
     DeciderMayReturn, ReturnNeedsProof, NewNodeNotRunning, NodeIdMayBeUsed, NodeIdAdopted, RegistrationWithoutRejoin,
     WorkerListTooLong, RerankerListTooLong, CollectionListTooLong, SearchOnlyListFull, SearchOnlyListTooLong,
+
+    // The remaining codes were added at feature level 13. Add new codes at the end.
+    GroupNotVerified,
 }

@@ -306,9 +306,39 @@ public static class FeatureLevels
     /// <summary>New workers, rerankers and collections are refused if an answer would outgrow its clients.</summary>
     internal const int AnswerLimits = 12;
 
+    /// <summary>What a decision needs is stored in a field, and no longer read from a message or the history.</summary>
+    internal const int DecidingFields = 13;
+
+    /// <summary>After a restore, no worker gets a new node id until the shard's leader agrees with the state.</summary>
+    internal const int VerifiedGroups = 13;
+
+    /// <summary>With full snapshots, the surplus replica that a move leaves behind needs no scrub.</summary>
+    internal const int SurplusOfMoves = 13;
+
+    /// <summary>A replica that was cut off gets a gap only while the other complete copies are a majority.</summary>
+    internal const int MajorityGaps = 13;
+
+    /// <summary>A copy ranks below another only if the other's share of the sample leads clearly.</summary>
+    internal const int ClearShares = 13;
+
+    /// <summary>A poor index stays on record until a search finds the id that it missed.</summary>
+    internal const int MissedIds = 13;
+
+    /// <summary>After a restart of all nodes, the cluster skips shard ids before it gives out the next one.</summary>
+    internal const int RestartIdSkips = 13;
+
+    /// <summary>A collection is not created with less than a majority of its replicas beside silent workers.</summary>
+    internal const int MajorityAtCreation = 13;
+
+    /// <summary>A worker with written replicas is refused with another disk until its own is declared lost.</summary>
+    internal const int GuardedIncarnations = 13;
+
+    /// <summary>The disk of a worker that works with a written shard is declared lost only by force.</summary>
+    internal const int WorkingDisks = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 11;
 
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = DistinctShardIds;
+    public const int Newest = DecidingFields;
 }
