@@ -94,10 +94,11 @@ internal sealed partial class SimulatedWorker
 
     private bool TryUpdateOrStartReplica(Assignment assignment)
     {
-        var nodeId = GetListedNodeId(assignment);
-        if (!runningReplicas.TryGetValue(assignment.ShardId, out var replica) || nodeId > replica.NodeId)
+        if (!runningReplicas.TryGetValue(assignment.ShardId, out var replica)
+            || IsToldToReturn(assignment, replica.NodeId))
         {
-            return TryAdoptNodeId(assignment.ShardId, nodeId) && TryStartReplica(assignment, nodeId);
+            var nodeId = GetListedNodeId(assignment);
+            return TryAdoptNodeId(assignment, nodeId) && TryStartReplica(assignment, nodeId);
         }
 
         replica.Assignment = assignment;

@@ -11,16 +11,25 @@ internal sealed partial class SimulatedWorker
 {
     private ulong GetListedNodeId(Assignment assignment) => Profile.Rejoins ? assignment.NodeId ?? Id : Id;
 
-    // Returns false if the disk has had a higher id. The real worker then skips the shard.
-    private bool TryAdoptNodeId(ulong shardId, ulong nodeId)
+    // A new replica starts before it is added. So an id that is among the replicas is not new, even if its log is gone.
+    private bool IsToldToReturn(Assignment assignment, ulong idOfCopy)
     {
+        var nodeId = GetListedNodeId(assignment);
+        return nodeId > idOfCopy && !assignment.Replicas.Contains(nodeId);
+    }
+
+    // Returns false if the disk has had a higher id, or lacks the log of a member. The real worker then skips the shard.
+    private bool TryAdoptNodeId(Assignment assignment, ulong nodeId)
+    {
+        var shardId = assignment.ShardId;
         var idOnDisk = disk.NodeIdsByShardId.GetValueOrDefault(shardId, Id);
-        if (nodeId < idOnDisk)
+        var returns = IsToldToReturn(assignment, idOnDisk);
+        if (nodeId != idOnDisk && !returns)
         {
             return false;
         }
 
-        if (nodeId > idOnDisk && disk.Directories.ContainsKey(shardId))
+        if (returns && disk.Directories.ContainsKey(shardId))
         {
             DeleteReplica(shardId);
             unsentAcks.RemoveAll(ack => ack.ShardId == shardId);

@@ -91,6 +91,30 @@ public sealed partial class SimulatedWorkerTests
         groups.CountVectors(1, 3).Should().Be(2);
     }
 
+    [Fact]
+    public void ApplyAssignments_MemberWithoutItsRaftLog_SkipsTheShardAndKeepsTheCopy()
+    {
+        AddReturner();
+        Restart(3);
+        Returner.Disk.NodeIdsByShardId.Clear();
+
+        ListShard(3, SecondId, replicas: [1, 2, SecondId]).Should().BeEmpty();
+
+        Returner.RunningShards.Should().BeEmpty();
+        groups.CountVectors(1, 3).Should().Be(2);
+    }
+
+    [Fact]
+    public void ApplyAssignments_HigherNodeIdAmongTheReplicas_LeavesTheRunningCopyAlone()
+    {
+        AddReturner();
+
+        ListShard(3, ThirdId, replicas: [1, 2, ThirdId]);
+
+        Returner.CreateHeartbeat(now).ShardNodes.Should().Equal(new ShardNodeInfo { ShardId = 1, NodeId = SecondId });
+        groups.CountVectors(1, 3).Should().Be(2);
+    }
+
     // Returns the index that the worker had when it left. It then misses one write.
     private ulong RemoveReturner()
     {
