@@ -3,8 +3,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
 /// <summary>
-/// Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them, and the fast paths
-/// whose results are tested against the ordinary code. <c>RecordSize</c> only measures their memory.
+/// Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them.
+/// <c>RecordSize</c> only measures their memory.
 /// </summary>
 public sealed class ReplicaFieldTests
 {
@@ -29,7 +29,7 @@ public sealed class ReplicaFieldTests
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
                 "FormerReplica.cs", "CopyRules.Events.cs", "Level4Distrust.cs", "Level4Evidence.cs",
                     "Level4RestartCheck.cs",
-                "Level4Records.cs", "Level4Upgrade.cs", "SteadyHeartbeatShortcut.cs",
+                "Level4Records.cs", "Level4Upgrade.cs",
                 "HypotheticalState.cs", "RecordSize.cs");
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Legacy;
@@ -17,7 +16,7 @@ namespace Vectron.PlacementDriver.Planning.Workers;
 /// </summary>
 public static class SteadyHeartbeat
 {
-    /// <summary>Checks whether a heartbeat is steady. Costs at most as much as applying it.</summary>
+    /// <summary>Applies a heartbeat to a draft that is then discarded, and sees what it changes.</summary>
     /// <param name="state">The state that the response will be based on.</param>
     /// <param name="heartbeat">What the worker reports.</param>
     /// <param name="bufferedWorker">The worker after its last steady heartbeat; null if there was none.</param>
@@ -31,39 +30,13 @@ public static class SteadyHeartbeat
             return null;
         }
 
-        var worker = state.FindWorker(heartbeat.WorkerId);
-        if (worker is null || !IsWorkerSettled(worker))
+        var stored = state.FindWorker(heartbeat.WorkerId);
+        if (stored is null || !IsWorkerSettled(stored) || !AreShardsSettled(state, stored))
         {
             return null;
         }
 
-        var before = worker.WithHeartbeatDataOf(bufferedWorker);
-        var translated = NodeIdTranslation.Translate(state, worker, heartbeat);
-
-        // A member list that the translation has dropped may still show a later state.
-        var hasAllMemberLists = translated.Memberships.Length == heartbeat.Memberships.Length;
-        if (!hasAllMemberLists
-            || SteadyHeartbeatShortcut.TryEvaluate(state, translated, before, unixMs) is not { } after)
-        {
-            return EvaluateOnDraft(state, heartbeat, before, unixMs);
-        }
-
-        Debug.Assert(
-            AreEqual(after, EvaluateOnDraft(state, heartbeat, before, unixMs)),
-            "SteadyHeartbeatShortcut overlooks a rule that this heartbeat triggers");
-        return after;
-    }
-
-    /// <summary>Tries the heartbeat on a draft that is then discarded, and sees what it changes.</summary>
-    /// <returns>The worker after the heartbeat; null if the heartbeat is not steady.</returns>
-    internal static Worker? EvaluateOnDraft(
-        PlacementSnapshot state, RecordHeartbeat heartbeat, Worker worker, long unixMs)
-    {
-        if (!AreShardsSettled(state, worker))
-        {
-            return null;
-        }
-
+        var worker = stored.WithHeartbeatDataOf(bufferedWorker);
         var draft = new PlacementDraft(state, unixMs);
         draft.Put(worker);
         var outcome = heartbeat.Apply(draft);
@@ -77,13 +50,6 @@ public static class SteadyHeartbeat
     /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
     public static CommandOutcome GetOutcome(Worker worker) =>
         new(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = worker.LastHeartbeatUnixMs };
-
-    /// <summary>Compares two results of an evaluation. Worker records would compare arrays by reference.</summary>
-    internal static bool AreEqual(Worker first, Worker? second) =>
-        second is not null
-        && first.DiffersOnlyInHeartbeatData(second)
-        && first.LastHeartbeatUnixMs == second.LastHeartbeatUnixMs
-        && WorkerLoadUpdate.Find(first, second, includeMinorChanges: true) is null;
 
     // Nothing unusual may be going on with the worker, its shards or their other replicas. Otherwise even its routine
     // data may affect decisions about other workers, and must reach the log at once.

@@ -103,10 +103,6 @@ public sealed record RecordHeartbeat(
     }
 
     /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
-    /// <remarks>
-    /// A new or changed rule also concerns <c>SteadyHeartbeatShortcut</c>, which accepts common heartbeats without
-    /// running the rules. Make it decline every heartbeat that the rule would act on, or the rule never sees them.
-    /// </remarks>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // These checks come first, because even a rejected heartbeat can show a lost state or freeze the cluster.
@@ -202,8 +198,8 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, after, this);
     }
 
-    /// <summary>The worker with its own reports, before any rule for replicas has run.</summary>
-    internal Worker CreateUpdatedWorker(
+    // The worker with its own reports, before any rule for replicas has run.
+    private Worker CreateUpdatedWorker(
         PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
     {
         var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
