@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -15,6 +14,7 @@ using Vectron.PlacementDriver.Replication.Transport;
 using Vectron.PlacementDriver.Replication.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
@@ -280,7 +280,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return false;
         }
 
-        return !LostState.HasHadShard(placement.Current);
+        return !LostShards.Of(placement.Current).HasHadShard;
     }
 
     private void RegisterPeerHandlers(ForwardedProposalHandler proposalHandler, ReadIndexHandler readIndexHandler)

@@ -19,7 +19,7 @@ public sealed class ProjectReferenceTests
         ["Health"] = ["Platform", "Protocol", "TextFormats"],
         ["StateMachine"] = ["Routing", "TextFormats"],
         ["Planning"] = ["Health", "StateMachine", "TextFormats"],
-        ["Replication"] = ["GrpcServing", "Planning", "Platform", "Protocol", "StateMachine", "TextFormats"],
+        ["Replication"] = ["GrpcServing", "Platform", "Protocol", "StateMachine", "TextFormats"],
         ["Server"] =
             ["GrpcServing", "Health", "Planning", "Platform", "Protocol", "Replication", "StateMachine", "TextFormats"],
         ["Client"] = ["Platform", "Protocol", "Routing", "TextFormats"],

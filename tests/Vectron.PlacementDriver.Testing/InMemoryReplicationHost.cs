@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;

@@ -18,8 +18,8 @@ exclusions=(
   'State/IdDictionary*.cs'
   # Tell watchers what an entry changed. They are not part of the state.
   State/StateChanges.cs State/EntityChange.cs
-  # Writes the answer to a heartbeat, outside of any entry.
-  Assignments/AssignmentList.cs
+  # Write the answer to a heartbeat, and say whether it needs an entry. Both run outside of any entry.
+  Assignments/AssignmentList.cs Workers/Heartbeats/SteadyHeartbeat.cs
 )
 
 case ${1:-} in

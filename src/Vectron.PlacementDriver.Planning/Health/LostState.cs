@@ -20,9 +20,6 @@ public static class LostState
     public static bool IsPossible(PlacementSnapshot state) =>
         LostStateEvidence.IsPossible(state.NextShardId, state.Freeze);
 
-    /// <inheritdoc cref="LostShards.HasHadShard"/>
-    public static bool HasHadShard(PlacementSnapshot state) => LostShards.Of(state).HasHadShard;
-
     /// <summary>
     /// Explains why a heartbeat must get no list and no epoch, because it names a shard of a lost state; null if it
     /// names none. The record of the sender's id cannot tell, because another worker may use that id too.

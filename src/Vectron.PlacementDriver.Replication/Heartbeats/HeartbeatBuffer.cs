@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
 using Vectron.PlacementDriver.StateMachine.State;

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.LostStates;
@@ -27,7 +28,7 @@ internal sealed class ShardIdGuard(
     public async ValueTask<CreateCollection> PrepareAsync(CreateCollection creation, ServerCallContext call)
     {
         await WaitForReviewOfBackupsAsync(call);
-        if (LostState.HasHadShard(replication.Current))
+        if (LostShards.Of(replication.Current).HasHadShard)
         {
             return creation;
         }

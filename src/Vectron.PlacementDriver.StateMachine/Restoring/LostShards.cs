@@ -8,20 +8,21 @@ namespace Vectron.PlacementDriver.StateMachine.Restoring;
 /// <param name="FirstId">The cluster's first shard id.</param>
 /// <param name="NextId">The cluster's next shard id.</param>
 /// <param name="SkippedIds">The ids that it has skipped. The forced end of a freeze shortens this list.</param>
-internal readonly record struct LostShards(ulong FirstId, ulong NextId, ImmutableArray<IdRange> SkippedIds)
+public readonly record struct LostShards(ulong FirstId, ulong NextId, ImmutableArray<IdRange> SkippedIds)
 {
     /// <summary>The next shard id of a cluster that has never given out or skipped one.</summary>
-    public const ulong LowestId = 1;
+    internal const ulong LowestId = 1;
 
     /// <summary>Whether the cluster has given out any shard id.</summary>
     public bool HasHadShard => NextId != LowestId && !SkippedIds.Contains(new IdRange(LowestId, NextId));
 
     /// <summary>Whether the cluster's ids differ from those of other clusters from its first shard on.</summary>
-    public bool HasDistinctIds => FirstId != LowestId;
+    internal bool HasDistinctIds => FirstId != LowestId;
 
-    public static LostShards Of(PlacementDraft draft) =>
+    internal static LostShards Of(PlacementDraft draft) =>
         new(draft.FirstShardId ?? LowestId, draft.NextShardId, draft.SkippedShardIds);
 
+    /// <summary>The shard ids of a state.</summary>
     public static LostShards Of(PlacementSnapshot state) =>
         new(state.FirstShardId ?? LowestId, state.NextShardId, state.SkippedShardIds);
 
@@ -29,7 +30,7 @@ internal readonly record struct LostShards(ulong FirstId, ulong NextId, Immutabl
     /// Lists the ids that stay skipped when an operator discards the lost shards. They belong to other clusters, so
     /// their shards are not this cluster's to delete.
     /// </summary>
-    public ImmutableArray<IdRange> ListForeignIds(int featureLevel)
+    internal ImmutableArray<IdRange> ListForeignIds(int featureLevel)
     {
         if (featureLevel >= FeatureLevels.DistinctShardIds && !HasHadShard)
         {
@@ -40,11 +41,11 @@ internal readonly record struct LostShards(ulong FirstId, ulong NextId, Immutabl
     }
 
     /// <summary>The shards that the sender runs. A basic worker lists them only in its reports of leaders.</summary>
-    public static IEnumerable<ulong> ListReportedIds(RecordHeartbeat heartbeat) =>
+    internal static IEnumerable<ulong> ListReportedIds(RecordHeartbeat heartbeat) =>
         heartbeat.RunningShards.Concat(heartbeat.Leaders.Select(report => report.ShardId));
 
     /// <summary>Returns a shard in the heartbeat that the cluster never created; null if there is none.</summary>
-    public ulong? FindIn(RecordHeartbeat heartbeat)
+    internal ulong? FindIn(RecordHeartbeat heartbeat)
     {
         foreach (var id in ListReportedIds(heartbeat))
         {
@@ -59,7 +60,7 @@ internal readonly record struct LostShards(ulong FirstId, ulong NextId, Immutabl
 
     /// <summary>Returns a shard in the heartbeat that lies outside the cluster's ids; null if there is none.</summary>
     /// <remarks>Every heartbeat needs this, so it reads the lists of <see cref="ListReportedIds"/> directly.</remarks>
-    public ulong? FindForeignIn(RecordHeartbeat heartbeat)
+    internal ulong? FindForeignIn(RecordHeartbeat heartbeat)
     {
         foreach (var id in heartbeat.RunningShards)
         {

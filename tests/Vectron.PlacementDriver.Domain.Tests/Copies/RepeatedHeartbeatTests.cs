@@ -1,6 +1,6 @@
-using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using static Vectron.PlacementDriver.StateMachine.Copies.CopyReason;
 using static Vectron.PlacementDriver.Domain.Tests.Copies.IdleShardFixture;
 

@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Planning.Shards;
-using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Planning.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Workers;

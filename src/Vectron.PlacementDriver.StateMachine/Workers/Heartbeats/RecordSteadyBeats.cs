@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 /// <summary>
-/// Records, in one command, many heartbeats that needed no log entry of their own (see <c>SteadyHeartbeat</c>).
+/// Records, in one command, many heartbeats that needed no log entry of their own (<see cref="SteadyHeartbeat"/>).
 /// For each worker, it stores the heartbeat's time and any change in load. A worker is skipped if it is not serving, or
 /// if a newer heartbeat is already recorded.
 /// </summary>

@@ -3,11 +3,9 @@ using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.Workers;
-using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
-namespace Vectron.PlacementDriver.Planning.Workers;
+namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 /// <summary>
 /// Decides whether a heartbeat is steady, which means that it changes only routine data (see
