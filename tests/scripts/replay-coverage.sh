@@ -20,6 +20,8 @@ exclusions=(
   State/StateChanges.cs State/EntityChange.cs
   # Write the answer to a heartbeat, and say whether it needs an entry. Both run outside of any entry.
   Assignments/AssignmentList.cs Workers/Heartbeats/SteadyHeartbeat.cs
+  # Applies a command to a copy of the state.
+  Commands/CommandTrial.cs
 )
 
 case ${1:-} in

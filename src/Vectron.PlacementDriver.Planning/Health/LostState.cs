@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
-using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Planning.Health;
 
@@ -70,13 +69,6 @@ public static class LostState
         return isKnown ? null : new RecordOldBackup(nodeId, raftAddress, highestWorkerId, highestShardId);
 
         static bool IsNews(ulong id, ulong seenId) => id > seenId && id <= UnknownValues.MaxPlausibleId;
-    }
-
-    /// <summary>Returns a rejection if the worker's disk has held shards, and it would need a new id.</summary>
-    public static CommandOutcome? RejectUnknownDisk(PlacementSnapshot state, RegisterWorker registration)
-    {
-        var known = WorkerIdentity.FindKnownWorker(new PlacementDraft(state, state.ClockUnixMs), registration);
-        return known is null ? registration.RejectNewIdForUsedDisk() : null;
     }
 
     /// <summary>Says why the cluster is frozen; empty if it is not.</summary>

@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Messages;
-using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -72,8 +71,7 @@ internal static class RefusalAdvice
         }
 
         var started = HypotheticalState.WithStartedShards(state, startingIds);
-        var draft = new PlacementDraft(started, started.ClockUnixMs);
-        if (DrainCheck.FindObstacle(draft, started.Workers[worker.Id]) is not null)
+        if (!CommandTrial.Run(new DrainWorker(worker.Id), started, started.ClockUnixMs).Outcome.IsAccepted)
         {
             return null;
         }

@@ -35,7 +35,7 @@ internal sealed partial class LostStateGuard(
         }
 
         var state = await ReadAsync(call);
-        if (LostState.RejectUnknownDisk(state, registration) is not { } rejection)
+        if (registration.RejectUnknownDisk(state) is not { } rejection)
         {
             return;
         }

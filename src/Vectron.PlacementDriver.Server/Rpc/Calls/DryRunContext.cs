@@ -2,7 +2,6 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.StateMachine;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -48,22 +47,6 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
     public static DryRunContext? Of(ServerCallContext call) =>
         IsDryRun(call) ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
 
-    /// <summary>Applies a command to a copy of a state.</summary>
-    public static (CommandOutcome Outcome, PlacementStateMachine Copy) ApplyToCopy(Command command, PlacementSnapshot state, long nowUnixMs)
-    {
-        var copy = new PlacementStateMachine();
-        copy.Restore(state);
-        if (command.CheckFeatureLevel(state) is { } refusal)
-        {
-            return (refusal, copy);
-        }
-
-        var batch = new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]);
-        var nextIndex = state.AppliedIndex + 1;
-        var outcome = copy.Apply(batch, nextIndex).Single();
-        return (outcome, copy);
-    }
-
     /// <summary>Runs a command on a copy of the state, and adds its effects to the response.</summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state, which is not changed.</param>
@@ -71,24 +54,24 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
     public async Task<CommittedCommand> RunAsync(Command command, PlacementSnapshot before, ServerCallContext call)
     {
         response.Revision = before.Revision;
-        var (outcome, copy) = ApplyToCopy(command, before, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var (outcome, after, changes) = CommandTrial.Run(command, before, time.GetUtcNow().ToUnixTimeMilliseconds());
         if (outcome.IsAccepted)
         {
-            RecordChanges(before, copy.Current, copy.LastChanges!);
+            RecordChanges(before, after, changes!);
             if (includePlan)
             {
                 List<string> waitReasons = [];
                 var collections = FindCollections(command, before);
                 var plan = await forecasts.RunAsync(
                     call.GetHttpContext(),
-                    token => MovePlan.DescribeChange(before, copy.Current, collections, waitReasons, token),
+                    token => MovePlan.DescribeChange(before, after, collections, waitReasons, token),
                     call.CancellationToken);
                 response.Plan.AddRange(plan);
                 response.WaitReasons.AddRange(waitReasons);
             }
         }
 
-        return new CommittedCommand(outcome, copy.Current);
+        return new CommittedCommand(outcome, after);
     }
 
     /// <summary>Adds a message to the response.</summary>

@@ -94,8 +94,15 @@ public sealed record RegisterWorker(
         return AddOrUpdate(draft, blank);
     }
 
-    /// <summary>Rejects a worker that is not known; null unless its disk has held shards.</summary>
-    internal CommandOutcome? RejectNewIdForUsedDisk() => Capabilities.Contains(WorkerCapability.HasData)
+    /// <summary>Returns a rejection if the worker's disk has held shards, and it would need a new id.</summary>
+    public CommandOutcome? RejectUnknownDisk(PlacementSnapshot state)
+    {
+        var known = WorkerIdentity.FindKnownWorker(new PlacementDraft(state, state.ClockUnixMs), this);
+        return known is null ? RejectNewIdForUsedDisk() : null;
+    }
+
+    // Rejects a worker that is not known; null unless its disk has held shards.
+    private CommandOutcome? RejectNewIdForUsedDisk() => Capabilities.Contains(WorkerCapability.HasData)
         ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.NoIdForUsedDisk.With(RaftAddress))
         : null;
 
