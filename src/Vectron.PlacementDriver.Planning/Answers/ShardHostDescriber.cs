@@ -28,9 +28,7 @@ internal static class ShardHostDescriber
         var copyNote = hasCopyOnDisk ? DescribeCopyOnDisk(snapshot.GetReplica(shard, worker)) : "";
         var health = DescribeReplicaHealth(snapshot, shard, worker);
         var lagNote = DescribeLag(snapshot.GetReplica(shard, worker));
-
-        // A freeze withholds the lists of all workers, so ShardOutlook reports it once for the whole shard.
-        var reasonForNoList = snapshot.Freeze is null ? FindReasonForNoAssignments(snapshot, worker) : null;
+        var reasonForNoList = FindReasonForNoAssignments(snapshot, worker);
         var listNote = reasonForNoList is null ? "" : $" It gets no assignment list, {reasonForNoList}.";
         return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {health}.{lagNote}{copyNote}{listNote}");
     }
@@ -134,20 +132,15 @@ internal static class ShardHostDescriber
     }
 
     // A worker that gets no assignment list keeps its current shards, and does not learn of any changes.
-    private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker)
-    {
-        if (worker.ShowsLaterState == true)
+    // A freeze withholds the lists of all workers, so ShardOutlook reports it once for the whole shard.
+    private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker) =>
+        ListDelivery.Decide(snapshot, worker) switch
         {
-            return "because it reports a state newer than the driver's";
-        }
-
-        if (worker.StrangeShardId != 0)
-        {
-            return InvariantText.Of($"because it runs shard {worker.StrangeShardId}, which was never assigned to it");
-        }
-
-        return AssignmentListSize.IsUndeliverable(snapshot, worker)
-            ? "because its list is longer than the 4 MiB that its client accepts"
-            : null;
-    }
+            { Obstacle: ListObstacle.LaterState } => "because it reports a state newer than the driver's",
+            { Obstacle: ListObstacle.StrangeShard, ShardId: var id } =>
+                InvariantText.Of($"because it runs shard {id}, which was never assigned to it"),
+            { GetsList: true } when AssignmentListSize.IsUndeliverable(snapshot, worker) =>
+                "because its list is longer than the 4 MiB that its client accepts",
+            _ => null,
+        };
 }

@@ -1,9 +1,7 @@
 using Vectron.PlacementDriver.Planning.Health.Checkers;
 using Vectron.PlacementDriver.StateMachine.Freezing;
-using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
-using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Planning.Health;
 
@@ -18,17 +16,6 @@ public static class LostState
     /// <inheritdoc cref="LostStateEvidence.IsPossible"/>
     public static bool IsPossible(PlacementSnapshot state) =>
         LostStateEvidence.IsPossible(state.NextShardId, state.Freeze);
-
-    /// <summary>
-    /// Explains why a heartbeat must get no list and no epoch, because it names a shard of a lost state; null if it
-    /// names none. The record of the sender's id cannot tell, because another worker may use that id too.
-    /// </summary>
-    public static string? ExplainRefusal(PlacementSnapshot state, RecordHeartbeat heartbeat)
-    {
-        return FindLostShard(state, heartbeat) is { } shardId
-            ? MessageCode.HeartbeatOfLostState.With(heartbeat.WorkerId, shardId).ToString()
-            : null;
-    }
 
     /// <summary>
     /// Returns the command that makes the cluster skip the ids of a backup that is ahead of it; null if the cluster
@@ -99,20 +86,4 @@ public static class LostState
     // False while a backup is being received, because the restore that the advice asks for has already begun.
     internal static bool IsCauseOfFreeze(PlacementSnapshot state) =>
         state is { Freeze: not null, IncomingBackup: null } && IsEvident(state);
-
-    private static ulong? FindLostShard(PlacementSnapshot state, RecordHeartbeat heartbeat)
-    {
-        var ids = LostShards.Of(state);
-
-        // Until ids are given out or skipped, all lists are empty, and the epoch is low.
-        if (state.LostStateSigns is not null && !IsPossible(state))
-        {
-            return ids.FindIn(heartbeat);
-        }
-
-        // A single worker of another cluster leaves no sign, and its id's owner may have reported just after it.
-        var getsList = state.Freeze is null
-            && state.FindWorker(heartbeat.WorkerId) is { AreAssignmentsWithheld: false };
-        return getsList && ids.HasDistinctIds ? ids.FindForeignIn(heartbeat) : null;
-    }
 }

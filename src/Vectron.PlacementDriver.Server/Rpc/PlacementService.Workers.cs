@@ -1,14 +1,13 @@
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
-using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Server.Rpc;
@@ -37,21 +36,19 @@ internal sealed partial class PlacementService
         var command = WorkerRequests.ToCommand(request)
             .WithTimestamp(request.Timestamp, replication.Current.FeatureLevel);
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
-        var lostShardRefusal = RefuseLostShard(command, snapshot);
-        if (outcome.Reason == RejectionReason.NotFound)
-        {
-            return lostShardRefusal ?? RefuseHeartbeat(outcome.Message, snapshot);
-        }
-
-        if (!outcome.IsAccepted)
+        if (!outcome.IsAccepted && outcome.Reason != RejectionReason.NotFound)
         {
             throw RpcStatus.Rejected(outcome);
         }
 
+        var delivery = ListDelivery.Decide(snapshot, command);
+        var refusal = delivery.ExplainRefusal(command.WorkerId);
+
         // The snapshot may include later commands, which may have removed the worker.
-        if (!snapshot.Workers.TryGetValue(command.WorkerId, out var worker))
+        if (!outcome.IsAccepted || snapshot.FindWorker(command.WorkerId) is not { } worker)
         {
-            return lostShardRefusal ?? RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
+            var showsOutcome = !outcome.IsAccepted && delivery.Obstacle != ListObstacle.LostShard;
+            return RefuseHeartbeat(showsOutcome ? outcome.Message : refusal!, delivery, snapshot);
         }
 
         // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
@@ -60,43 +57,37 @@ internal sealed partial class PlacementService
         // Remember which worker uses this connection, so that the worker can become suspect if the connection closes.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
+        LogObstacle(delivery, worker, snapshot);
+        if (refusal is not null)
+        {
+            return RefuseHeartbeat(refusal, delivery, snapshot);
+        }
+
         using var turn = await listLimiter.WaitAsync(AssignmentCache.CountShards(snapshot, worker));
-        var response = AnswerHeartbeat(worker, snapshot, runsLostShard: lostShardRefusal is not null);
-        return lostShardRefusal ?? response;
+        return assignmentCache.CreateResponse(snapshot, worker);
     }
 
-    // A list would make an old worker delete its shards, and an epoch could make it ignore its own cluster.
-    private static HeartbeatResponse? RefuseLostShard(RecordHeartbeat heartbeat, PlacementSnapshot snapshot) =>
-        LostState.ExplainRefusal(snapshot, heartbeat) is { } reason ? new() { Ok = false, Message = reason } : null;
-
-    private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot, bool runsLostShard)
+    private void LogObstacle(ListDelivery delivery, Worker worker, PlacementSnapshot snapshot)
     {
-        var isFrozen = snapshot.Freeze is not null;
-        var showsLaterState = worker.ShowsLaterState == true;
-        if (showsLaterState && !isFrozen)
+        if (delivery.Obstacle == ListObstacle.StrangeShard)
+        {
+            Log.StrangeShard(logger, worker.Id, worker.RaftAddress, delivery.ShardId);
+        }
+
+        // The record is asked, because a lost shard in the heartbeat would hide the later state.
+        if (ListDelivery.Decide(snapshot, worker).Obstacle == ListObstacle.LaterState)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
         }
-
-        // If the driver's state is outdated, a strange shard may really belong to the worker. So the worker is not
-        // refused. It keeps all its shards, because AssignmentList writes an empty list in these cases.
-        var mayDriverBeOutdated = isFrozen || showsLaterState || runsLostShard;
-        var runsStrangeShard = worker.StrangeShardId != 0;
-        if (runsStrangeShard && !mayDriverBeOutdated)
-        {
-            Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
-            var reason = $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: "
-                + "its data directory belongs to another worker or cluster";
-            return RefuseHeartbeat(reason, snapshot);
-        }
-
-        return assignmentCache.CreateResponse(snapshot, worker);
     }
 
     // The Message field normally holds the assignment list, but here it holds the reason for the refusal. This is safe:
     // when Ok is false, a worker does nothing with the field except log it.
-    private static HeartbeatResponse RefuseHeartbeat(string reason, PlacementSnapshot snapshot) =>
-        new() { Ok = false, Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
+    private static HeartbeatResponse RefuseHeartbeat(string reason, ListDelivery delivery, PlacementSnapshot snapshot)
+    {
+        var epoch = delivery.Obstacle == ListObstacle.LostShard ? 0 : snapshot.AssignmentsEpoch;
+        return new HeartbeatResponse { Ok = false, Message = reason, AssignmentsEpoch = epoch };
+    }
 
     /// <inheritdoc/>
     public override async Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context)

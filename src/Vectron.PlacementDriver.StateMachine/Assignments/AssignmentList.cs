@@ -53,7 +53,7 @@ public static class AssignmentList
     private static IEnumerable<Shard> FindListedShards(PlacementSnapshot snapshot, Worker worker)
     {
         // The list stays empty, so that the worker deletes no shard that this cluster does not know.
-        if (worker.AreAssignmentsWithheld || snapshot.Freeze is not null)
+        if (!ListDelivery.Decide(snapshot, worker).GetsList)
         {
             return [];
         }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -61,10 +62,8 @@ internal static class LastShardKeeper
             return;
         }
 
-        // In these two cases the driver sends an empty list on purpose, so that the worker deletes nothing. The worker
-        // therefore still runs the kept shard.
-        var getsEmptyList = draft.Freeze is not null || worker.AreAssignmentsWithheld;
-        if (getsEmptyList)
+        // A worker whose list is withheld deletes nothing, so it still runs the kept shard.
+        if (!ListDelivery.Decide(draft, worker).GetsList)
         {
             return;
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
@@ -25,6 +26,9 @@ public interface IPlacementState
 
     /// <summary>Settings that decisions depend on.</summary>
     ClusterSettings Settings { get; }
+
+    /// <summary>The freeze; null unless the cluster is frozen.</summary>
+    ClusterFreeze? Freeze { get; }
 
     /// <summary>All workers, in order of their ids.</summary>
     IEnumerable<Worker> AllWorkers { get; }

@@ -115,8 +115,8 @@ public sealed class FirstShardIdTests
         cluster.Apply(foreign);
         cluster.Apply(own);
 
-        LostState.ExplainRefusal(cluster.Current, foreign).Should().Contain("which this cluster never created");
-        LostState.ExplainRefusal(cluster.Current, own).Should().BeNull();
+        cluster.ExplainLostShard(foreign).Should().Contain("which this cluster never created");
+        cluster.ExplainLostShard(own).Should().BeNull();
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed partial class LostStateEvidenceTests
             foreach (var heartbeat in KnownWorkers.Select(id => Running(id, OwnShard, LostShard)))
             {
                 cluster.Apply(heartbeat).IsAccepted.Should().Be(stay);
-                LostState.ExplainRefusal(cluster.Current, heartbeat).Should().Contain($"runs shard {LostShard}");
+                cluster.ExplainLostShard(heartbeat).Should().Contain($"runs shard {LostShard}");
             }
         }
 
@@ -91,7 +91,7 @@ public sealed partial class LostStateEvidenceTests
             cluster.Apply(heartbeat).IsAccepted.Should().BeTrue();
         }
 
-        LostState.ExplainRefusal(cluster.Current, heartbeat).Should().NotBeNull();
+        cluster.ExplainLostShard(heartbeat).Should().NotBeNull();
     }
 
     [Theory]

@@ -47,13 +47,13 @@ public sealed partial class LostStateEvidenceTests
         cluster.Apply(OldHeartbeat);
         var ownHeartbeat = TestCluster.Heartbeat(1) with { RunningShards = [CreateFirstShard()] };
 
-        LostState.ExplainRefusal(cluster.Current, basicHeartbeat).Should().Contain("shard 7");
-        LostState.ExplainRefusal(cluster.Current, ownHeartbeat).Should().BeNull();
+        cluster.ExplainLostShard(basicHeartbeat).Should().Contain("shard 7");
+        cluster.ExplainLostShard(ownHeartbeat).Should().BeNull();
 
         cluster.Apply(new DeclareRestore("discard the old shards"));
         cluster.Apply(new LeaveFreeze(Force: true)).IsAccepted.Should().BeTrue();
         cluster.Apply(basicHeartbeat).IsAccepted.Should().BeTrue();
-        LostState.ExplainRefusal(cluster.Current, basicHeartbeat).Should().BeNull();
+        cluster.ExplainLostShard(basicHeartbeat).Should().BeNull();
         cluster.Worker(1).AreAssignmentsWithheld.Should().BeFalse();
     }
 

@@ -33,7 +33,8 @@ internal sealed class IgnoredListChecker : WorkerChecker
             return null;
         }
 
-        var getsNoLists = snapshot.Freeze is not null || AssignmentListSize.IsUndeliverable(snapshot, worker);
+        var getsNoLists = !ListDelivery.Decide(snapshot, worker).GetsList
+            || AssignmentListSize.IsUndeliverable(snapshot, worker);
         if (getsNoLists)
         {
             return null;

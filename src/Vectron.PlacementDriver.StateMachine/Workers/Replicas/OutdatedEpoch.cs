@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -17,8 +18,7 @@ public sealed record OutdatedEpoch(ulong ShardId, ulong Epoch, long SinceUnixMs)
     /// <summary>Returns the worker's record after a heartbeat; null if all its epochs are current.</summary>
     internal static OutdatedEpoch? Find(PlacementDraft draft, Worker before, Worker after, RecordHeartbeat heartbeat)
     {
-        var getsLists = draft.Freeze is null && !after.AreAssignmentsWithheld;
-        if (draft.FeatureLevel < FeatureLevels.IgnoredLists || !getsLists)
+        if (draft.FeatureLevel < FeatureLevels.IgnoredLists || !ListDelivery.Decide(draft, after).GetsList)
         {
             return null;
         }
