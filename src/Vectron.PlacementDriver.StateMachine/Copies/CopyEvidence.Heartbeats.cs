@@ -44,7 +44,7 @@ internal static partial class CopyEvidence
             }
 
             // This view shows the previous heartbeat, because the shard still has the leaders that were named then.
-            var replicaBefore = draft.GetReplica(replica.Shard, workerBefore);
+            var replicaBefore = replica.With(workerBefore);
             var isCutOff = CutOffReplicas.HasStoodStill(replica, replicaBefore, heartbeat)
                 && !LeaderViews.NamesLeader(views ??= LeaderViews.Of(heartbeat), replica.Shard.Id);
             UpdateReasons(draft, replica, replicaBefore, isCutOff);

@@ -72,16 +72,7 @@ internal static partial class CopyEvidence
     }
 
     /// <summary>The worker's replicas of the shards that are not being deleted, in order of shard id.</summary>
-    public static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)
-    {
-        foreach (var id in worker.ShardIds)
-        {
-            if (draft.FindShard(id) is { Retiring: false } shard && shard.Replicas.Contains(worker.Id))
-            {
-                yield return draft.GetReplica(shard, worker);
-            }
-        }
-    }
+    public static NonRetiringReplicas GetNonRetiringReplicas(PlacementDraft draft, Worker worker) => new(draft, worker);
 
     private static void PutIfChanged(PlacementDraft draft, Shard shard, Shard updated)
     {

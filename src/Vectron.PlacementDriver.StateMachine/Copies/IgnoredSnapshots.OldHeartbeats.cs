@@ -27,7 +27,7 @@ internal static partial class IgnoredSnapshots
     private static Shard WithTimeBeforeFirstWrite(in Replica reporter, Worker workerBefore)
     {
         var (state, shard) = (reporter.State, reporter.Shard);
-        var reporterBefore = state.GetReplica(shard, workerBefore);
+        var reporterBefore = reporter.With(workerBefore);
         if (state.FeatureLevel < FeatureLevels.RepeatedHeartbeats || !IsFirstReportOfWrite(reporter, reporterBefore))
         {
             return shard;

@@ -66,8 +66,8 @@ internal static partial class IgnoredSnapshots
         List<ulong>? judgedShardIds = null;
         foreach (var stored in CopyEvidence.GetNonRetiringReplicas(draft, worker))
         {
-            var replica = draft.GetReplica(WithTimeBeforeFirstWrite(stored, workerBefore), worker);
-            var leaderId = FindLeaderId(views, replica.Shard.Id);
+            var replica = stored.With(WithTimeBeforeFirstWrite(stored, workerBefore));
+            var leaderId = FindLeaderId(views, replica);
             var shard = MayWriteHideIgnoredSnapshot(replica, workerBefore)
                 ? replica.Shard.WithoutProofByMove()
                 : WithoutProofByMoveIfUntrusted(replica, leaderId);
@@ -81,7 +81,7 @@ internal static partial class IgnoredSnapshots
                 }
             }
 
-            if (leaderId == worker.Id && !MayHeartbeatBeOvertaken(draft.GetReplica(shard, workerBefore)))
+            if (leaderId == worker.Id && !MayHeartbeatBeOvertaken(replica.With(shard).With(workerBefore)))
             {
                 shard = ListMembersLackingWrites(draft.GetReplica(shard, worker));
                 shard = WithoutExcuseForZero(draft.GetReplica(shard, worker));
@@ -100,6 +100,7 @@ internal static partial class IgnoredSnapshots
         }
     }
 
-    private static ulong FindLeaderId(List<ShardLeaderReport> views, ulong shardId) =>
-        IShardKeyed.Find<ShardLeaderReport>(CollectionsMarshal.AsSpan(views), shardId)?.LeaderId ?? 0;
+    private static ulong FindLeaderId(List<ShardLeaderReport> views, in Replica replica) =>
+        IShardKeyed.Find<ShardLeaderReport>(CollectionsMarshal.AsSpan(views), replica.Shard.Id, replica.LikelyPosition)
+            ?.LeaderId ?? 0;
 }

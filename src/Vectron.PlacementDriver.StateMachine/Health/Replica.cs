@@ -18,12 +18,13 @@ namespace Vectron.PlacementDriver.StateMachine.Health;
 /// </remarks>
 public readonly partial struct Replica
 {
-    internal Replica(IPlacementState state, Shard shard, ulong workerId, Worker? worker)
+    internal Replica(IPlacementState state, Shard shard, ulong workerId, Worker? worker, int likelyPosition = 0)
     {
         State = state;
         Shard = shard;
         WorkerId = workerId;
         Worker = worker;
+        LikelyPosition = likelyPosition;
     }
 
     /// <summary>The state that this view reads.</summary>
@@ -37,6 +38,9 @@ public readonly partial struct Replica
 
     /// <summary>The worker; null if it is no longer listed.</summary>
     public Worker? Worker { get; }
+
+    /// <summary>Where the shard probably is in the worker's lists. A right guess saves a search.</summary>
+    internal int LikelyPosition { get; }
 
     /// <summary>Whether the worker's last heartbeat lacked the shard.</summary>
     public bool IsStopped => StoppedSinceUnixMs != 0;
@@ -66,7 +70,7 @@ public readonly partial struct Replica
     public bool ClaimsToLead => LeaderView == WorkerId;
 
     /// <summary>The log index of the last write that the replica applied; 0 if it is unknown.</summary>
-    public ulong AppliedIndex => ReplicaIndexes.Find(Worker?.Indexes, Shard.Id);
+    public ulong AppliedIndex => ReplicaIndexes.Find(Worker?.Indexes, Shard.Id, LikelyPosition);
 
     /// <summary>
     /// Whether the replica's last heartbeat had an applied index. False if that is unknown: before the first heartbeat
@@ -141,4 +145,10 @@ public readonly partial struct Replica
 
     /// <summary>Whether a scrub found that searches miss many of the vectors that the replica stores.</summary>
     public bool HasPoorIndex => Shard.PoorIndexes?.Contains(WorkerId) == true;
+
+    /// <summary>The same replica in another version of its shard.</summary>
+    internal Replica With(Shard shard) => new(State, shard, WorkerId, Worker, LikelyPosition);
+
+    /// <summary>The same replica in another version of its worker.</summary>
+    internal Replica With(Worker worker) => new(State, Shard, WorkerId, worker, LikelyPosition);
 }

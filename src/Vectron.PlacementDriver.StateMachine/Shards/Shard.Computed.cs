@@ -77,7 +77,7 @@ public sealed partial record Shard
     /// </summary>
     public int IndexOfMember(ulong workerId)
     {
-        var position = Replicas.AsSpan().IndexOf(workerId);
+        var position = IndexOfReplica(workerId);
         if (position >= 0)
         {
             return position;
@@ -87,7 +87,7 @@ public sealed partial record Shard
     }
 
     /// <summary>Whether a worker is assigned this shard.</summary>
-    public bool IsHost(ulong workerId) => Replicas.Contains(workerId) || IsLeaving(workerId) || IsJoining(workerId);
+    public bool IsHost(ulong workerId) => IndexOfReplica(workerId) >= 0 || IsLeaving(workerId) || IsJoining(workerId);
 
     /// <summary>Whether a worker used to be assigned this shard.</summary>
     public bool IsFormerHost(ulong workerId)
@@ -128,6 +128,22 @@ public sealed partial record Shard
         }
 
         return false;
+    }
+
+    /// <summary>The position of a worker in <see cref="Replicas"/>; -1 if it is not among them.</summary>
+    /// <remarks>For so few replicas, a loop is faster than the library's search.</remarks>
+    internal int IndexOfReplica(ulong workerId)
+    {
+        var replicas = Replicas;
+        for (var i = 0; i < replicas.Length; i++)
+        {
+            if (replicas[i] == workerId)
+            {
+                return i;
+            }
+        }
+
+        return -1;
     }
 
     private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;

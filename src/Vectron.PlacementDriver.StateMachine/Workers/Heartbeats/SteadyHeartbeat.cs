@@ -29,7 +29,7 @@ public static class SteadyHeartbeat
         }
 
         var stored = state.FindWorker(heartbeat.WorkerId);
-        if (stored is null || !IsWorkerSettled(stored) || !AreShardsSettled(state, stored))
+        if (stored is null || !IsWorkerSettled(stored) || !AreShardsSettled(state, stored, out var absent))
         {
             return null;
         }
@@ -40,7 +40,7 @@ public static class SteadyHeartbeat
         var outcome = heartbeat.Apply(draft);
         var isSteady = outcome.IsAccepted
             && draft.HasChangedOnlyHeartbeatData()
-            && !ShowsThatMemberFellBehind(state, draft, worker);
+            && !ShowsThatMemberFellBehind(absent, draft, worker);
         return isSteady ? draft.FindWorker(worker.Id) : null;
     }
 
@@ -67,24 +67,20 @@ public static class SteadyHeartbeat
         return isServingNormally && RunningReplicas.RunsAllShards(worker) && ReplicaIndexes.AreTracked(worker);
     }
 
-    private static bool AreShardsSettled(PlacementSnapshot state, Worker worker)
+    // Also lists the members that take no part in their groups, which saves a second pass over all members.
+    private static bool AreShardsSettled(PlacementSnapshot state, Worker worker, out List<Replica> absentMembers)
     {
-        foreach (var id in worker.ShardIds)
+        absentMembers = [];
+        var rules = state.CopyRules;
+        foreach (var shard in FindShards(state, worker))
         {
-            if (state.FindShard(id) is not { } shard)
-            {
-                return false;
-            }
-
-            var hasHadLeader = shard.Bootstrapped;
-            var isReshaping = shard.ReshapeId != 0;
-            if (!hasHadLeader || isReshaping)
+            if (shard is not { Bootstrapped: true, ReshapeId: 0 })
             {
                 return false;
             }
 
             var namedNoLeader = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
-            if (namedNoLeader || !AreReplicasSettled(state, shard))
+            if (namedNoLeader || !AreReplicasSettled(state.GetReplicas(shard), rules, absentMembers))
             {
                 return false;
             }
@@ -93,18 +89,35 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    private static bool AreReplicasSettled(PlacementSnapshot state, Shard shard)
+    // Most of a heartbeat's time goes into cache misses. A short loop lets the processor wait for several at once.
+    private static Shard?[] FindShards(PlacementSnapshot state, Worker worker)
     {
-        foreach (var replica in state.GetReplicas(shard))
+        var ids = worker.ShardIds;
+        var shards = new Shard?[ids.Length];
+        for (var i = 0; i < ids.Length; i++)
         {
-            if (replica.Worker is null || state.CopyRules.NeedsFreshReports(replica))
+            shards[i] = state.FindShard(ids[i]);
+        }
+
+        return shards;
+    }
+
+    private static bool AreReplicasSettled(ShardReplicas replicas, CopyRules rules, List<Replica> absentMembers)
+    {
+        foreach (var replica in replicas)
+        {
+            if (replica.Worker is null || rules.NeedsFreshReports(replica))
             {
                 return false;
             }
 
             // Buffered indexes reach the state late. Against them, a replica would seem to have caught up too soon.
             // One that takes no part is not catching up, and may stay cut off for days.
-            if (replica is { IsBehind: true, TakesPart: true })
+            if (!replica.TakesPart)
+            {
+                absentMembers.Add(replica);
+            }
+            else if (replica.IsBehind)
             {
                 return false;
             }
@@ -116,28 +129,20 @@ public static class SteadyHeartbeat
     // Suppose that worker 3 is away while workers 1 and 2 keep writing. One of their heartbeats is the first to show
     // that 3 can no longer catch up from the shard's log. That heartbeat needs a log entry at once, so that the driver
     // knows to distrust the copy when 3 returns.
-    private static bool ShowsThatMemberFellBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
+    private static bool ShowsThatMemberFellBehind(List<Replica> absentMembers, PlacementDraft after, Worker sender)
     {
-        foreach (var id in sender.ShardIds)
+        foreach (var member in absentMembers)
         {
-            foreach (var member in before.GetReplicas(before.Shards[id]))
+            var memberAfter = after.GetReplica(member.Shard, member.WorkerId);
+            if (!MayBeTooFarBehindForLog(member) && MayBeTooFarBehindForLog(memberAfter))
             {
-                if (member.TakesPart)
-                {
-                    continue;
-                }
+                return true;
+            }
 
-                var memberAfter = after.GetReplica(member.Shard, member.WorkerId);
-                if (!MayBeTooFarBehindForLog(member) && MayBeTooFarBehindForLog(memberAfter))
-                {
-                    return true;
-                }
-
-                // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
-                if (sender.HasFullSnapshots && !LacksWrite(member) && LacksWrite(memberAfter))
-                {
-                    return true;
-                }
+            // If the others restart, one missed write is enough, and a change of the driver's leader would lose it.
+            if (sender.HasFullSnapshots && !LacksWrite(member) && LacksWrite(memberAfter))
+            {
+                return true;
             }
         }
 

@@ -9,7 +9,22 @@ internal interface IShardKeyed
     /// <summary>
     /// Finds the element for a shard. Uses binary search, because one heartbeat may look up thousands of replicas.
     /// </summary>
-    static T? Find<T>(ReadOnlySpan<T> sortedItems, ulong shardId)
+    /// <param name="sortedItems">The list.</param>
+    /// <param name="shardId">The shard.</param>
+    /// <param name="likelyPosition">The position to try first.</param>
+    static T? Find<T>(ReadOnlySpan<T> sortedItems, ulong shardId, int likelyPosition = 0)
+        where T : struct, IShardKeyed
+    {
+        if (likelyPosition >= sortedItems.Length)
+        {
+            return sortedItems.IsEmpty ? null : Search(sortedItems, shardId);
+        }
+
+        var likely = sortedItems[likelyPosition];
+        return likely.ShardId == shardId ? likely : Search(sortedItems, shardId);
+    }
+
+    private static T? Search<T>(ReadOnlySpan<T> sortedItems, ulong shardId)
         where T : struct, IShardKeyed
     {
         var low = 0;

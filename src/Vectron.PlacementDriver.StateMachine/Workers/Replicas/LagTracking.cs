@@ -55,8 +55,7 @@ internal static class LagTracking
         var candidates = new List<LagRecord>();
         foreach (var replica in CopyEvidence.GetNonRetiringReplicas(draft, worker))
         {
-            var record = worker.FindLag(replica.Shard.Id)
-                ?? FindNewLag(replica, draft.GetReplica(replica.Shard, workerBefore));
+            var record = worker.FindLag(replica.Shard.Id) ?? FindNewLag(replica, replica.With(workerBefore));
             if (record is not null && replica.IsLagTracked)
             {
                 candidates.Add(record.Value);

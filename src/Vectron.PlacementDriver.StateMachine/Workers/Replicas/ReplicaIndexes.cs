@@ -149,10 +149,10 @@ internal static class ReplicaIndexes
         stored is { } storedIds && storedIds.AsSpan().SequenceEqual(ids.AsSpan()) ? storedIds : ids;
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
-    public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId)
+    public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId, int likelyPosition = 0)
     {
         var known = indexes ?? [];
-        var index = IShardKeyed.Find(known.AsSpan(), shardId);
+        var index = IShardKeyed.Find(known.AsSpan(), shardId, likelyPosition);
         return index?.Applied ?? 0;
     }
 
