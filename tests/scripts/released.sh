@@ -64,13 +64,6 @@ case $1 in
     cp -r "$kit"/{*.csproj,Eventually.cs,FreePorts.cs,Repository.cs,Processes} "$folder/source/$kit"
     cp tests/scripts/released-names.cs "$folder/source/$tests/ReleasedNames.cs"
     cp tests/released-commits "$folder/source/tests/"
-    cat >"$folder/source/src/Directory.Build.targets" <<'END'
-<Project>
-  <ItemGroup>
-    <InternalsVisibleTo Include="Vectron.PlacementDriver.Compatibility.Tests" />
-  </ItemGroup>
-</Project>
-END
     cd "$folder/source"
     VECTRON_GOLDEN_DIR=$root/$tests/Golden dotnet test "$tests" "${build_options[@]}" -p:RestoreLockedMode=false \
       --filter "FullyQualifiedName~${2:-Compatibility}&Category!=Long"
