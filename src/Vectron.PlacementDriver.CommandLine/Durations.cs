@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.CommandLine;
 /// Parses durations on the command line. The format is that of <see cref="GoDuration"/>, except that a unit is
 /// required.
 /// </summary>
-internal static class Durations
+public static class Durations
 {
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(20);
 

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Platform.Files;
 namespace Vectron.PlacementDriver.CommandLine;
 
 /// <summary>Checks the names of files and directories on the command line.</summary>
-internal static class PathArguments
+public static class PathArguments
 {
     /// <summary>Adds a command-line error if the name is empty, as it is after an unset shell variable.</summary>
     public static void RejectEmpty(SymbolResult result)

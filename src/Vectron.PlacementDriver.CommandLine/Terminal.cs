@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.CommandLine;
 /// <summary>
 /// The process's consoles. Results go to standard output, and everything else goes to standard error.
 /// </summary>
-internal static class Terminal
+public static class Terminal
 {
     private const int RedirectedWidth = 10_000;
 

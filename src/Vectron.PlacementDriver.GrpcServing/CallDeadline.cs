@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.GrpcServing;
 /// call itself completes its response.
 /// </remarks>
 /// <param name="expiresAt">The deadline in UTC.</param>
-internal sealed class CallDeadline(DateTime expiresAt)
+public sealed class CallDeadline(DateTime expiresAt)
 {
     // A timer cannot wait much longer. A later deadline is left to the caller.
     private static readonly TimeSpan MaxTimerDelay = TimeSpan.FromDays(49);

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.GrpcServing;
 /// (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). The protocol allows eight digits. Like the gRPC
 /// library, this class accepts any 32-bit number.
 /// </summary>
-internal static class GrpcTimeout
+public static class GrpcTimeout
 {
     /// <summary>The header's name.</summary>
-    public const string Header = "grpc-timeout";
+    internal const string Header = "grpc-timeout";
 
     // More hours could overflow a TimeSpan.
     private const int MaxHours = 99_999_999;

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.GrpcServing;
 /// A native program builds the gRPC library's generic types at run time, once for each pair of message types that it
 /// binds. With the real types, that would take half of a node's start. So keep the generic code here small.
 /// </remarks>
-internal readonly record struct UntypedMethod(Method<object, object> Method, UnaryServerMethod<object, object> Handler)
+public readonly record struct UntypedMethod(Method<object, object> Method, UnaryServerMethod<object, object> Handler)
 {
     /// <summary>Hides the message types of a method and its handler.</summary>
     public static UntypedMethod Of<TRequest, TResponse>(

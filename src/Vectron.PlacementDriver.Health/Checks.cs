@@ -2,11 +2,11 @@ using static Vectron.PlacementDriver.Health.ClientImpact;
 
 namespace Vectron.PlacementDriver.Health;
 
-/// <summary>The catalogue of health checks. The state machine, the server and the command line compile it.</summary>
+/// <summary>The catalogue of health checks. docs/reference/health.md explains each of them.</summary>
 /// <remarks>
 /// Declare a check below those that it explains. The compiler warns of any other order, so causes form no cycle.
 /// </remarks>
-internal static class Checks
+public static class Checks
 {
     /// <summary>The name of <see cref="Limits"/>, which the public API has as a constant.</summary>
     public const string LimitsName = "limits";
@@ -304,10 +304,10 @@ internal static class Checks
     });
 
     /// <summary>All checks, in the order of their declaration.</summary>
-    public static IReadOnlyCollection<CheckDefinition> All => ByName.Values;
+    internal static IReadOnlyCollection<CheckDefinition> All => ByName.Values;
 
     /// <summary>Looks up a check. One that only a later release has explains nothing.</summary>
-    public static CheckDefinition Named(string name) => ByName.GetValueOrDefault(name) ?? new CheckDefinition(name);
+    internal static CheckDefinition Named(string name) => ByName.GetValueOrDefault(name) ?? new CheckDefinition(name);
 
     private static CheckDefinition Add(CheckDefinition check)
     {

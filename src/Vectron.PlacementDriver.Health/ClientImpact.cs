@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Health;
 
 /// <summary>What the findings of a check mean for the calls of clients.</summary>
-internal enum ClientImpact
+public enum ClientImpact
 {
     /// <summary>The check is not classed, like one that only a later release has. Calls may fail.</summary>
     Unknown,

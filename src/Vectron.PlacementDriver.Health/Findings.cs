@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Health;
 
 /// <summary>Creates findings. An error always degrades the cluster.</summary>
-internal static class Findings
+public static class Findings
 {
     /// <summary>The severity of a finding about something that does not work, or puts data at risk.</summary>
     public const string ErrorSeverity = "error";
@@ -19,7 +19,7 @@ internal static class Findings
         Create(isError: true, problem, advice, nodeIds);
 
     /// <summary>Creates a warning.</summary>
-    public static HealthFinding Warning(string problem, AdviceText advice, params IEnumerable<ulong> nodeIds) =>
+    internal static HealthFinding Warning(string problem, AdviceText advice, params IEnumerable<ulong> nodeIds) =>
         Create(isError: false, problem, advice, nodeIds);
 
     /// <summary>Creates an error or a warning.</summary>
@@ -62,7 +62,7 @@ internal static class Findings
     public static bool Is(this HealthFinding finding, CheckDefinition check) => finding.Check == check.Name;
 
     /// <summary>Looks up a finding's check in the catalogue.</summary>
-    public static CheckDefinition GetDefinition(this HealthFinding finding) => Checks.Named(finding.Check);
+    internal static CheckDefinition GetDefinition(this HealthFinding finding) => Checks.Named(finding.Check);
 
     /// <summary>The workers that a finding names, and those that it concerns besides.</summary>
     public static IEnumerable<ulong> GetAllWorkerIds(this HealthFinding finding) =>
@@ -72,7 +72,7 @@ internal static class Findings
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;
 
     /// <summary>Whether a finding concerns all shards of another, as far as their shortened lists show.</summary>
-    public static bool CoversShards(HealthFinding finding, HealthFinding other) =>
+    internal static bool CoversShards(HealthFinding finding, HealthFinding other) =>
         other.Count <= finding.Count && other.ShardIds.All(finding.ShardIds.Contains);
 
     private static HealthFinding Summarize(string check, HealthFinding[] omitted)

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Health;
 /// The words for statuses that a node sends and the command line reads. Scripts match them, so they never change.
 /// docs/reference/health.md explains them.
 /// </summary>
-internal static class StatusWords
+public static class StatusWords
 {
     // A worker's health.
     public const string WorkerUp = "up";

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// </summary>
 /// <param name="workerId">The worker to confirm.</param>
 /// <param name="listing">The worker's shards.</param>
-internal sealed class CopyConfirmation(ulong workerId, CopyListing listing)
+public sealed class CopyConfirmation(ulong workerId, CopyListing listing)
 {
     /// <summary>The option with which an operator accepts empty shards.</summary>
     public const string AllowEmptyOptionName = "--allow-empty";

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <summary>The driver's list of shard copies for one collection or one worker.</summary>
 /// <param name="Revision">The cluster revision at which the first page of the list was read.</param>
 /// <param name="Shards">The shards, in order of id.</param>
-internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Shards)
+public sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Shards)
 {
     /// <summary>Reads all pages of the list from the driver.</summary>
     public static async Task<CopyListing> ReadAsync(PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)
@@ -28,7 +28,7 @@ internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Sh
     }
 
     /// <summary>Reads the shards of a collection or a worker; none if it no longer exists.</summary>
-    public static async Task<ImmutableArray<ShardCopies>> ReadUnlessGoneAsync(
+    internal static async Task<ImmutableArray<ShardCopies>> ReadUnlessGoneAsync(
         PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)
     {
         try

@@ -30,7 +30,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// Whether the index misses too many vectors, even if <c>Status</c> names a worse finding. If the index could not be
 /// checked, this is the verdict of an earlier scrub.
 /// </param>
-internal sealed record CopyResult(
+public sealed record CopyResult(
     ulong ShardId,
     ulong WorkerId,
     string Address,
@@ -74,10 +74,10 @@ internal sealed record CopyResult(
     /// Picks the example id that the driver stores when it marks the copy. This is the shortest id, because the driver
     /// does not store long ids.
     /// </summary>
-    public string GetShortestId() => IdsOfWorstFinding.MinBy(id => id.Length) ?? "";
+    internal string GetShortestId() => IdsOfWorstFinding.MinBy(id => id.Length) ?? "";
 
     /// <summary>Returns the result of a check that could not be made.</summary>
-    public CopyResult AsUnchecked(string failure) => this with { Status = CopyStatus.Unchecked, Failure = failure };
+    internal CopyResult AsUnchecked(string failure) => this with { Status = CopyStatus.Unchecked, Failure = failure };
 
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} {DescribeStatus()}";

@@ -8,13 +8,13 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <param name="Copy">The copy.</param>
 /// <param name="Query">The query vector.</param>
 /// <param name="K">The number of results.</param>
-internal sealed record CopySearch(ShardCopies Shard, CopyDescription Copy, IEnumerable<float> Query, int K)
+public sealed record CopySearch(ShardCopies Shard, CopyDescription Copy, IEnumerable<float> Query, int K)
 {
     /// <summary>The maximum number of ids that a worker returns for one segment of its index.</summary>
-    public const int MaxResults = 100;
+    internal const int MaxResults = 100;
 
     /// <summary>Creates the request. It is linearizable unless the worker is search-only.</summary>
-    public SearchRequest ToRequest() => new()
+    internal SearchRequest ToRequest() => new()
     {
         ShardId = Shard.ShardId,
         ShardEpoch = Shard.Epoch,
@@ -24,7 +24,7 @@ internal sealed record CopySearch(ShardCopies Shard, CopyDescription Copy, IEnum
     };
 
     /// <summary>Says that the connection broke during this search, and what to do.</summary>
-    public string DescribeBreak() =>
+    internal string DescribeBreak() =>
         $"the connection to worker {Copy.WorkerId} ({Copy.GrpcAddress}) broke during a search of shard {Shard.ShardId} "
         + $"in '{Shard.Collection}'. The search may have crashed the worker, as can happen after a delete. "
         + "Read the worker's log, start it if it is down, and see docs/appendices/vectron-workers.md";

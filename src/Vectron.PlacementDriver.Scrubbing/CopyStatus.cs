@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Scrubbing;
 
 /// <summary>The outcome of scrubbing one copy of a shard.</summary>
-internal enum CopyStatus
+public enum CopyStatus
 {
     /// <summary>The copy has every sampled vector. This does not prove that the copy is complete.</summary>
     Ok,

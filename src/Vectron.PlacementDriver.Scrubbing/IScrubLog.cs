@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Scrubbing;
 
 /// <summary>Receives what a <see cref="ScrubFollower"/> finds.</summary>
-internal interface IScrubLog
+public interface IScrubLog
 {
     /// <summary>Whether the <see cref="ScrubMemory"/> is full.</summary>
     bool IsMemoryFull { get; set; }

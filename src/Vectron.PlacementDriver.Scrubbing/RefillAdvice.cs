@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// the operator loaded the vectors.
 /// </summary>
 /// <remarks>The advice never suggests writing or deleting the ids again, which damages unchanged workers.</remarks>
-internal static class RefillAdvice
+public static class RefillAdvice
 {
     private const int MaxExampleLines = 10;
 
@@ -64,7 +64,7 @@ internal static class RefillAdvice
     }
 
     /// <summary>Names one or more workers, as in "workers 1, 2 and 3".</summary>
-    public static string FormatWorkers(ImmutableArray<ulong> ids)
+    internal static string FormatWorkers(ImmutableArray<ulong> ids)
     {
         if (ids.Length == 1)
         {

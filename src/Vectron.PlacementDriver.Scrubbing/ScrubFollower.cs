@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <param name="options">The sample size and the rate limit.</param>
 /// <param name="log">Receives the results.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ScrubFollower(
+public sealed class ScrubFollower(
     PlacementDriverClient client, ScrubOptions options, IScrubLog log, TimeProvider time)
 {
     private static readonly TimeSpan DelayAfterRound = TimeSpan.FromSeconds(2);
@@ -90,7 +90,7 @@ internal sealed class ScrubFollower(
     /// run, the round is instead a full pass over the shards.
     /// </summary>
     /// <returns>How long to wait before the next round.</returns>
-    public async Task<TimeSpan> RunRoundAsync(string? collection, CancellationToken cancellationToken)
+    internal async Task<TimeSpan> RunRoundAsync(string? collection, CancellationToken cancellationToken)
     {
         // A search can crash a worker, so some workers and collections may be paused. The filter skips their shards.
         var filter = await pauses.RetestAndUpdateAsync(cancellationToken);

@@ -5,4 +5,4 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <param name="Rate">The maximum number of calls per second to one worker.</param>
 /// <param name="Timeout">The time limit of one call.</param>
 /// <param name="DryRun">Whether to only report, and tell the driver nothing.</param>
-internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bool DryRun);
+public sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bool DryRun);

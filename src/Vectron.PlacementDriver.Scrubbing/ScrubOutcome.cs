@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// failure.</param>
 /// <param name="RecordFailure">Why the driver failed to record the scrub and the state of the indexes; null if there was no failure.</param>
 /// <param name="EmptyShardIds">The shards in which no vector was found, although they may have been written to.</param>
-internal sealed record ScrubOutcome(
+public sealed record ScrubOutcome(
     bool DryRun, int Shards, ImmutableArray<CopyResult> Copies, string? MarkFailure, string? RecordFailure,
     ImmutableArray<ulong> EmptyShardIds)
 {
@@ -32,7 +32,7 @@ internal sealed record ScrubOutcome(
     public int SkippedShards { get; init; }
 
     /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
-    public ImmutableArray<CopySearch> Breaks { get; init; } = [];
+    internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
 
     /// <summary>The first of the <see cref="Breaks"/>, which stopped the scrub; null for none.</summary>
     public CopySearch? Break => Breaks.FirstOrDefault();
@@ -41,7 +41,7 @@ internal sealed record ScrubOutcome(
     public ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
 
     /// <summary>The ways in which the replicas of each shard disagree.</summary>
-    public ImmutableArray<Dispute> Disputes { get; init; } = [];
+    internal ImmutableArray<Dispute> Disputes { get; init; } = [];
 
     /// <summary>The shards with a dispute, or with a copy that is not ok, as the driver described them.</summary>
     public ImmutableArray<ShardCopies> ShardsWithFindings { get; init; } = [];
@@ -50,11 +50,11 @@ internal sealed record ScrubOutcome(
     /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
     /// <see cref="RefillPlan"/>). A command fills this with <see cref="RefillAdvice"/> before it renders the report.
     /// </summary>
-    public IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
+    internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
         new Dictionary<ulong, ImmutableArray<ShardCopies>>();
 
     /// <summary>Creates the report of some shards' outcomes, before anything is recorded.</summary>
-    public static ScrubOutcome Of(bool dryRun, IReadOnlyList<ShardOutcome> outcomes) => new(
+    internal static ScrubOutcome Of(bool dryRun, IReadOnlyList<ShardOutcome> outcomes) => new(
         dryRun,
         outcomes.Count,
         [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies())],

@@ -6,12 +6,12 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Scrubbing;
 
 /// <summary>Asks the driver which shards to scrub. Lists are read just before they are needed, so that they are up to date.</summary>
-internal static class ScrubQueue
+public static class ScrubQueue
 {
     private const int MaxDueShards = 1_000;
 
     /// <summary>The shards that are due, most urgent first.</summary>
-    public static async Task<ImmutableArray<ShardCopies>> ReadDueAsync(
+    internal static async Task<ImmutableArray<ShardCopies>> ReadDueAsync(
         PlacementDriverClient client, int limit, ShardFilter filter, CancellationToken cancellationToken)
     {
         var request = new DescribeCopiesRequest
@@ -24,7 +24,7 @@ internal static class ScrubQueue
     }
 
     /// <summary>Reads the ids for <see cref="NeededWorkerList"/>.</summary>
-    public static async Task<ImmutableSortedSet<ulong>> ReadNeededWorkerIdsAsync(
+    internal static async Task<ImmutableSortedSet<ulong>> ReadNeededWorkerIdsAsync(
         PlacementDriverClient client, CancellationToken cancellationToken)
     {
         var request = new DescribeCopiesRequest { NeededWorkers = true };

@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <param name="client">The driver's client.</param>
 /// <param name="options">The sample size and the rate limit.</param>
 /// <param name="time">The clock.</param>
-internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions options, TimeProvider time)
+public sealed class Scrubber(PlacementDriverClient client, ScrubOptions options, TimeProvider time)
 {
     private const int MinConcurrentShards = 2;
     private const int MaxConcurrentShards = 8;
@@ -28,13 +28,13 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private const int CallsPerSecondForOneShard = 200;
 
     /// <summary>Once this returns true for a copy's result, no further shard is started.</summary>
-    public Func<CopyResult, bool> ShouldStopAfterCopy { get; init; } = _ => false;
+    internal Func<CopyResult, bool> ShouldStopAfterCopy { get; init; } = _ => false;
 
     /// <summary>The workers that must not be searched; null for none.</summary>
-    public NeededWorkerList? WorkersNotToSearch { get; init; }
+    internal NeededWorkerList? WorkersNotToSearch { get; init; }
 
     /// <summary>The vectors that earlier visits found; null for a single scrub.</summary>
-    public ScrubMemory? Memory { get; init; }
+    internal ScrubMemory? Memory { get; init; }
 
     /// <summary>
     /// Scrubs several shards at once, and reports them in the given order. Stops if a connection breaks during a

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <summary>
 /// The gRPC channel to one worker. It is unencrypted, because workers do not support TLS. This class is thread-safe.
 /// </summary>
-internal sealed class WorkerChannel : IDisposable
+public sealed class WorkerChannel : IDisposable
 {
     // Both are null if the worker's address is invalid.
     private readonly GrpcChannel? channel;

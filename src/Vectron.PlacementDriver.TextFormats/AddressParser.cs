@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Parses <c>host:port</c>. The state machine validates commands with this, so its results must never change.</summary>
-internal static class AddressParser
+public static class AddressParser
 {
     /// <summary>Splits an address at its last colon. Each kind of address has its own rule for the host.</summary>
     /// <returns>

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.TextFormats;
 /// Text for an operator, with the commands that it advises. Only <see cref="ShellCommand"/> makes commands, so no name
 /// in the text can pass for one. Join the parts with +: an interpolated string keeps only their text.
 /// </summary>
-internal sealed class AdviceText(string text, ImmutableArray<string> commands)
+public sealed class AdviceText(string text, ImmutableArray<string> commands)
 {
     /// <summary>The text, in which each command stands between single quotes.</summary>
     public string Text => text;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Formats sizes for people.</summary>
-internal static class ByteSize
+public static class ByteSize
 {
     /// <summary>Formats a size in the largest binary unit that fits, such as "1.5 GiB".</summary>
     public static string Format(long bytes)

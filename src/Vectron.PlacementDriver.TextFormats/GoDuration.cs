@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.TextFormats;
 /// Parses durations in the format of Go's <c>time.ParseDuration</c>, with three differences: signs are not allowed,
 /// days are (7d, 1d12h), and a bare number means milliseconds.
 /// </summary>
-internal static partial class GoDuration
+public static partial class GoDuration
 {
     /// <summary>Parses a duration.</summary>
     /// <returns>False if the text is invalid, or if the value is too large for a <see cref="TimeSpan"/>.</returns>

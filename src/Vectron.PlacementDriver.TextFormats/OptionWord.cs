@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Recognizes the words of a command line that are meant as options, and so must not become values.</summary>
-internal static class OptionWord
+public static class OptionWord
 {
     /// <summary>
     /// Whether a word without spaces is two dashes and a letter, or a known option with wrong dashes, such as

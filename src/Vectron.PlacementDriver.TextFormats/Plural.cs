@@ -4,7 +4,7 @@ using System.Numerics;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Formats counts for messages.</summary>
-internal static class Plural
+public static class Plural
 {
     /// <summary>Formats a count and a regular noun, such as "1 move" or "3 moves".</summary>
     public static string Of<T>(T count, string noun)

@@ -4,7 +4,7 @@ using System.Text;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Builds the commands that our programs advise, so that a user's text stays one word in a shell.</summary>
-internal static class ShellCommand
+public static class ShellCommand
 {
     private const string PlainPunctuation = "_-.,:/=@+";
     private const string SpecialInDoubleQuotes = "\"$`\\";

@@ -3,12 +3,12 @@ using System.Text;
 namespace Vectron.PlacementDriver.TextFormats;
 
 /// <summary>Limits a text that may quote a caller's input, such as a refusal or a value in a log line.</summary>
-internal static class ShortText
+public static class ShortText
 {
     /// <summary>
     /// The limit in UTF-8. gRPC may send three bytes for each, and most clients accept 8 KiB of metadata.
     /// </summary>
-    public const int MaxBytes = 2_000;
+    internal const int MaxBytes = 2_000;
 
     private const string Gap = " [...] ";
 

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.TextFormats;
 /// Makes untrusted text, such as a collection name, safe to show on a terminal, in a log or on the web page. Characters
 /// that end a line, change the text direction or control a terminal are replaced with escapes like \u2028.
 /// </summary>
-internal static class VisibleText
+public static class VisibleText
 {
     // LINE SEPARATOR, PARAGRAPH SEPARATOR, and the characters with the Unicode property Bidi_Control.
     private const string SeparatorAndBidiChars =

@@ -30,6 +30,9 @@ internal sealed class SourceFile
 
     public string Path { get; }
 
+    /// <summary>The short name of the file's project, such as "Planning".</summary>
+    public string Project => Path.Split('/', '\\')[1][Repository.ProjectPrefix.Length..];
+
     public string Text { get; }
 
     public CompilationUnitSyntax Root { get; }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Health.Advice;
 /// The advice for a worker that leaves for good. The driver recognizes a disk by its worker's address, so it would take
 /// a new disk at that address for the old one.
 /// </summary>
-internal static class DeletedDiskAdvice
+public static class DeletedDiskAdvice
 {
     /// <summary>For a drained worker, whose disk may hold what a new replica lacks. Has no final period.</summary>
     public static readonly AdviceText ScrubFirst =

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Health.Advice;
 /// Without <see cref="Setting"/>, the write that seals a segment deadlocks every replica of its shard, while heartbeats
 /// go on. Neither that nor a merge of the index shows in the worker's log.
 /// </remarks>
-internal static class HangAdvice
+public static class HangAdvice
 {
     /// <summary>The workers' setting that makes the deadlock impossible.</summary>
     public const string Setting = "VECTRON_SEGMENT_ASYNC_INDEX=0";

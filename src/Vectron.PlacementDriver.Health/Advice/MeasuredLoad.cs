@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Health.Advice;
 
 /// <summary>The figures of a worker's load that people may be shown. Null stands for "not reported".</summary>
-internal readonly record struct MeasuredLoad(
+public readonly record struct MeasuredLoad(
     double? CpuPercent, double? MemoryPercent, double? DiskPercent, long? Vectors)
 {
     // Vectron's workers always send this for both the processor and the disk. Their memory figure is no percentage

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Finds advertised addresses that other machines cannot reach, or that several nodes or workers share.</summary>
-internal static class AddressCheckers
+public static class AddressCheckers
 {
     /// <summary>Checks the addresses of the nodes.</summary>
-    public static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status) =>
+    internal static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status) =>
         FindLoopbackNodes(status).Concat(FindDuplicateNodes(status));
 
     /// <summary>Checks the addresses of the workers.</summary>

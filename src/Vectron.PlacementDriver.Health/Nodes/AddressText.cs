@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Compares addresses by their text, without resolving them.</summary>
-internal static class AddressText
+public static class AddressText
 {
     /// <summary>
     /// Returns the normalized host of a host:port address. Names are converted to lower case and lose any trailing dot.
@@ -22,7 +22,7 @@ internal static class AddressText
     }
 
     /// <summary>Whether an address is a loopback address.</summary>
-    public static bool IsLoopback(string address)
+    internal static bool IsLoopback(string address)
     {
         var host = GetNormalizedHost(address);
         return IPAddress.TryParse(host, out var ip) && IPAddress.IsLoopback(ip);
@@ -30,7 +30,7 @@ internal static class AddressText
 
     /// <summary>Finds the items that have the same address after normalization.</summary>
     /// <returns>Each group of two or more items, with a string that lists the ways their address is written.</returns>
-    public static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(
+    internal static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(
         IEnumerable<T> items, Func<T, string> getAddress)
     {
         var itemsByAddress = items.GroupBy(item => Normalize(getAddress(item)));

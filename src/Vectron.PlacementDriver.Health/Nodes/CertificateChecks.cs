@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Checks the operator's own certificate, which gets an earlier warning than other clients'.</summary>
-internal static class CertificateChecks
+public static class CertificateChecks
 {
     /// <summary>Reports a certificate that will expire soon, or whose chain will.</summary>
     /// <param name="certificateFile">The certificate's file; null if the operator uses no certificate.</param>

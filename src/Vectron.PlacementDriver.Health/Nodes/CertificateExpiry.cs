@@ -5,16 +5,16 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Decides when the expiry of a certificate is reported.</summary>
-internal static class CertificateExpiry
+public static class CertificateExpiry
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
-    public const string NodeAdvice =
+    internal const string NodeAdvice =
         "renew the node's certificate now, for example with 'vectron-pd certs renew', and copy it and its key to the "
         + "node. Replace the CA certificate too if that is expiring or wrong. "
         + "The node loads the new files within a second, without a restart";
 
     /// <summary>The advice if an authority expires before the certificates that it has signed.</summary>
-    public const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "
+    internal const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "
         + "it: a new certificate from the old authority would not help. Then reload the proxies";
 
     /// <summary>No warning about a certificate comes earlier than this before its expiry.</summary>
@@ -41,11 +41,11 @@ internal static class CertificateExpiry
     }
 
     /// <summary>Names what expires: the certificate, or else the authority unless that is empty.</summary>
-    public static string DescribeSubject(string certificate, string authority) =>
+    internal static string DescribeSubject(string certificate, string authority) =>
         authority.Length == 0 ? certificate : $"the authority '{authority}' of {certificate}";
 
     /// <summary>Reports a certificate that has expired or will expire soon.</summary>
-    public static IEnumerable<HealthFinding> Check(
+    internal static IEnumerable<HealthFinding> Check(
         string subject,
         long expiryUnixMs,
         long nowUnixMs,

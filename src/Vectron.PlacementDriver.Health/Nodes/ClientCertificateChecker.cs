@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Finds the clients whose certificates expire soon, or were refused because they have expired.</summary>
-internal static class ClientCertificateChecker
+public static class ClientCertificateChecker
 {
     /// <summary>A node lists at most this many refused certificates, and as many expiring ones.</summary>
     public const int MaxListedPerState = 50;
@@ -22,7 +22,7 @@ internal static class ClientCertificateChecker
     /// Reports one error for all refused clients, and one warning for those that soon will be. Clients whose authority
     /// expires first get a finding about that authority instead.
     /// </summary>
-    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
+    internal static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
         FindClients(status, ClientCertificateState.Refused)
             .Concat(FindClients(status, ClientCertificateState.Expiring))
             .GroupBy(client => (client.State, client.ExpiringAuthority))

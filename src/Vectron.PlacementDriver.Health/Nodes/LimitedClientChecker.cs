@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Reports the callers that nodes refuse because of their limits on rates, queues and connections.</summary>
-internal static class LimitedClientChecker
+public static class LimitedClientChecker
 {
     private const int MaxNamed = 3;
 

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>The checkers of the driver's own nodes. They read what the nodes report, which is not part of the replicated state.</summary>
-internal static class NodeCheckerList
+public static class NodeCheckerList
 {
     // Most urgent first.
     private static readonly (CheckDefinition Check, Checker Run)[] All =
@@ -39,7 +39,7 @@ internal static class NodeCheckerList
     public static ImmutableArray<string> CheckNames { get; } = [.. All.Select(checker => checker.Check.Name)];
 
     /// <summary>Runs all checkers.</summary>
-    public static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) =>
+    internal static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) =>
         All.SelectMany(checker => Findings.OfCheck(checker.Check, checker.Run(status)));
 
     private static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) =>

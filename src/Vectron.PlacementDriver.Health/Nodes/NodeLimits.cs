@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>The words for a node's limits, in its log and in findings.</summary>
-internal static class NodeLimits
+public static class NodeLimits
 {
     /// <summary>Names a limit by its flag, if it has one.</summary>
     public static string Describe(NodeLimit limit) => limit switch

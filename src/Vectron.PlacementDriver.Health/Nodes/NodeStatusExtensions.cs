@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Questions about the nodes in a cluster's status.</summary>
-internal static class NodeStatusExtensions
+public static class NodeStatusExtensions
 {
     /// <summary>The nodes that count as members.</summary>
     public static NodeStatus[] GetMembers(this GetClusterStatusResponse status) => [.. status.Nodes.Where(node => node.Member)];

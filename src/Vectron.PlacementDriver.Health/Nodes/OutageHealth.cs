@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Adds to a node's own status what no node can report: that this client's read has failed.</summary>
-internal static class OutageHealth
+public static class OutageHealth
 {
     /// <summary>Marks the cluster as unavailable, and says why.</summary>
     /// <param name="status">The response of a local read, which is all there is while the cluster is down.</param>

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Reports the workers and gateways that nodes refuse, unless their certificates have only expired.</summary>
-internal static class RefusedClientChecker
+public static class RefusedClientChecker
 {
     private const int MaxNamed = 10;
 
@@ -12,7 +12,7 @@ internal static class RefusedClientChecker
     /// Anyone who reaches a node can cause it, so it is a warning, which changes no exit code. The stray call of a
     /// stranger is only a risk.
     /// </remarks>
-    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status)
+    internal static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status)
     {
         var refusals = FindRefusals(status).DistinctBy(refusal => refusal.Client).ToArray();
         if (refusals.Length == 0)
@@ -36,7 +36,7 @@ internal static class RefusedClientChecker
     }
 
     /// <summary>Reports the unknown workers that got no id, because their disks have held shards.</summary>
-    public static IEnumerable<HealthFinding> CheckUnknownDisks(GetClusterStatusResponse status) => ListAll(status)
+    internal static IEnumerable<HealthFinding> CheckUnknownDisks(GetClusterStatusResponse status) => ListAll(status)
         .Where(refusal => refusal.HasUnknownDisk)
         .DistinctBy(refusal => refusal.WorkerRaftAddress)
         .Select(refusal => Findings.Warning(

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Nodes;
 
 /// <summary>Reports a node that has founded an empty cluster beside the one that it belongs to.</summary>
-internal static class SecondCluster
+public static class SecondCluster
 {
     /// <summary>Reports the members that have founded a second cluster.</summary>
-    public static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
+    internal static IEnumerable<HealthFinding> Check(GetClusterStatusResponse status) =>
         status.GetMembers()
             .Where(node => node.ProblemKind == NodeProblem.SecondCluster)
             .Select(node => Describe(node.NodeId));

@@ -5,4 +5,4 @@ namespace Vectron.PlacementDriver.Health.Nodes;
 /// <param name="Grpc">The address that gateways call.</param>
 /// <param name="Raft">The address that other workers call.</param>
 /// <param name="IsRetired">Whether the worker's disk was lost.</param>
-internal sealed record WorkerAddresses(ulong WorkerId, string Grpc, string Raft, bool IsRetired);
+public sealed record WorkerAddresses(ulong WorkerId, string Grpc, string Raft, bool IsRetired);

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Health.Verdicts;
 /// <summary>
 /// Combines the findings about nodes, workers and shards into the cluster's health. The server does this for every view.
 /// </summary>
-internal static class ClusterVerdict
+public static class ClusterVerdict
 {
     /// <summary>There are no findings, or only risks.</summary>
     public const string Healthy = "healthy";

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Health.Verdicts;
 
 /// <summary>Groups findings for <c>doctor</c> and the page: each cause once, with a step and its effects.</summary>
-internal static class HealthSummary
+public static class HealthSummary
 {
     /// <summary>Returns the entries, in the order of <see cref="ClusterVerdict.GetFindings"/>.</summary>
     public static SummaryEntry[] Of(ClusterHealth health)

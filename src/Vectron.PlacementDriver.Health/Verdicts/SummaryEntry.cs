@@ -8,5 +8,5 @@ namespace Vectron.PlacementDriver.Health.Verdicts;
 /// <param name="Degrades">Whether the cause or one of its effects degrades the cluster.</param>
 /// <param name="Notes">The lines after the problem: more findings of its kind, the outlook, and the next step.</param>
 /// <param name="Effects">A line for each thing that follows from the cause.</param>
-internal sealed record SummaryEntry(
+public sealed record SummaryEntry(
     HealthFinding Cause, bool IsError, bool Degrades, IReadOnlyList<string> Notes, IReadOnlyList<string> Effects);

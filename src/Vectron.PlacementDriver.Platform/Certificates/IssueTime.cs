@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Platform.Certificates;
 /// Writes and reads the time at which a credential was issued, which decides whether a revocation covers it. The holder
 /// cannot change that time: a certificate's signature covers it, and so does a token's hash.
 /// </summary>
-internal static class IssueTime
+public static class IssueTime
 {
     private const string TokenPrefix = "vpd1";
     private const int TokenSecretDigits = 64;

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Platform.Certificates;
 /// certificate as an option, the command leaves the token out, or the user would lose the operator's rights. With any
 /// other certificate, the command needs the token's rights and sends the token.
 /// </summary>
-internal static class OperatorCertificate
+public static class OperatorCertificate
 {
     /// <summary>
     /// Whether a PEM file's own certificate has a role of vectron-pd. Only a node checks its validity.

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Platform.Certificates;
 
 /// <summary>Reads the URIs from a certificate's subject alternative names. .NET has no API for this.</summary>
-internal static class SubjectAlternativeNames
+public static class SubjectAlternativeNames
 {
     private const string ExtensionOid = "2.5.29.17";
 

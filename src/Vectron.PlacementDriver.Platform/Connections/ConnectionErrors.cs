@@ -6,7 +6,7 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Platform.Connections;
 
 /// <summary>Tells from the exceptions of a failed gRPC call what happened to its connection.</summary>
-internal static class ConnectionErrors
+public static class ConnectionErrors
 {
     /// <summary>The exceptions that caused the failure, from the outermost to the innermost.</summary>
     public static IEnumerable<Exception> GetCauses(RpcException failure)

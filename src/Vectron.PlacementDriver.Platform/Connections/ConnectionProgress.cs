@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// </summary>
 /// <remarks>As a channel's interceptor, it explains the timeouts of all unary calls.</remarks>
 /// <param name="time">The clock.</param>
-internal sealed class ConnectionProgress(TimeProvider time) : Interceptor
+public sealed class ConnectionProgress(TimeProvider time) : Interceptor
 {
     /// <summary>Describes a timeout of the step <see cref="Step.Connection"/>.</summary>
     public const string ConnectionTimeout = "the attempt to connect timed out";

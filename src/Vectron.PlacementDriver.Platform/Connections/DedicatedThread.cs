@@ -4,8 +4,9 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// Runs work that can take seconds, such as a scan of the whole state. The thread pool of a small machine has so few
 /// threads that Raft's heartbeats would wait for it.
 /// </summary>
-internal static class DedicatedThread
+public static class DedicatedThread
 {
+    /// <summary>Starts the work on a new thread, or on the pool if no thread can be created.</summary>
     public static Task Run(Action work, TaskScheduler? scheduler = null)
     {
         try

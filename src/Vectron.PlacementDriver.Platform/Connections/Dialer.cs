@@ -10,12 +10,12 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// failures. It can also hang for good if a connection is accepted and closed at once while another call needs one.
 /// A proxy closes connections in this way when its target is down.
 /// </remarks>
-internal static class Dialer
+public static class Dialer
 {
     /// <summary>
     /// The shortest delay between attempts that RFC 8305 recommends. Several must fit into a node's connect timeout.
     /// </summary>
-    public static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(100);
+    internal static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Connects to the server that a handler asks for, at a current address.</summary>
     public static ValueTask<Stream> DialAsync(
@@ -55,7 +55,7 @@ internal static class Dialer
     /// ::1 without IPv6, would then hide that the server's port refuses connections.
     /// </remarks>
     /// <exception cref="SocketException">The host's last answer, or the first error if it never answered.</exception>
-    public static async ValueTask<Stream> ConnectToAnyAsync(
+    internal static async ValueTask<Stream> ConnectToAnyAsync(
         IEnumerable<IPEndPoint> endpoints, Func<IPEndPoint, CancellationToken, Task<Stream>> connect,
         TimeProvider time, CancellationToken cancellationToken)
     {

@@ -16,16 +16,16 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// </param>
 /// <param name="lookUp">Asks the system.</param>
 /// <param name="time">The clock.</param>
-internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[]>> lookUp, TimeProvider time)
+public sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[]>> lookUp, TimeProvider time)
 {
     /// <summary>The shortest time from the end of a name's lookup to the start of its next one.</summary>
-    public static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a lookup may take before the last known addresses are used.</summary>
-    public static readonly TimeSpan SlowLookup = TimeSpan.FromMilliseconds(250);
+    internal static readonly TimeSpan SlowLookup = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How long an answer waits if its callers have given up. They may try other servers first.</summary>
-    public static readonly TimeSpan LateAnswerLife = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan LateAnswerLife = TimeSpan.FromSeconds(10);
 
     // Guards the dictionary and its entries. It has one small entry for each name that was ever dialled.
     private readonly Lock sync = new();
@@ -67,7 +67,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     }
 
     /// <summary>Whether a host has addresses to dial even if its lookup fails.</summary>
-    public bool HasAddresses(string host)
+    internal bool HasAddresses(string host)
     {
         lock (sync)
         {
@@ -77,7 +77,7 @@ internal sealed class NameResolver(TimeSpan maxAge, Func<string, Task<IPAddress[
     }
 
     /// <summary>Whether the latest lookup of a host is still running, or has failed.</summary>
-    public bool LacksAnswer(string host)
+    internal bool LacksAnswer(string host)
     {
         lock (sync)
         {

@@ -18,7 +18,7 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// The replacement then waits, and the end of the next call decides whether it is adopted or dropped.
 /// </para>
 /// </remarks>
-internal sealed class ReconnectingHandler : HttpMessageHandler
+public sealed class ReconnectingHandler : HttpMessageHandler
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
 
@@ -77,7 +77,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     }
 
     /// <summary>Completes when the latest replacement has been tested.</summary>
-    public Task LastProbe { get; private set; } = Task.CompletedTask;
+    internal Task LastProbe { get; private set; } = Task.CompletedTask;
 
     /// <inheritdoc/>
     protected override async Task<HttpResponseMessage> SendAsync(

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Platform.Connections;
 /// Runs the TLS handshake with new options for each HTTP/2 connection. A handler's shared <c>SslOptions</c> are not
 /// enough: they can either send intermediate certificates or pick up a renewed certificate, but not both.
 /// </summary>
-internal static class TlsConnector
+public static class TlsConnector
 {
     /// <summary>TLS 1.2 and 1.3.</summary>
     public const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;

@@ -10,11 +10,12 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// </summary>
 /// <param name="source">The backup, also as an editor or a shell has saved it. It is left open.</param>
 /// <param name="name">The backup's name, for error messages.</param>
-internal sealed class BackupLineReader(Stream source, string name)
+public sealed class BackupLineReader(Stream source, string name)
 {
     private const string FormatName = "vectron placement driver snapshot";
     private const int BlockChars = 16 * 1024;
 
+    /// <summary>The largest size of a line.</summary>
     public int MaxLineBytes { get; init; } = FileSizeLimit.MaxBackupLineBytes;
 
     /// <summary>The newest format that the caller understands.</summary>

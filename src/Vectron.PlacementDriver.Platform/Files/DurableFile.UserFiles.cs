@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// Files that a user keeps, such as backups and certificates. Unlike a node's own files, they go into folders that
 /// others may write to, and onto any kind of file system.
 /// </summary>
-internal static partial class DurableFile
+public static partial class DurableFile
 {
     // EACCES and EINVAL, which have the same numbers on Linux and macOS.
     private const int PermissionDenied = 13;

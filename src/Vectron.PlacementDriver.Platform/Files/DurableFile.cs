@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// reports success even if the write failed. So this class opens files in write-through mode instead, and syncs
 /// directories by calling fsync directly.
 /// </summary>
-internal static partial class DurableFile
+public static partial class DurableFile
 {
     /// <summary>
     /// The suffix of files that are still being written. Such files found at startup are leftovers from a crash.

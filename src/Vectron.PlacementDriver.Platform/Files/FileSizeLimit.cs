@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// </summary>
 /// <param name="Kind">What such a file is, for the error message.</param>
 /// <param name="MaxBytes">The limit.</param>
-internal sealed record FileSizeLimit(string Kind, int MaxBytes)
+public sealed record FileSizeLimit(string Kind, int MaxBytes)
 {
     /// <summary>A backup is read line by line, so its limit applies to each line.</summary>
     public const int MaxBackupLineBytes = 64 * Mebibyte;
@@ -16,16 +16,22 @@ internal sealed record FileSizeLimit(string Kind, int MaxBytes)
     private const int Mebibyte = 1 << 20;
     private const int BlockBytes = 16 * 1024;
 
+    /// <summary>Certificates or keys in the PEM format.</summary>
     public static FileSizeLimit Pem { get; } = new("a file of certificates or keys", 4 * Mebibyte);
 
+    /// <summary>A client's token.</summary>
     public static FileSizeLimit Token { get; } = new("a token's file", Mebibyte);
 
+    /// <summary>The tokens that a node accepts.</summary>
     public static FileSizeLimit TokenList { get; } = new("a list of tokens", 16 * Mebibyte);
 
+    /// <summary>A program's settings.</summary>
     public static FileSizeLimit Settings { get; } = new("a file of settings", Mebibyte);
 
+    /// <summary>A scenario of the simulator.</summary>
     public static FileSizeLimit Scenario { get; } = new("a scenario", 16 * Mebibyte);
 
+    /// <summary>A build of Vectron's worker.</summary>
     public static FileSizeLimit WorkerProgram { get; } = new("a worker's program", 1024 * Mebibyte);
 
     /// <summary>A segment ends with the write that fills it, and a single write can be large.</summary>

@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Platform.Files;
 
 /// <summary>Lets TLS work for a user without a home directory, such as a bare user number under a supervisor.</summary>
-internal static class HomeDirectory
+public static class HomeDirectory
 {
     private const string Variable = "HOME";
 

@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// Checks the paths of credentials: the files of TLS and tokens. Such a path is never shown if it names no file,
 /// because people give the secret itself by mistake.
 /// </summary>
-internal static class InputFile
+public static class InputFile
 {
     /// <summary>What to say after the path of a folder. .NET would report missing permissions.</summary>
     public const string FolderProblem =

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Platform.Files;
 
 /// <summary>Reads PEM files with certificates or keys. The message of each exception names the file.</summary>
-internal static class PemFile
+public static class PemFile
 {
     /// <summary>
     /// Returns a file's text, with each byte order mark replaced by a line break. A certificate chain that was joined

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Vectron.PlacementDriver.Platform.Files;
 
 /// <summary>Keeps passwords in URLs out of messages. <c>InputFile</c> has the rule for paths.</summary>
-internal static partial class SecretText
+public static partial class SecretText
 {
     /// <summary>Stands for a value that is not shown.</summary>
     public const string Placeholder = "(hidden)";

@@ -8,15 +8,18 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// The numbers that decide how much memory a state needs. They are known before the state is loaded, and the command
 /// line and the node count them alike, so a dry run and a real restore agree.
 /// </summary>
-internal readonly record struct StateCounts
+public readonly record struct StateCounts
 {
     /// <summary>The workers, with the search-only ones.</summary>
     public long Workers { get; init; }
 
+    /// <summary>The workers that only serve searches.</summary>
     public long SearchOnlyWorkers { get; init; }
 
+    /// <summary>The number of collections.</summary>
     public long Collections { get; init; }
 
+    /// <summary>The shards of all collections.</summary>
     public long Shards { get; init; }
 
     /// <summary>The replicas that the collections' factors ask for.</summary>

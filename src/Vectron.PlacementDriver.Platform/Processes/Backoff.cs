@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Platform.Processes;
 
 /// <summary>The backoff of elections and scheduled tasks, which have no retry loop that Polly could run.</summary>
-internal static class Backoff
+public static class Backoff
 {
     /// <summary>Doubles a time as often as given, up to a limit.</summary>
     public static TimeSpan GetDelay(TimeSpan first, int doublings, TimeSpan limit) =>

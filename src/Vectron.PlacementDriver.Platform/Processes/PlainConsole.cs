@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Platform.Processes;
 
 /// <summary>Keeps .NET from writing escape codes of its own, which would spoil JSON that passes a terminal.</summary>
-internal static class PlainConsole
+public static class PlainConsole
 {
     private const string TerminalVariable = "TERM";
 

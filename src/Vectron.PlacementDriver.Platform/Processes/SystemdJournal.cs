@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Platform.Processes;
 
 /// <summary>Gives lines their priority if systemd has connected an output to its journal. See sd-daemon(3).</summary>
-internal static class SystemdJournal
+public static class SystemdJournal
 {
     private const string StreamVariable = "JOURNAL_STREAM";
 
@@ -29,7 +29,7 @@ internal static class SystemdJournal
     /// <param name="stream">The value of the variable: the device and inode of the journal's socket.</param>
     /// <param name="descriptorTarget">What the descriptor's link in /proc points to.</param>
     /// <remarks>The variable alone says nothing, because children inherit it and may redirect their output.</remarks>
-    public static bool IsStream(string stream, string? descriptorTarget) =>
+    internal static bool IsStream(string stream, string? descriptorTarget) =>
         stream.Split(':') is [_, var inode] && descriptorTarget == $"socket:[{inode}]";
 
     private static bool IsConnectedTo(int descriptor) =>
