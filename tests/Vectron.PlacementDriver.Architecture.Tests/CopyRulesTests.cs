@@ -17,7 +17,18 @@ public sealed class CopyRulesTests
                 && LevelsOfOldRules.Contains(access.ToString()))
             .Where(path => !path.Contains("/Legacy/", StringComparison.Ordinal))
             .Select(Path.GetFileName)
-            .Should().BeEquivalentTo(["CodedMessage.cs"], "it only says which level added which messages");
+            .Should().BeEquivalentTo(
+                ["CopyRulesByLevel.cs", "CodedMessage.cs"],
+                "one chooses the rules, and the other only says which level added which messages");
+
+    // So no read, such as the lookup of a route, passes through that folder at a level that a node serves.
+    [Fact]
+    public void Legacy_IsEnteredOnlyToChooseOldRulesOrToUpdateOldRecords() =>
+        SourceFile.ProductFiles
+            .Where(file => !file.Path.Contains("/Legacy/", StringComparison.Ordinal))
+            .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text == "Legacy"))
+            .Select(file => Path.GetFileName(file.Path))
+            .Should().BeEquivalentTo("CopyRulesByLevel.cs", "CopyTrust.cs", "RaiseFeatureLevel.cs", "FinishRestore.cs");
 
     [Theory]
     [InlineData("CopyEvidence.HandleRestart")]

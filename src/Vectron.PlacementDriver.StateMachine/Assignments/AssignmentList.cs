@@ -1,6 +1,5 @@
 using System.Buffers;
 using Vectron.PlacementDriver.StateMachine.Collections;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;

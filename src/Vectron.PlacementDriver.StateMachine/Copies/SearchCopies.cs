@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 
 namespace Vectron.PlacementDriver.StateMachine.Health;
 

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 

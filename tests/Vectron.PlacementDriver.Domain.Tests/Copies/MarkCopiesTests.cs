@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Tests.Copies;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 

@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Domain.Tests.Copies;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;

@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Settings;

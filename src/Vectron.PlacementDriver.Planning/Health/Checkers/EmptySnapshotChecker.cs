@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.TextFormats;
 

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.TextFormats;
 

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.History;
-using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;

@@ -1,0 +1,19 @@
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.Legacy;
+
+/// <summary>The rules for copies at each of the feature levels 1 to 4.</summary>
+internal static class OldCopyRules
+{
+    private static readonly CopyRules Level1 = new Level1CopyRules();
+    private static readonly CopyRules Level3 = new Level3CopyRules();
+    private static readonly CopyRules Level4 = new Level4CopyRules();
+
+    public static CopyRules Of(int featureLevel) => featureLevel switch
+    {
+        >= FeatureLevels.ProvenRemovals => Level4,
+        >= FeatureLevels.CompleteCopies => Level3,
+        _ => Level1,
+    };
+}
