@@ -61,7 +61,7 @@ internal sealed class HungReplicaDetector
     public List<ulong> ObserveReplicas(PlacementSnapshot state, Worker worker, long nowUnixMs)
     {
         var hungShardIds = new List<ulong>();
-        foreach (var shardId in worker.Shards)
+        foreach (var shardId in worker.ShardIds)
         {
             var shard = state.Shards[shardId];
             if (shard.Retiring || !shard.Bootstrapped)

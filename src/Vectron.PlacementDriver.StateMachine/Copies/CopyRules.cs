@@ -54,5 +54,7 @@ internal partial class CopyRules
     /// late replica is proven once it reports as many vectors as a proven one, which takes current counts in the state.
     /// </summary>
     public virtual bool NeedsFreshReports(in Replica replica) =>
-        IsProofRequired(replica.State) && replica is { Reason: CopyReason.Late, VectorCount: not null };
+        replica.Shard.FindReasonRecord(replica.WorkerId) is { Reason: CopyReason.Late }
+        && replica.VectorCount is not null
+        && IsProofRequired(replica.State);
 }

@@ -345,7 +345,8 @@ public sealed partial record Worker
     public bool HasJustRestarted => EarlierIndexes is not null;
 
     /// <summary>The <see cref="Shards"/> as an array, for code that reads all of them.</summary>
-    internal ImmutableArray<ulong> ShardIds => shards.Ascending;
+    [JsonIgnore]
+    public ImmutableArray<ulong> ShardIds => shards.Ascending;
 
     /// <summary>How many of its shards the worker's last heartbeat lacked.</summary>
     internal int StoppedShardCount => StoppedShards.Length;

@@ -66,18 +66,19 @@ public static class SteadyHeartbeat
         return isServingNormally && RunningReplicas.RunsAllShards(worker) && ReplicaIndexes.AreTracked(worker);
     }
 
-    // Also lists the members that take no part in their groups, which saves a second pass over all members.
+    // Also lists the members that take no part in their groups, which saves another pass over all members.
+    // Most of a heartbeat's time goes into cache misses here. Short loops let the processor wait for several at once.
     private static bool AreShardsSettled(PlacementSnapshot state, Worker worker, out List<Replica> absentMembers)
     {
         absentMembers = [];
-        var rules = state.CopyRules;
-        foreach (var shard in FindShards(state, worker))
+        if (FindRunningShards(state, worker) is not { } shards || !AreAllMembersListed(state, shards))
         {
-            if (shard is not { Bootstrapped: true, ReshapeId: 0 })
-            {
-                return false;
-            }
+            return false;
+        }
 
+        var rules = state.CopyRules;
+        foreach (var shard in shards)
+        {
             var namedNoLeader = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
             if (namedNoLeader || !AreReplicasSettled(state.GetReplicas(shard), rules, absentMembers))
             {
@@ -88,24 +89,45 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    // Most of a heartbeat's time goes into cache misses. A short loop lets the processor wait for several at once.
-    private static Shard?[] FindShards(PlacementSnapshot state, Worker worker)
+    // Returns null if a shard has never had a leader, or is being split or merged.
+    private static Shard[]? FindRunningShards(PlacementSnapshot state, Worker worker)
     {
         var ids = worker.ShardIds;
-        var shards = new Shard?[ids.Length];
+        var shards = new Shard[ids.Length];
         for (var i = 0; i < ids.Length; i++)
         {
-            shards[i] = state.FindShard(ids[i]);
+            if (state.FindShard(ids[i]) is not { Bootstrapped: true, ReshapeId: 0 } shard)
+            {
+                return null;
+            }
+
+            shards[i] = shard;
         }
 
         return shards;
+    }
+
+    private static bool AreAllMembersListed(PlacementSnapshot state, Shard[] shards)
+    {
+        foreach (var shard in shards)
+        {
+            foreach (var id in shard.Replicas)
+            {
+                if (state.FindWorker(id) is null)
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
     }
 
     private static bool AreReplicasSettled(ShardReplicas replicas, CopyRules rules, List<Replica> absentMembers)
     {
         foreach (var replica in replicas)
         {
-            if (replica.Worker is null || rules.NeedsFreshReports(replica))
+            if (rules.NeedsFreshReports(replica))
             {
                 return false;
             }
