@@ -9,7 +9,7 @@ public sealed class ShardKeyedTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(1_000)]
-    public void Find_PresentOrMissingId_ReadsAtMostTenItems(int itemCount)
+    public void Find_PresentOrMissingId_ReadsTheLikelyItemAndAtMostTenMore(int itemCount)
     {
         var readCount = 0;
         ReadCountingItem[] itemsWithOddIds = [.. Enumerable.Range(0, itemCount).Select(i => new ReadCountingItem((2 * (ulong)i) + 1, () => readCount++))];
@@ -18,7 +18,7 @@ public sealed class ShardKeyedTests
         {
             readCount = 0;
             (IShardKeyed.Find<ReadCountingItem>(itemsWithOddIds, id)?.Id).Should().Be(id % 2 == 1 ? id : null);
-            readCount.Should().BeLessThanOrEqualTo(10);
+            readCount.Should().BeLessThanOrEqualTo(1 + 10);
         }
     }
 
