@@ -30,7 +30,7 @@ public sealed class ConnectionProgress(TimeProvider time) : Interceptor
     }
 
     /// <summary>What a call waits for.</summary>
-    public enum Step
+    internal enum Step
     {
         Lookup,
         Connection,
@@ -60,7 +60,7 @@ public sealed class ConnectionProgress(TimeProvider time) : Interceptor
         };
 
     /// <summary>Records that an attempt to connect has reached a step.</summary>
-    public void Record(Step step, string host)
+    internal void Record(Step step, string host)
     {
         lock (sync)
         {

@@ -8,10 +8,19 @@ public static class SystemdJournal
     /// <summary>The priorities of syslog that we use.</summary>
     public enum Priority
     {
+        /// <summary>The program cannot go on.</summary>
         Critical = 2,
+
+        /// <summary>Something failed.</summary>
         Error = 3,
+
+        /// <summary>Something may need attention.</summary>
         Warning = 4,
+
+        /// <summary>A normal event.</summary>
         Info = 6,
+
+        /// <summary>A detail for developers.</summary>
         Debug = 7,
     }
 
