@@ -58,7 +58,7 @@ public static class Checks
     public static readonly CheckDefinition Copies = Add(new("copies", Harmless) { IsAboutSetup = true });
     public static readonly CheckDefinition CopiesDiffer = Add(new("copies-differ", CanFailCalls));
     public static readonly CheckDefinition CopiesUnproven = Add(new("copies-unproven", Harmless));
-    public static readonly CheckDefinition IndexPoor = Add(new("index-poor", CanFailCalls));
+    public static readonly CheckDefinition ShardsEmpty = Add(new("shards-empty", CanFailCalls));
     public static readonly CheckDefinition ShardsStarting = Add(new("shards-starting", CanFailCalls));
     public static readonly CheckDefinition ShardsOverReplicated = Add(new("shards-over-replicated", Harmless));
     public static readonly CheckDefinition ShardsNeedWrite = Add(new("shards-need-write", Harmless));
@@ -66,6 +66,11 @@ public static class Checks
     public static readonly CheckDefinition ScrubDue = Add(new("scrub-due", Harmless));
     public static readonly CheckDefinition ScrubOverdue = Add(new("scrub-overdue", Harmless));
     public static readonly CheckDefinition TrustReplicas = Add(new("trust-replicas", Harmless));
+
+    public static readonly CheckDefinition IndexPoor = Add(new("index-poor", CanFailCalls)
+    {
+        Explains = [ShardsEmpty],
+    });
 
     public static readonly CheckDefinition ReplicasBehind = Add(new("replicas-behind", CanFailCalls)
     {

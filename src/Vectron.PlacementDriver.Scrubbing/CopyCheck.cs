@@ -26,9 +26,31 @@ internal sealed class CopyCheck(ulong shardId, CopyDescription copy)
     /// <summary>Whether the replica has failed the <see cref="OldVectorCheck"/>.</summary>
     public bool MissesOldVectors { get; set; }
 
-    // If the check did not finish, keep what the driver has recorded about the copy's search index.
-    private bool HasPoorIndex =>
-        Failure is null ? MissesOldVectors || Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
+    /// <summary>Stored vectors that the replica's searches have missed in this scrub.</summary>
+    public List<string> MissedCandidateIds { get; set; } = [];
+
+    /// <summary>The vector that the <see cref="MissedVectorCheck"/> could not find; null for none.</summary>
+    public string? MissedId { get; set; }
+
+    /// <summary>The driver's missed vector, if it is no longer missed. It means nothing after a failure.</summary>
+    public string? SettledId { get; set; }
+
+    /// <summary>Whether the index is poor. If the check did not finish, this is what the driver has recorded.</summary>
+    public bool HasPoorIndex
+    {
+        get
+        {
+            if (Failure is not null)
+            {
+                return copy.PoorIndex;
+            }
+
+            // An emptied shard has nothing to measure, so its finding ends with the missed vector.
+            var hasEndedUnmeasured = SettledId is not null && Recall.Sought == 0;
+            var wasPoor = copy.PoorIndex && !hasEndedUnmeasured;
+            return MissedId is not null || MissesOldVectors || Recall.IsPoor(wasPoor);
+        }
+    }
 
     /// <summary>Records that the copy cannot be checked. Only the first reason is kept.</summary>
     public void RecordFailure(string reason) => Failure ??= reason;
@@ -53,6 +75,8 @@ internal sealed class CopyCheck(ulong shardId, CopyDescription copy)
         HasPoorIndex)
     {
         MissesOldVectors = MissesOldVectors,
+        MissedId = Failure is null ? MissedId : null,
+        SettledId = Failure is null ? SettledId : null,
     };
 
     private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;

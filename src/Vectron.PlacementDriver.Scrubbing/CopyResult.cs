@@ -54,6 +54,14 @@ public sealed record CopyResult(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MissesOldVectors { get; init; }
 
+    /// <summary>A stored vector that a poor index does not find; null if none is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MissedId { get; init; }
+
+    /// <summary>The vector that an earlier scrub missed, if it was found or is gone; otherwise null.</summary>
+    [JsonIgnore]
+    public string? SettledId { get; init; }
+
     /// <summary>The number of <see cref="MissingIds"/>.</summary>
     public int Missing => MissingIds.Length;
 
@@ -96,6 +104,8 @@ public sealed record CopyResult(
         CopyStatus.PoorIndex when MissesOldVectors =>
             $"has a poor index: its searches missed {OldVectorCheck.MissesOfPoorIndex} older vectors "
             + "that it stores, as happens without VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0",
+        CopyStatus.PoorIndex when MissedId is not null && !new SearchRecall(Sought, Found).IsPoor(wasPoor: false) =>
+            $"has a poor index: its searches still miss '{VisibleText.Of(MissedId)}', which it stores",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",
         CopyStatus.PoorIndex => $"has a poor index: its searches found {Found} of {Sought} vectors that it stores",
         _ => $"has every sampled vector ({Sampled} in total)",

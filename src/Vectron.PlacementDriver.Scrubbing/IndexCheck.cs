@@ -71,6 +71,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             else if (await ShouldHaveFoundAsync(id, query, results, cancellationToken))
             {
                 AddToRecall(id, wasFound: false);
+                replica.Check.MissedCandidateIds.Add(id);
             }
         }
     }

@@ -15,15 +15,17 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
     /// <summary>Half of a shard's remembered vectors may change before the check must rely on younger ones.</summary>
     public const int VectorsPerShard = 2 * MissesOfPoorIndex;
 
+    /// <summary>
+    /// A worker reads older segments until it has twice as many candidates as it was asked for. So a search for more
+    /// results would reach vectors that clients' searches miss.
+    /// </summary>
+    public const int ResultCount = 10;
+
     // One hit is not enough, because the vectors of one visit can lie in both old and young segments.
     private const int HitsOfGoodIndex = 5;
 
     private const int MaxIdLength = 1_024;
     private const int CandidatesPerVacancy = 2;
-
-    // A worker reads older segments until it has twice as many candidates as it was asked for. So a search for many
-    // results would reach vectors that clients' searches miss.
-    private const int ResultCount = 10;
 
     /// <summary>Checks each replica, and replaces the deleted and updated vectors with some of the sample.</summary>
     public async Task RunAsync(IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
@@ -33,7 +35,14 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
         {
             foreach (var replica in replicas)
             {
-                replica.Check.MissesOldVectors = await MissesOldestAsync(replica, remembered, cancellationToken);
+                var missedIds = await FindMissesAmongOldestAsync(replica, remembered, cancellationToken);
+                if (missedIds.Count == MissesOfPoorIndex)
+                {
+                    replica.Check.MissesOldVectors = true;
+
+                    // The sample's few misses may be those that even a sound index has.
+                    replica.Check.MissedCandidateIds = missedIds;
+                }
             }
         }
 
@@ -61,12 +70,12 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
     }
 
     // The oldest vectors decide. Otherwise young replacements would make a poor index look good.
-    private async Task<bool> MissesOldestAsync(
+    private async Task<List<string>> FindMissesAmongOldestAsync(
         CopyProbe replica, List<RememberedVector> oldestFirst, CancellationToken cancellationToken)
     {
         var ranking = new SearchRanking(replica, shard.Distance);
         var hitCount = 0;
-        var missCount = 0;
+        var missedIds = new List<string>();
         foreach (var vector in oldestFirst)
         {
             var stored = await replica.GetAsync(vector.Id, cancellationToken);
@@ -80,26 +89,18 @@ internal sealed class OldVectorCheck(IReadOnlyList<CopyProbe> replicas, ShardCop
             {
                 hitCount++;
             }
-            else if (await ShouldHaveFoundAsync(stored, results))
+            else if (await ranking.ShouldHaveFoundItselfAsync(stored, results, ResultCount, cancellationToken))
             {
-                missCount++;
+                missedIds.Add(vector.Id);
             }
 
-            if (hitCount == HitsOfGoodIndex || missCount == MissesOfPoorIndex)
+            if (hitCount == HitsOfGoodIndex || missedIds.Count == MissesOfPoorIndex)
             {
                 break;
             }
         }
 
-        return missCount == MissesOfPoorIndex;
-
-        // Equal vectors may fill the results, and a client may have changed the vector during the search.
-        async Task<bool> ShouldHaveFoundAsync(Vector sought, IReadOnlyList<string> results)
-        {
-            var belongsInResults = results.Count < ResultCount
-                || await ranking.IsNearerThanFurthestAsync(sought, query: sought, results, cancellationToken);
-            return belongsInResults && sought.Equals(await replica.GetAsync(sought.Id, cancellationToken));
-        }
+        return missedIds;
     }
 
     // A vector is remembered only if it is found by the same search that later visits repeat.

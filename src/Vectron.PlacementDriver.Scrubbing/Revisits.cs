@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Scrubbing;
 
 /// <summary>
 /// Schedules extra visits to the shards in which a copy has failed the <see cref="OldVectorCheck"/>. A scrub by hand
-/// lacks that check, so it erases the finding, and the driver cannot tell that from a repair. The next visit
-/// restores it. While the driver still has the finding, no worker is called.
+/// lacks that check, so it erases the finding if the driver stores no missed vector, or that vector is gone. The next
+/// visit restores it. While the driver still has the finding, no worker is called.
 /// </summary>
 internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
 {
@@ -22,7 +22,7 @@ internal sealed class Revisits(PlacementDriverClient client, TimeProvider time)
         var shards = report.ShardsWithFindings.ToDictionary(shard => shard.ShardId);
         foreach (var copies in report.Copies.GroupBy(copy => copy.ShardId))
         {
-            // If every sample is empty, the driver takes no finding, so another visit could not restore one.
+            // If every sample is empty, a scrub by hand checks no copy, so the finding needs no revisit.
             var hasSample = copies.Any(copy => copy.Sampled > 0);
 
             // A copy that could not be read keeps its finding.

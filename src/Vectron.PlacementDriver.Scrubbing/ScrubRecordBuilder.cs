@@ -19,8 +19,14 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
             CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
             Result = CreateResult(),
+            MissedVectors = { ListVectors(copy => copy.MissedId) },
+            SettledVectors = { ListVectors(copy => copy.SettledId) },
         };
     }
+
+    private IEnumerable<MissedVector> ListVectors(Func<CopyResult, string?> getId) => outcome.Results
+        .Where(copy => getId(copy) is not null)
+        .Select(copy => new MissedVector { WorkerId = copy.WorkerId, VectorId = getId(copy) });
 
     private bool WasChecked(CopyResult copy)
     {

@@ -14,8 +14,9 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
 
-    // Limits the size of the driver's log entry. A shard may report a long vector id for every pair of its replicas.
-    private const int MaxDifferencesPerCall = 200;
+    // Limits the size of the driver's log entry. A shard may report a long vector id for every pair of its replicas,
+    // and for every poor index.
+    private const int MaxVectorIdsPerCall = 200;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
@@ -81,12 +82,14 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     private List<ShardOutcome> TakeBatch()
     {
         var batch = new List<ShardOutcome>();
-        var differenceCount = 0;
+        var vectorIdCount = 0;
         while (pending.TryDequeue(out var outcome))
         {
             batch.Add(outcome);
-            differenceCount += outcome.Differences.Length;
-            var isFull = batch.Count >= MaxShardsPerCall || differenceCount >= MaxDifferencesPerCall;
+            vectorIdCount += outcome.Differences.Length
+                + outcome.Results.Count(copy => copy.MissedId is not null)
+                + outcome.Results.Count(copy => copy.SettledId is not null);
+            var isFull = batch.Count >= MaxShardsPerCall || vectorIdCount >= MaxVectorIdsPerCall;
             if (isFull)
             {
                 break;

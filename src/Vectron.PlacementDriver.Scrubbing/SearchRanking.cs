@@ -14,6 +14,16 @@ internal sealed class SearchRanking(CopyProbe replica, string collectionMetric)
     // Vectron's workers do, the Euclidean distance. Both are possible until LearnMetricAsync rules one out.
     private string[] possibleMetrics = collectionMetric == "dot" ? ["dot", "euclidean"] : [collectionMetric];
 
+    /// <summary>Whether it is the index's fault that a search for a stored vector did not return that vector.</summary>
+    /// <remarks>Equal vectors may fill the results, and a client may have changed the vector meanwhile.</remarks>
+    public async Task<bool> ShouldHaveFoundItselfAsync(
+        Vector sought, IReadOnlyList<string> results, int requestedCount, CancellationToken cancellationToken)
+    {
+        var belongsInResults = results.Count < requestedCount
+            || await IsNearerThanFurthestAsync(sought, query: sought, results, cancellationToken);
+        return belongsInResults && sought.Equals(await replica.GetAsync(sought.Id, cancellationToken));
+    }
+
     /// <summary>Whether a vector is certainly nearer to the query than the last of a full list of results.</summary>
     public async Task<bool> IsNearerThanFurthestAsync(
         Vector vector, Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)

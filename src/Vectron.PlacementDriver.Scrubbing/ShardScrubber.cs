@@ -50,6 +50,11 @@ internal static class ShardScrubber
             await new OldVectorCheck(replicaProbes, shard, memory).RunAsync(queries, cancellationToken);
         }
 
+        foreach (var probe in replicaProbes)
+        {
+            await new MissedVectorCheck(probe, shard).RunAsync(cancellationToken);
+        }
+
         foreach (var probe in searchOnlyProbes)
         {
             var limitedQueries = queries.Take(SearchOnlyVectorsPerSearch * options.Searches).ToArray();

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Planning.Copies;
 
@@ -11,6 +12,9 @@ namespace Vectron.PlacementDriver.Planning.Copies;
 internal static class ScrubDifferences
 {
     private const int WholeSamplePercent = 100;
+
+    // A smaller lead, in percentage points, may be sampling noise.
+    private const int ClearLead = 4;
 
     /// <summary>Returns all differences between current replicas whose disks are not lost.</summary>
     public static IEnumerable<CopyDifference> FindAll(IPlacementState state, Shard shard)
@@ -76,8 +80,8 @@ internal static class ScrubDifferences
     }
 
     /// <summary>
-    /// Whether another copy is the fuller one, and can serve in a copy's place. It is fuller if it held a larger share
-    /// of this copy's sample than this copy held of its sample.
+    /// Whether another copy is the fuller one, and can serve in a copy's place. It is fuller if it held a clearly
+    /// larger share of this copy's sample than this copy held of its sample.
     /// </summary>
     public static bool IsOutdoneBy(in Replica replica, in Replica other)
     {
@@ -93,7 +97,8 @@ internal static class ScrubDifferences
 
         // After a new reason, the other copy may have missed any number of writes.
         var hasNewReason = shard.FindReasonRecord(other.WorkerId)?.Revision > difference.Revision;
-        return otherShare > ownShare
+        var requiredLead = replica.State.FeatureLevel >= FeatureLevels.ClearShares ? ClearLead : 1;
+        return otherShare >= ownShare + requiredLead
             && !hasNewReason
             && other is { KeepsUp: true, Worker.MayBeStoppedForMaintenance: false };
     }

@@ -63,6 +63,7 @@ internal static class CheckerList
         new UnverifiedCopyChecker(),
         new UnprovenCopyChecker(),
         new EmptySnapshotChecker(),
+        new EmptyShardChecker(),
         new ScrubDueChecker(),
         new OverdueScrubChecker(),
         new SearchOnlyChecker(),

@@ -74,7 +74,7 @@ internal static class ScrubAdvice
             .Order(),
     ];
 
-    // With a placeholder, a command is only text.
-    private static AdviceText BuildCommand(string verb, ulong[] workerIds, string options = "") =>
+    /// <summary>Builds a command for one worker. For several, it has a placeholder, and is only text.</summary>
+    public static AdviceText BuildCommand(string verb, ulong[] workerIds, string options = "") =>
         workerIds is [var id] ? ShellCommand.Of(verb, id, options) : ShellCommand.Of(verb, "ID", options).Text;
 }

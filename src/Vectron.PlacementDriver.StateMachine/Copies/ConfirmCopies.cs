@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
 /// missing. This clears every reason to distrust these copies (<see cref="CopyReason"/>). Copies that the worker gets
-/// later are not covered. Returns the number of confirmed copies.
+/// later are not covered. A shard that the scrub found empty is confirmed as empty (<see cref="Emptiness"/>). Returns
+/// the number of confirmed copies.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with
@@ -69,16 +70,20 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
         }
 
-        if (draft.FeatureLevel >= FeatureLevels.QuietRepeats && IsRepeat(draft, worker, heldShards))
+        var confirmsEmptiness = heldShards.Any(AwaitsConfirmationAsEmpty);
+        var skipsRepeat = draft.FeatureLevel >= FeatureLevels.QuietRepeats && !confirmsEmptiness;
+        if (skipsRepeat && IsRepeat(draft, worker, heldShards))
         {
             return CommandOutcome.Accepted((ulong)heldShards.Length);
         }
 
         foreach (var shard in heldShards)
         {
-            if (NeedsConfirmation(draft, shard, worker))
+            var updated = NeedsConfirmation(draft, shard, worker) ? WithConfirmedCopy(draft, shard, worker) : shard;
+            updated = AwaitsConfirmationAsEmpty(updated) ? WithConfirmedEmptiness(updated) : updated;
+            if (!ReferenceEquals(updated, shard))
             {
-                draft.Put(WithConfirmedCopy(draft, shard, worker));
+                draft.Put(updated);
             }
         }
 
@@ -208,6 +213,13 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         return copy.Reason != CopyReason.None;
     }
+
+    // The caller's own scrub has left the shard on record as empty, so the caller has accepted that.
+    private bool AwaitsConfirmationAsEmpty(Shard shard) =>
+        shard.Scrub is { Emptiness.IsConfirmed: false } scrub && scrub.VisitRevision >= Revision;
+
+    private static Shard WithConfirmedEmptiness(Shard shard) =>
+        shard with { Scrub = shard.Scrub! with { Emptiness = shard.Scrub.Emptiness! with { IsConfirmed = true } } };
 
     private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
     {

@@ -95,7 +95,7 @@ internal static partial class CopyEvidence
     {
         if (isCutOff)
         {
-            return CopyReason.Gap;
+            return CutOffReplicas.ProposeReason(replica);
         }
 
         // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any

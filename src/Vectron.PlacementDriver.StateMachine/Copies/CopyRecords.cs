@@ -110,11 +110,25 @@ public static class CopyRecords
     internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
 
     /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
+    /// <remarks>The replica's missed vector is dropped in both cases.</remarks>
     internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor)
     {
         var poorIds = UpdateReplicaList(shard, shard.GetPoorIndexWorkerIds(), workerId, isListed: isPoor);
-        return shard with { PoorIndexes = NullIfEmpty(poorIds) };
+        var missed = (shard.MissedVectors ?? [])
+            .RemoveAll(vector => vector.WorkerId == workerId || !poorIds.Contains(vector.WorkerId));
+        return shard with { PoorIndexes = NullIfEmpty(poorIds), MissedVectors = NullIfEmpty(missed) };
     }
+
+    /// <summary>Returns the shard with a replica's index recorded as poor, because it missed a vector.</summary>
+    internal static Shard WithMissedVector(this Shard shard, MissedVector vector)
+    {
+        var poor = shard.WithPoorIndex(vector.WorkerId, isPoor: true);
+        return poor with { MissedVectors = (poor.MissedVectors ?? []).Add(vector) };
+    }
+
+    /// <summary>The id of the vector that a replica's poor index has missed; null if none is stored.</summary>
+    public static string? FindMissedId(this Shard shard, ulong workerId) =>
+        shard.MissedVectors?.FirstOrDefault(vector => vector.WorkerId == workerId).Id;
 
     /// <summary>
     /// Returns a list of worker ids with one worker added or removed. The result is sorted, and has only workers that

@@ -35,6 +35,24 @@ internal static class CutOffReplicas
         && replica.AppliedIndex == replicaBefore.AppliedIndex
         && IsNewAndPunctual(heartbeat, replicaBefore.Worker!, replica.State.ClockUnixMs);
 
+    /// <summary>The reason that the lag of a cut-off replica justifies.</summary>
+    /// <remarks>
+    /// A gap is only a guess, yet it ranks the copy with nearly empty ones, and below a dead complete one. So it takes
+    /// a majority of other complete copies, of which one runs whenever the group has a leader.
+    /// </remarks>
+    public static CopyReason ProposeReason(in Replica replica)
+    {
+        if (replica.State.FeatureLevel < FeatureLevels.MajorityGaps)
+        {
+            return CopyReason.Gap;
+        }
+
+        var workerId = replica.WorkerId;
+        var completeCount = replica.State.GetReplicas(replica.Shard)
+            .Count(other => other.WorkerId != workerId && other.IsComplete);
+        return completeCount > replica.Shard.Replicas.Length / 2 ? CopyReason.Gap : CopyReason.Doubt;
+    }
+
     /// <summary>The value of <see cref="Worker.LeaderlessReportUnixSeconds"/> after a worker's heartbeat.</summary>
     public static long? GetTimestampToKeep(Worker worker, RecordHeartbeat heartbeat, List<ShardLeaderReport> views)
     {

@@ -42,6 +42,11 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
+        if (!Shards.IsDefault && Shards.Any(HasMissedIds))
+        {
+            return FeatureLevels.MissedIds;
+        }
+
         var hasResults = !Shards.IsDefault && Shards.Any(shard => shard?.Result is not null);
         if (!hasResults)
         {
@@ -69,6 +74,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         var confirmations = history.Entries.Where(entry => entry.Text.Code == MessageCode.CopiesConfirmed).ToArray();
         return new RecordScrub([.. Shards.Select(shard => WithoutWorkersConfirmedSince(shard, confirmations))]);
     }
+
+    private static bool HasMissedIds(ScrubbedShard? shard) =>
+        shard is { MissedVectors: not null } or { SettledVectors: not null };
 
     private static bool HasShares(ScrubbedShard? shard) =>
         shard?.Result is { Differences.IsDefault: false } result
@@ -140,13 +148,13 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     private static Shard UpdatePoorIndexes(
         PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
     {
-        foreach (var id in shard.Replicas.Where(scrubbed.CheckedWorkerIds.Contains))
+        foreach (var id in shard.Replicas)
         {
-            // A checked index that is not listed as poor counts as good, even if it was poor before.
-            var isPoor = scrubbed.PoorIndexWorkerIds.Contains(id);
-            if (isPoor != draft.GetReplica(shard, id).HasPoorIndex)
+            var wasPoor = draft.GetReplica(shard, id).HasPoorIndex;
+            shard = IndexVerdicts.Apply(shard, id, scrubbed);
+            var isPoor = draft.GetReplica(shard, id).HasPoorIndex;
+            if (isPoor != wasPoor)
             {
-                shard = shard.WithPoorIndex(id, isPoor);
                 var code = isPoor ? MessageCode.PoorIndexFound : MessageCode.IndexGoodAgain;
                 events.Add(new CopyEvent(id, code, shard.Id));
             }

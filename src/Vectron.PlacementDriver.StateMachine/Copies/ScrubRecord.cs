@@ -64,6 +64,13 @@ public sealed record ScrubRecord
     [SinceLevel(FeatureLevels.EmptiedShards)]
     public bool? WasEmpty { get; init; }
 
+    /// <summary>
+    /// What the last empty visit found; null if there was none, or a scrub has checked a copy since. Unlike
+    /// <see cref="WasEmpty"/>, it outlasts a visit that found no vector and missed a replica.
+    /// </summary>
+    [SinceLevel(FeatureLevels.MissedIds)]
+    public Emptiness? Emptiness { get; init; }
+
     /// <summary>Whether a comparison that began at or after a revision has read all these replicas.</summary>
     public bool Covers(long sinceRevision, IEnumerable<ulong> workerIds)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
@@ -44,7 +45,20 @@ internal sealed class ScrubVisit(PlacementDraft draft, Shard shard, ScrubbedShar
             VisitRevision = Math.Max(record.VisitRevision, result.Revision),
             VisitUnixMs = draft.ClockUnixMs,
             WasEmpty = null,
+            Emptiness = UpdateEmptiness(record.Emptiness),
         };
+    }
+
+    private Emptiness? UpdateEmptiness(Emptiness? stored)
+    {
+        if (draft.FeatureLevel < FeatureLevels.MissedIds || !scrubbed.CheckedWorkerIds.IsEmpty)
+        {
+            return null;
+        }
+
+        // A confirmation does not cover vectors that were written after it.
+        var isNews = stored is null || result.AppliedIndex > stored.AppliedIndex;
+        return IsEmptyVisit && isNews ? new Emptiness(result.AppliedIndex, IsConfirmed: false) : stored;
     }
 
     // An empty visit proves no copy, because replicas that have lost their search indexes look empty too.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
@@ -15,6 +16,40 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 public sealed record ScrubbedShard(
     ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds, ScrubResult? Result = null)
 {
+    /// <summary>
+    /// For replicas with a poor index, a vector that each has missed; null for none. Such a replica need not be among
+    /// the checked ones, because an empty sample checks nothing.
+    /// </summary>
+    public ImmutableArray<MissedVector>? MissedVectors { get; init; }
+
+    /// <summary>
+    /// The <see cref="Shard.MissedVectors"/> that a search has found, or that are gone; null for none.
+    /// </summary>
+    public ImmutableArray<MissedVector>? SettledVectors { get; init; }
+
+    /// <summary>Returns the record with its missed and settled vectors, if the feature level stores them.</summary>
+    public ScrubbedShard WithMisses(
+        ImmutableArray<MissedVector> missed, ImmutableArray<MissedVector> settled, int featureLevel)
+    {
+        if (featureLevel < FeatureLevels.MissedIds)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            MissedVectors = CopyRecords.NullIfEmpty(missed),
+            SettledVectors = CopyRecords.NullIfEmpty(settled),
+        };
+    }
+
+    /// <summary>The id of a vector that a worker's index has missed; null if the scrub names none.</summary>
+    internal string? FindMissedId(ulong workerId) =>
+        MissedVectors?.FirstOrDefault(vector => vector.WorkerId == workerId).Id;
+
+    /// <summary>Whether the scrub has found a vector that was missed earlier, or has seen that it is gone.</summary>
+    internal bool Settles(MissedVector vector) => SettledVectors?.Contains(vector) == true;
+
     /// <summary>Returns an error message if the record is malformed; otherwise null.</summary>
     internal string? Validate()
     {
@@ -26,6 +61,11 @@ public sealed record ScrubbedShard(
         if (PoorIndexWorkerIds.Except(CheckedWorkerIds).Any())
         {
             return "poor_index_worker_ids must be among checked_worker_ids";
+        }
+
+        if (GetSoughtVectors().Any(vector => vector.Id is not { Length: > 0 and <= MissingVector.MaxIdLength }))
+        {
+            return "a vector id is empty or too long";
         }
 
         var foundNoVectors = Result is { IsEmpty: true };
@@ -52,6 +92,8 @@ public sealed record ScrubbedShard(
         CheckedWorkerIds = CheckedWorkerIds.RemoveAll(id => id == workerId),
         PoorIndexWorkerIds = PoorIndexWorkerIds.RemoveAll(id => id == workerId),
         Result = Result?.Without(workerId),
+        MissedVectors = MissedVectors?.RemoveAll(vector => vector.WorkerId == workerId),
+        SettledVectors = SettledVectors?.RemoveAll(vector => vector.WorkerId == workerId),
     };
 
     /// <summary>Returns the record without what the scrub may have read from the workers' former replicas.</summary>
@@ -65,9 +107,12 @@ public sealed record ScrubbedShard(
     /// <summary>Estimates the record's size in a log entry.</summary>
     internal int EstimateBytes()
     {
-        const int FixedBytes = 128, BytesPerWorkerId = 21;
+        const int FixedBytes = 128, BytesPerWorkerId = 21, BytesPerVector = 64, BytesPerCharacter = 6;
         var workerIdBytes = BytesPerWorkerId * (CheckedWorkerIds.Length + PoorIndexWorkerIds.Length);
         var resultBytes = Result?.EstimateBytes() ?? 0;
-        return FixedBytes + workerIdBytes + resultBytes;
+        var vectorBytes = GetSoughtVectors().Sum(vector => BytesPerVector + (BytesPerCharacter * vector.Id.Length));
+        return FixedBytes + workerIdBytes + resultBytes + vectorBytes;
     }
+
+    private IEnumerable<MissedVector> GetSoughtVectors() => (MissedVectors ?? []).Concat(SettledVectors ?? []);
 }

@@ -56,6 +56,8 @@ public sealed partial record Shard
 
         public ImmutableArray<ulong>? PoorIndexes { get; init; }
 
+        public ImmutableArray<Copies.MissedVector>? MissedVectors { get; init; }
+
         public ImmutableArray<ulong>? MembersLackingWrites { get; init; }
 
         public ulong? LastWriteIndex { get; init; }

@@ -214,6 +214,14 @@ public sealed partial record Shard
         init => Rare = Rare with { PoorIndexes = value };
     }
 
+    /// <summary>At most one vector that each of the <see cref="PoorIndexes"/> has missed; null for none.</summary>
+    [SinceLevel(FeatureLevels.MissedIds)]
+    public ImmutableArray<Copies.MissedVector>? MissedVectors
+    {
+        get => Rare.MissedVectors;
+        init => Rare = Rare with { MissedVectors = value };
+    }
+
     /// <summary>
     /// The shard's epoch at the last scrub that followed a restore, an import or the end of a freeze; null for none.
     /// Routine scrubs leave it unchanged.

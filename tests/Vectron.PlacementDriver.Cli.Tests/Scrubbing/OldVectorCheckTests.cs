@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
@@ -114,11 +115,120 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         PoorIndex.Should().BeNull();
     }
 
+    [Theory]
+    [InlineData("repair")]
+    [InlineData("delete")]
+    [InlineData("delete all")]
+    [Trait("Category", "Long")]
+    public async Task Finding_OutlastsARestartAndAConfirmation_UntilItsVectorIsFoundOrGone(string end)
+    {
+        await FindPoorIndexAsync();
+        RestartScrubber();
+
+        var missedId = (await fixture.GetCopiesAsync())[0].MissedVectorId;
+        oldIds.Should().Contain(missedId);
+        (await VisitAsync()).Should().Contain($"worker 1 has a poor index: its searches still miss '{missedId}'");
+        var confirmation = await fixture.RunAsync("worker", "confirm", "1", "--yes", "--allow-empty");
+        confirmation.Errors.Should().Contain("has a poor index");
+        (await fixture.RunAsync("scrub", "docs", "-o", "json")).Output.Should().Contain("missedId");
+        PoorIndex.Should().NotBeNull();
+
+        Skip(end == "repair" ? [] : oldIds);
+        fixture.Docs.Delete(end == "delete" ? [missedId] : []);
+        fixture.Docs.Delete(end == "delete all" ? fixture.Docs.VectorIds : []);
+        await VisitAsync();
+        PoorIndex.Should().BeNull();
+    }
+
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Memory_OutlastsAnOutageAndAScrubByHand()
+    public async Task MissedVector_ThatIsDeleted_IsReplacedFromTheMemory()
+    {
+        await FindPoorIndexAsync(oldCount: 9);
+        var deletedId = (await fixture.GetCopiesAsync())[0].MissedVectorId;
+        fixture.Docs.Delete(deletedId);
+
+        await VisitAsync();
+
+        oldIds.Except([deletedId]).Should().Contain((await fixture.GetCopiesAsync())[0].MissedVectorId);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task MissedVector_OfACopyThatDoesNotAnswer_IsNotGone()
+    {
+        await FindPoorIndexAsync();
+        var listed = await fixture.GetShardsAsync();
+        Skip([]);
+        await fixture.Workers[0].StopAsync();
+
+        await fixture.ScrubListedAsync(listed);
+
+        (await fixture.GetCopiesAsync()).Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId).Should().Equal(1);
+    }
+
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(100, false)]
+    [Trait("Category", "Long")]
+    public async Task MissedVector_AmongEqualOnes_CountsWhileASearchHasRoomForIt(int equalCount, bool isPoor)
+    {
+        await StartAsync(oldCount: 0, distance: "euclidean");
+        fixture.Docs.ValueRange = (1, 1);
+        oldIds = Write(8);
+        await VisitAsync();
+        Write(1);
+        Skip(oldIds);
+        await VisitAsync();
+        RestartScrubber();
+        Write(equalCount);
+
+        await VisitAsync();
+
+        (PoorIndex is not null).Should().Be(isPoor);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task SearchesThatFindNothing_AreAPoorIndex_IfARememberedVectorIsStored()
     {
         await StartAsync();
+        await fixture.ReportWritesAsync();
+        Skip(oldIds);
+
+        await VisitAsync();
+
+        PoorIndex.Should().NotBeNull();
+    }
+
+    [Theory]
+    [InlineData(256, true)]
+    [InlineData(257, false)]
+    [InlineData(0, false)]
+    public async Task MissedId_IsStoredAsItIs_IfItsLengthAllows(int length, bool isStored)
+    {
+        fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var id = "\n\u001b'{0}é".PadRight(length)[..length];
+        var scrubbed = new ScrubbedShard
+        {
+            ShardId = 1,
+            Epoch = fixture.Replication.Current.Shards[1].Epoch,
+            CheckedWorkerIds = { 1 },
+            PoorIndexWorkerIds = { 1 },
+            MissedVectors = { new MissedVector { WorkerId = 1, VectorId = id } },
+        };
+
+        await fixture.Client.Admin.RecordScrubAsync(new() { Shards = { scrubbed } }, call: null, default);
+
+        var copy = (await fixture.GetCopiesAsync()).First(copy => copy.WorkerId == 1);
+        (copy.PoorIndex, copy.MissedVectorId).Should().Be((true, isStored ? id : ""));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Memory_AtLevel12_OutlastsAnOutageAndAScrubByHand()
+    {
+        await StartAsync(featureLevel: FeatureLevels.MissedIds - 1);
         SetIsolated(true);
         (await VisitAsync()).Should().Contain("was not checked");
         SetIsolated(false);
@@ -195,17 +305,26 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         }
     }
 
+    // A scrub by hand erases only a finding that has no missed id.
     private async Task EraseFindingAsync()
     {
-        await StartAsync();
+        await FindPoorIndexAsync(featureLevel: FeatureLevels.MissedIds - 1);
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+        PoorIndex.Should().BeNull();
+    }
+
+    private async Task FindPoorIndexAsync(int oldCount = 8, int featureLevel = FeatureLevels.Newest)
+    {
+        await StartAsync(oldCount, featureLevel: featureLevel);
         Write(1);
         await fixture.ReportWritesAsync();
         Skip(oldIds);
         await VisitAsync();
         PoorIndex.Should().NotBeNull();
-        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
-        PoorIndex.Should().BeNull();
     }
+
+    private void RestartScrubber() => follower = new ScrubFollower(
+        fixture.Client, LiveWorkersFixture.QuickScrub, new ScrubLog(asJson: false, time), time);
 
     private Task<string> FollowScheduleAsync(TimeSpan after = default)
     {
@@ -213,11 +332,14 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         return VisitAsync(collection: null);
     }
 
-    private async Task StartAsync(int oldCount = 8, string distance = "cosine", WorkerKind kind = WorkerKind.Today)
+    private async Task StartAsync(
+        int oldCount = 8,
+        string distance = "cosine",
+        WorkerKind kind = WorkerKind.Today,
+        int featureLevel = FeatureLevels.Newest)
     {
-        fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, kind: kind);
-        follower = new ScrubFollower(
-            fixture.Client, LiveWorkersFixture.QuickScrub, new ScrubLog(asJson: false, time), time);
+        fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel, distance, kind: kind);
+        RestartScrubber();
         oldIds = Write(oldCount);
         await VisitAsync();
     }

@@ -95,7 +95,9 @@ public sealed class ScrubVerdictTests
         (await fixture.ScrubAsync()).Should().Be((7, "1:unchecked 2:unchecked 3:unchecked"));
         var refused = await ConfirmAsync(fixture, "1");
         (refused.ExitCode, refused.Errors.Contains("the sample is empty in 2 shards", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
+        (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().Contain("shards-empty");
         (await ConfirmAsync(fixture, "1", "--allow-empty")).ExitCode.Should().Be(0);
+        (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().NotContain("shards-empty");
     }
 
     // Far from the origin, the two rankings have little in common.
@@ -130,6 +132,7 @@ public sealed class ScrubVerdictTests
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 3);
         (await fixture.GetCopiesAsync()).Should().OnlyContain(copy => !copy.Marked, "the store is complete");
+        (await fixture.GetCopiesAsync()).Should().OnlyContain(copy => copy.PoorIndex == (copy.MissedVectorId != ""));
         var refused = await ConfirmAsync(fixture, "2");
         (refused.ExitCode, refused.Errors.Contains("has a poor index", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
 

@@ -46,6 +46,55 @@ public sealed class CutOffReplicaTests
         Cluster.Worker(3).LeaderlessReportUnixSeconds.Should().BeNull();
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.MajorityGaps, Doubt, new ulong[] { 3 })]
+    [InlineData(FeatureLevels.MajorityGaps - 1, Gap, new ulong[] { 1, 2, 3 })]
+    public void OnlyCompleteCopy_KeepsTheRouteFromLateOnes(int level, CopyReason expected, ulong[] routedIds)
+    {
+        fixture = new(featureLevel: level);
+        Cluster.SetReasons(1, Late, 1, 2);
+
+        CutOffAndReturn();
+
+        Reason.Should().Be(expected);
+        fixture.RouteTargets.Should().BeEquivalentTo(routedIds);
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.MajorityGaps, Doubt, 3)]
+    [InlineData(FeatureLevels.MajorityGaps - 1, Gap, 2)]
+    public void SecondCutOffCopy_TakesTheRouteOfADeadOne(int level, CopyReason expected, ulong routedId)
+    {
+        fixture = new(featureLevel: level);
+        Cluster.SetReasons(1, Gap, 1);
+
+        CutOffAndReturn();
+        Cluster.MarkUnhealthy(2);
+
+        Reason.Should().Be(expected);
+        fixture.RouteTargets.Should().Equal(routedId);
+    }
+
+    [Fact]
+    public void CopiesInDoubt_CountTowardsTheMajority()
+    {
+        Cluster.SetReasons(1, Doubt, 1, 2);
+
+        CutOffAndReturn();
+
+        Reason.Should().Be(Gap);
+    }
+
+    [Fact]
+    public void LateCopy_GetsAGapWithoutAMajority_SoThatEqualCountsCannotProveIt()
+    {
+        Cluster.SetReasons(1, Late, 1, 3);
+
+        CutOffAndReturn();
+
+        Reason.Should().Be(Gap);
+    }
+
     [Fact]
     public void SecondHeartbeat_WhileAProvenLeaderWouldSendAllVectors_GivesNoReason()
     {
@@ -211,6 +260,14 @@ public sealed class CutOffReplicaTests
     private RecordHeartbeat CreateHeartbeat(ulong index = 150, ulong leader = 0, bool hasTimestamps = true) =>
         MoveScenario.CreateHeartbeat(worker: 3, fixture.Shard.Epoch, index, leader)
             .WithTimestamp(hasTimestamps ? Cluster.UnixMs / 1_000 : 0, fixture.State.FeatureLevel);
+
+    private void CutOffAndReturn()
+    {
+        Cluster.Apply(CreateHeartbeat());
+        LetOthersWrite();
+        Cluster.Apply(CreateHeartbeat());
+        fixture.ReportAppliedIndex(400, 1, 2, 3);
+    }
 
     private void LetOthersWrite(ulong index = 400, long pauseMs = 5_000)
     {

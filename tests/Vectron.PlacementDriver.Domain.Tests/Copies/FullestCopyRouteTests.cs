@@ -15,16 +15,68 @@ public sealed class FullestCopyRouteTests
 
     [Theory]
     [InlineData(0, 4, new ulong[] { 2, 3 })]
-    [InlineData(4, 1, new ulong[] { 1 })]
+    [InlineData(5, 1, new ulong[] { 1 })]
+    [InlineData(4, 1, new ulong[] { 1, 2, 3 })]
+    [InlineData(1, 4, new ulong[] { 1, 2, 3 })]
     [InlineData(4, 4, new ulong[] { 1, 2, 3 })]
     [InlineData(null, 4, new ulong[] { 1, 2, 3 })]
     [InlineData(4, null, new ulong[] { 1, 2, 3 })]
     [InlineData(null, null, new ulong[] { 1, 2, 3 })]
-    public void Route_NamesTheSideThatHeldMoreOfTheOthersSample(int? heldByMarked, int? heldByLate, ulong[] routedIds)
+    public void Route_NamesTheSideThatHeldClearlyMoreOfTheOthersSample(int? heldByMarked, int? heldByLate, ulong[] routedIds)
     {
         Scrub(heldByMarked, heldByLate);
 
         fixture.RouteTargets.Should().BeEquivalentTo(routedIds);
+    }
+
+    [Theory]
+    [InlineData(2, 1, new ulong[] { 1 })]
+    [InlineData(1, 1, new ulong[] { 1, 2, 3 })]
+    public void Route_AtLevel12_FollowsALeadOfOnePoint(int heldByMarked, int heldByLate, ulong[] routedIds)
+    {
+        fixture = new(featureLevel: FeatureLevels.ClearShares - 1);
+        fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
+
+        Scrub(heldByMarked, heldByLate);
+
+        fixture.RouteTargets.Should().BeEquivalentTo(routedIds);
+    }
+
+    // Worker 1 holds 3,040 vectors, the others hold 1,040, and 40 are common. Each sample has 200 vectors.
+    [Theory]
+    [InlineData(FeatureLevels.ClearShares, false)]
+    [InlineData(FeatureLevels.ClearShares - 1, true)]
+    public void SamplingNoise_TakesTheFullestCopyOutOfTheRoute_OnlyAtLevel12(int level, bool isEverLeftOut)
+    {
+        const int ScrubCount = 12_000, CommonCount = 40, SampleSize = 200;
+        var random = new Random(1);
+        fixture = new(featureLevel: level);
+        fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
+        var shares = Enumerable.Range(0, ScrubCount).Select(_ => (DrawShare(1_040), DrawShare(3_040))).Distinct();
+
+        var wrongShares = new List<(int, int)>();
+        foreach (var (heldByMarked, heldByLate) in shares)
+        {
+            Scrub(heldByMarked, heldByLate);
+            if (!fixture.RouteTargets.Contains(1UL))
+            {
+                wrongShares.Add((heldByMarked, heldByLate));
+            }
+        }
+
+        (wrongShares.Count > 0).Should().Be(isEverLeftOut, "the shares are {0}", string.Join(' ', wrongShares));
+
+        // A sample has no vector twice.
+        int DrawShare(int holderCount)
+        {
+            var heldCount = 0;
+            for (var drawn = 0; drawn < SampleSize; drawn++)
+            {
+                heldCount += random.Next(holderCount - drawn) < CommonCount - heldCount ? 1 : 0;
+            }
+
+            return 100 * heldCount / SampleSize;
+        }
     }
 
     [Fact]
@@ -33,7 +85,7 @@ public sealed class FullestCopyRouteTests
         fixture = new(hasFullSnapshots: true);
         fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
 
-        Scrub(heldByMarked: 4, heldByLate: 1);
+        Scrub(heldByMarked: 5, heldByLate: 1);
 
         fixture.RouteTargets.Should().Equal(1);
     }
@@ -43,7 +95,7 @@ public sealed class FullestCopyRouteTests
     {
         fixture.MarkIncomplete(1, 2, 3);
 
-        fixture.Scrub(differences: [Lacks(2, holderId: 1, 99)]);
+        fixture.Scrub(differences: [Lacks(2, holderId: 1, 96)]);
 
         fixture.RouteTargets.Should().BeEquivalentTo([1, 3]);
     }
@@ -71,7 +123,7 @@ public sealed class FullestCopyRouteTests
     [Fact]
     public void FullerCopy_WithANewReason_DemotesNobody_EvenAfterAScrubWithoutIt()
     {
-        Scrub(heldByMarked: 4, heldByLate: 1);
+        Scrub(heldByMarked: 5, heldByLate: 1);
 
         LetWorker1MissWrites();
         fixture.RouteTargets.Should().BeEquivalentTo([1, 2, 3]);
@@ -88,7 +140,7 @@ public sealed class FullestCopyRouteTests
         var start = fixture.State.Revision;
         LetWorker1MissWrites();
 
-        fixture.Scrub(differences: CreateDifferences(heldByMarked: 4, heldByLate: 1), revision: start);
+        fixture.Scrub(differences: CreateDifferences(heldByMarked: 5, heldByLate: 1), revision: start);
 
         fixture.RouteTargets.Should().BeEquivalentTo([1, 2, 3]);
     }
@@ -106,7 +158,7 @@ public sealed class FullestCopyRouteTests
     [Fact]
     public void FullerCopy_InMaintenance_DemotesNobody()
     {
-        Scrub(heldByMarked: 4, heldByLate: 1);
+        Scrub(heldByMarked: 5, heldByLate: 1);
 
         fixture.SetMaintenance(1);
 
@@ -116,7 +168,7 @@ public sealed class FullestCopyRouteTests
     [Fact]
     public void FullerCopy_ThatNamesNoLeader_DemotesNobody()
     {
-        Scrub(heldByMarked: 4, heldByLate: 1);
+        Scrub(heldByMarked: 5, heldByLate: 1);
 
         fixture.Cluster.Apply(MoveScenario.CreateHeartbeat(worker: 1, fixture.Shard.Epoch, index: 150));
 

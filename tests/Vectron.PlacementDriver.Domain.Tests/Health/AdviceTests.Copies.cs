@@ -18,6 +18,8 @@ public sealed partial class AdviceTests
     [
         new("copies-marked", "worker confirm", () => Apply(Written(), new MarkCopies(3, [1])), fleet => Confirm(fleet, 3)),
         new("index-poor", "then scrub again", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
+        new("shards-empty", "worker confirm 1 --allow-empty", () => FindNothing(Written()), ConfirmAsEmpty),
+        new("shards-empty", "vectron-pd scrub --all", () => FindNothing(Written()), fleet => Scrub(fleet)),
         new("copies-differ", "then scrub again", () => Scrub(Written(), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
         new("copies", "workers that announce full_snapshots", Written,
             fleet => Scrub(AnnounceFullSnapshots(fleet)), [FleetKind.Today, FleetKind.Basic]),
@@ -102,6 +104,20 @@ public sealed partial class AdviceTests
             shard.Id, shard.Epoch, [.. shard.Replicas, .. fleet.State.SearchOnlyWorkerIds], poorIndexIds ?? [],
             new ScrubResult(fleet.State.Revision, ScrubSchedule.GetAppliedIndex(fleet.State, shard), [], differences ?? []))),
     ]));
+
+    private static Fleet FindNothing(Fleet fleet)
+    {
+        var result = new ScrubResult(fleet.State.Revision, AppliedIndex: 1, [], []) { IsEmpty = true };
+        var shards = fleet.Shards.Select(shard => new ScrubbedShard(shard.Id, shard.Epoch, [], [], result));
+        return Apply(fleet, new RecordScrub([.. shards]));
+    }
+
+    private static void ConfirmAsEmpty(Fleet fleet)
+    {
+        var shards = fleet.Shards.Select(shard => new CheckedShard(shard.Id, shard.Epoch));
+        var confirmation = new ConfirmCopies(1, fleet.State.Revision, [.. shards]);
+        Apply(FindNothing(fleet), confirmation);
+    }
 
     private static void KeepScrubbing(Fleet fleet)
     {

@@ -35,11 +35,15 @@ public sealed class CommandSizeEstimateTests
         new MarkCopies(1, LargeIds),
         new MarkCopies(1, [1], LongNames),
         new RecordScrub([new ScrubbedShard(1, 1, CheckedWorkerIds: LargeIds, PoorIndexWorkerIds: LargeIds)]),
+        new RecordScrub([new ScrubbedShard(1, 1, [], []) { MissedVectors = OddVectors, SettledVectors = OddVectors }]),
     ];
 
     private static ImmutableArray<ulong> LargeIds => [.. Enumerable.Repeat(ulong.MaxValue, ItemCount)];
 
     private static ImmutableArray<string> LongNames => [.. Enumerable.Repeat(new string('n', 255), 64)];
+
+    private static ImmutableArray<MissedVector> OddVectors =>
+        [.. Enumerable.Repeat(new MissedVector(ulong.MaxValue, new string('\0', 256)), 64)];
 
     private static RecordHeartbeat EmptyHeartbeat => new(1, WorkerLoad.None, [], [], [], []);
 

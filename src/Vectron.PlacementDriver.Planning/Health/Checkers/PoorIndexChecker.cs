@@ -27,7 +27,7 @@ internal sealed class PoorIndexChecker : ShardChecker
             $"a scrub found that {Wording.FormatShards(shardIds, "has", "have")} a poor index on "
                 + $"{Wording.FormatWorkers(workerIds)}, where searches miss stored vectors",
             $"{nextStep}. Without that setting, searches skip older vectors. Keep the scrubber running, "
-                + "because only it checks those. If the index stays poor, repair it, then scrub again")
+                + "because only it notices that. If the index stays poor, repair it, then scrub again")
         {
             NextStep = nextStep,
         };

@@ -56,6 +56,7 @@ internal static class RecordSize
     public static long Of(Shard shard)
     {
         var vectorIdBytes = (shard.MissingVectors?.Sum(vector => OfTexts(vector.Id)) ?? 0)
+            + (shard.MissedVectors?.Sum(vector => OfTexts(vector.Id)) ?? 0)
             + (shard.Scrub?.Differences?.Sum(difference => OfTexts(difference.VectorId ?? "")) ?? 0);
         var nodeBytes = shard.Nodes is { } nodes ? OfArray(nodes) : 0;
         var moveBytes = shard.Move is null ? 0 : BytesPerMove;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -13,9 +14,17 @@ internal static class ScrubRequests
     private static ScrubbedShard ToShard(Wire.ScrubbedShard shard, int featureLevel)
     {
         var result = shard.Result is null ? null : ToResult(shard.Result, featureLevel);
-        return new ScrubbedShard(
+        var scrubbed = new ScrubbedShard(
             shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], result);
+        return scrubbed.WithMisses(ToStorable(shard.MissedVectors), ToStorable(shard.SettledVectors), featureLevel);
     }
+
+    private static ImmutableArray<MissedVector> ToStorable(IEnumerable<Wire.MissedVector> vectors) =>
+    [
+        .. vectors
+            .Where(vector => KeepIfStorable(vector.VectorId) is not null)
+            .Select(vector => new MissedVector(vector.WorkerId, vector.VectorId)),
+    ];
 
     private static ScrubResult ToResult(Wire.ScrubResult message, int featureLevel)
     {
