@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.Worker.V1;
 
 namespace Vectron.PlacementDriver.Scrubbing;
 
@@ -9,6 +10,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 internal sealed class MissedVectorCheck(CopyProbe replica, ShardCopies shard)
 {
     private const int MaxCandidates = OldVectorCheck.MissesOfPoorIndex;
+    private const int NearbyQueries = 2;
 
     // The second search serves if equal vectors, or those with a larger dot product, fill the results of the first.
     private static readonly int[] ResultCounts = [OldVectorCheck.ResultCount, CopySearch.MaxResults];
@@ -63,6 +65,28 @@ internal sealed class MissedVectorCheck(CopyProbe replica, ShardCopies shard)
             }
 
             if (await ranking.ShouldHaveFoundItselfAsync(stored, results, resultCount, cancellationToken))
+            {
+                return !await IsFoundFromNearbyAsync(stored, results, cancellationToken);
+            }
+        }
+
+        return false;
+    }
+
+    // Even a sound index misses a few vectors for one query, and does so every time. That must not keep a finding.
+    private async Task<bool> IsFoundFromNearbyAsync(
+        Vector sought, IReadOnlyList<string> neighbourIds, CancellationToken cancellationToken)
+    {
+        foreach (var neighbourId in neighbourIds.Take(NearbyQueries))
+        {
+            if (await replica.GetAsync(neighbourId, cancellationToken) is not { } neighbour)
+            {
+                continue;
+            }
+
+            var query = sought.Vector_.Zip(neighbour.Vector_, (own, other) => (0.75f * own) + (0.25f * other));
+            var results = await replica.SearchAsync(query, OldVectorCheck.ResultCount, cancellationToken);
+            if (results.Contains(sought.Id))
             {
                 return true;
             }

@@ -169,7 +169,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
 
     [Theory]
     [InlineData(10, true)]
-    [InlineData(100, false)]
+    [InlineData(120, false)]
     [Trait("Category", "Long")]
     public async Task MissedVector_AmongEqualOnes_CountsWhileASearchHasRoomForIt(int equalCount, bool isPoor)
     {
@@ -186,6 +186,19 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         await VisitAsync();
 
         (PoorIndex is not null).Should().Be(isPoor);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task MissedVector_ThatASoundIndexMissesForOneQuery_KeepsNoFinding()
+    {
+        fixture = await LiveWorkersFixture.StartInProcessAsync();
+        await RecordMissAsync(await FindUnluckyIdAsync(Write(200)));
+        PoorIndex.Should().NotBeNull();
+
+        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+
+        PoorIndex.Should().BeNull();
     }
 
     [Fact]
@@ -209,16 +222,8 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     {
         fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = "\n\u001b'{0}é".PadRight(length)[..length];
-        var scrubbed = new ScrubbedShard
-        {
-            ShardId = 1,
-            Epoch = fixture.Replication.Current.Shards[1].Epoch,
-            CheckedWorkerIds = { 1 },
-            PoorIndexWorkerIds = { 1 },
-            MissedVectors = { new MissedVector { WorkerId = 1, VectorId = id } },
-        };
 
-        await fixture.Client.Admin.RecordScrubAsync(new() { Shards = { scrubbed } }, call: null, default);
+        await RecordMissAsync(id);
 
         var copy = (await fixture.GetCopiesAsync()).First(copy => copy.WorkerId == 1);
         (copy.PoorIndex, copy.MissedVectorId).Should().Be((true, isStored ? id : ""));
@@ -303,6 +308,39 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
             var listing = await CopyListing.ReadAsync(fixture.Client.Admin, new() { WorkerId = "3" }, default);
             return new CopyConfirmation(workerId: 3, listing).CreateRequest();
         }
+    }
+
+    private async Task RecordMissAsync(string id)
+    {
+        var scrubbed = new ScrubbedShard
+        {
+            ShardId = 1,
+            Epoch = fixture.Replication.Current.Shards[1].Epoch,
+            CheckedWorkerIds = { 1 },
+            PoorIndexWorkerIds = { 1 },
+            MissedVectors = { new MissedVector { WorkerId = 1, VectorId = id } },
+        };
+        await fixture.Client.Admin.RecordScrubAsync(new() { Shards = { scrubbed } }, call: null, default);
+    }
+
+    // Returns a vector that worker 1 does not find when that vector itself is the query.
+    private async Task<string> FindUnluckyIdAsync(string[] ids)
+    {
+        var shard = (await fixture.GetShardsAsync())[0];
+        var copy = shard.Copies.Single(copy => copy.WorkerId == 1);
+        using var gate = new SearchGate(time, CancellationToken.None);
+        using var connection = new WorkerConnection(copy.GrpcAddress, gate, LiveWorkersFixture.QuickScrub, time);
+        var probe = new CopyProbe(shard, copy, connection);
+        foreach (var id in ids)
+        {
+            var vector = await probe.GetAsync(id, CancellationToken.None);
+            if (!(await probe.SearchAsync(vector!.Vector_, k: 10, CancellationToken.None)).Contains(id))
+            {
+                return id;
+            }
+        }
+
+        throw new InvalidOperationException("the simulated index found every vector");
     }
 
     // A scrub by hand erases only a finding that has no missed id.
