@@ -18,6 +18,12 @@ public sealed class CheckDefinition(string name, ClientImpact impact = ClientImp
     /// <summary>The checks whose lines add nothing to this one's, if this one covers all of their shards.</summary>
     internal CheckDefinition[] Implies { get; init; } = [];
 
+    /// <summary>
+    /// The checks that only guess what this one has seen. If its finding has essential advice, a summary leaves out
+    /// theirs for the same workers and nodes.
+    /// </summary>
+    public CheckDefinition[] Overrules { get; init; } = [];
+
     /// <summary>Whether a finding that names no worker, shard or node concerns all of them.</summary>
     internal bool IsClusterWide { get; init; }
 

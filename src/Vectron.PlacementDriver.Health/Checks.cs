@@ -14,7 +14,7 @@ public static class Checks
     private static readonly OrderedDictionary<string, CheckDefinition> ByName = new(StringComparer.Ordinal);
 
     // What 'doctor --probe' finds comes first, because these calls have really failed. Only its cause precedes it.
-    // ProbeRead is a cause too, so it is declared among the workers' checks.
+    // Its other checks are causes too, so they are declared below what they explain.
 
     public static readonly CheckDefinition ProbeUnreachable = Add(new("probe-unreachable", CanFailCalls)
     {
@@ -113,7 +113,12 @@ public static class Checks
         Explains = SilenceEffects,
     });
 
-    private static readonly CheckDefinition[] SilentWorkers = [CommonCause, WorkerDown, WorkerSuspect];
+    public static readonly CheckDefinition ProbeRunning = Add(new("probe-running", CanFailCalls)
+    {
+        Explains = [CommonCause, WorkerDown, WorkerSuspect],
+    });
+
+    private static readonly CheckDefinition[] SilentWorkers = [CommonCause, WorkerDown, WorkerSuspect, ProbeRunning];
 
     public static readonly CheckDefinition WorkerRetired = Add(new("worker-retired", CanFailCalls)
     {
@@ -158,6 +163,7 @@ public static class Checks
     public static readonly CheckDefinition ProbeRead = Add(new("probe-read", CanFailCalls)
     {
         Explains = [WorkerHung, ReplicasBehind, .. SilentWorkers],
+        Overrules = [WorkerHung, .. SilentWorkers],
         Precedence = 3,
     });
 
@@ -185,7 +191,7 @@ public static class Checks
 
     public static readonly CheckDefinition WorkerDiskFull = Add(new("worker-disk-full", CanFailCalls)
     {
-        Explains = [ShardsLeaderless, WorkerUnsteady, WorkerHung, WorkerDown, WorkerSuspect, ProbeRead],
+        Explains = [ShardsLeaderless, WorkerUnsteady, WorkerHung, WorkerDown, WorkerSuspect, ProbeRunning, ProbeRead],
     });
 
     public static readonly CheckDefinition WorkerDataMissing = Add(new("worker-data-missing", CanFailCalls)
@@ -259,6 +265,12 @@ public static class Checks
 
     public static readonly CheckDefinition NodeDown = Add(new("node-down", CanFailCalls) { Explains = MissingNodes });
 
+    public static readonly CheckDefinition ProbeRaftPort = Add(new("probe-raft-port", CanFailCalls)
+    {
+        Explains = [NodeDown],
+        Overrules = [NodeDown],
+    });
+
     public static readonly CheckDefinition NodeDirectory = Add(new("node-directory", CanFailCalls)
     {
         Explains = MissingNodes,
@@ -266,7 +278,7 @@ public static class Checks
 
     public static readonly CheckDefinition SecondCluster = Add(new("second-cluster", CanFailCalls)
     {
-        Explains = [NodeDown, NodeDirectory, .. MissingNodes],
+        Explains = [NodeDown, ProbeRaftPort, NodeDirectory, .. MissingNodes],
         IsClusterWide = true,
         Precedence = 2,
     });
@@ -276,7 +288,8 @@ public static class Checks
         Explains = SilentWorkers,
     });
 
-    private static readonly CheckDefinition[] SlowNodes = [NoAnswer, Leader, NodeDown, NodeWaiting, Lag, ClientLimited];
+    private static readonly CheckDefinition[] SlowNodes =
+        [NoAnswer, Leader, NodeDown, ProbeRaftPort, NodeWaiting, Lag, ClientLimited];
 
     public static readonly CheckDefinition NodeOverloaded = Add(new("node-overloaded", CanFailCalls)
     {

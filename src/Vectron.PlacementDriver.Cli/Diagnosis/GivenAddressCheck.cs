@@ -57,7 +57,7 @@ internal static class GivenAddressCheck
         }
     }
 
-    /// <summary>Says in the findings about unreachable members which of them answer at a given address.</summary>
+    /// <summary>Adds a finding for each member that is reported as down, but answers at a given address.</summary>
     public static void NameRunningNodes(GetClusterStatusResponse status, AddressSurvey survey)
     {
         var answers = survey.Answers.Where(answer => answer.Status.ClusterUid == status.ClusterUid).ToArray();
@@ -70,22 +70,25 @@ internal static class GivenAddressCheck
         foreach (var member in view.GetMembers().Where(member => IsUnreachable(member) && member.Overload is null))
         {
             var answer = answers.FirstOrDefault(each => each.Status.AnsweringNodeId == member.NodeId);
-            var finding = status.Health.NodeFindings.FirstOrDefault(
+            var isReportedDown = status.Health.NodeFindings.Any(
                 each => each.Is(Checks.NodeDown) && each.NodeIds.Contains(member.NodeId));
-            if (answer is null || finding is null)
+            if (answer is not null && isReportedDown)
             {
-                continue;
+                status.Health.NodeFindings.Add(DescribeRunningNode(member, answer.Address));
             }
-
-            finding.Problem = $"{member.Describe()}: {member.Problem}. But it runs, and answers at {answer.Address}";
-            finding.Advice = AdviseOnRaftPort($"its Raft port, {member.RaftAddress}");
-            finding.Summary?.GroupStep = AdviseOnRaftPort("the Raft port named above");
-            finding.Summary?.Essential = "";
         }
     }
 
-    private static string AdviseOnRaftPort(string port) =>
-        $"check that the firewall lets the other nodes reach {port}, and that its -raft-addr listens there";
+    private static HealthFinding DescribeRunningNode(NodeStatus member, string address)
+    {
+        var finding = Findings.Error(
+            $"node {member.NodeId} runs, and answers at {address}, but not at its Raft port, {member.RaftAddress}",
+            "check that the firewall lets the other nodes reach that port, and that its -raft-addr listens there",
+            member.NodeId);
+        finding.Check = Checks.ProbeRaftPort.Name;
+        finding.Summary.Essential = finding.Advice;
+        return finding;
+    }
 
     private static bool IsAlreadyReported(GetClusterStatusResponse status) =>
         status.Health.NodeFindings.Any(finding => finding.Is(Checks.SecondCluster));

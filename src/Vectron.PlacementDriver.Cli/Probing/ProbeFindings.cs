@@ -15,7 +15,12 @@ internal static class ProbeFindings
     private const string KeepRunning = "Do not restart a worker that is still opening its shards";
 
     /// <summary>Returns the findings, likely causes first.</summary>
-    public static IEnumerable<HealthFinding> Of(ProbeResult result)
+    /// <param name="result">What the workers answered.</param>
+    /// <param name="reported">The driver's findings about workers and shards. They stay as they are.</param>
+    public static HealthFinding[] Of(ProbeResult result, params IReadOnlyCollection<HealthFinding> reported) =>
+        [.. DescribeFailures(result, reported), .. SilenceFindings.Of(result, reported)];
+
+    private static IEnumerable<HealthFinding> DescribeFailures(ProbeResult result, IEnumerable<HealthFinding> reported)
     {
         var allCauses = result.FindAllCauses();
         var reachedNoWorker = allCauses.Count(failure => failure.IsUnreachable) == result.WorkerCount;
@@ -25,7 +30,7 @@ internal static class ProbeFindings
             .OrderBy(alike => alike.Key);
         foreach (var (position, alike) in groups.Index())
         {
-            var finding = Describe([.. alike], result, alike.Key.IsSlow);
+            var finding = Describe([.. alike], result, alike.Key.IsSlow, reported);
             var blamesWorker = alike.Key is { IsToSilentWorker: false, Problem: not ProbeProblem.UnansweredLookup };
             if (reachedNoWorker && position == 0 && blamesWorker)
             {
@@ -50,6 +55,9 @@ internal static class ProbeFindings
         }
     }
 
+    private static bool WarnsAgainstRestart(HealthFinding finding, ulong[] workerIds) =>
+        finding.WarnsAgainstRestart && finding.GetAllWorkerIds().Intersect(workerIds).Any();
+
     // Such a worker has answered other reads, so neither its address nor a deadlock explains the timeout.
     private static bool IsSlow(ProbeFailure failure, ImmutableHashSet<ulong> unevenIds) =>
         failure is { HasTimedOut: true, Read.IsToSilentWorker: false }
@@ -67,7 +75,8 @@ internal static class ProbeFindings
         return $"is slow: it answers some reads, and others time out{times}";
     }
 
-    private static HealthFinding Describe(ProbeFailure[] alike, ProbeResult result, bool isSlow)
+    private static HealthFinding Describe(
+        ProbeFailure[] alike, ProbeResult result, bool isSlow, IEnumerable<HealthFinding> reported)
     {
         var first = alike[0];
         var worker = first.Read.Worker;
@@ -75,6 +84,13 @@ internal static class ProbeFindings
         var (problem, advice) = isSlow
             ? (DescribeSlowness(result, workerIds), UnevenReads.Advise(result, workerIds))
             : (DescribeProblem(first), Advise(alike));
+        var allowsRestart = first.Problem == ProbeProblem.Hang
+            || first is { Problem: ProbeProblem.NoAnswer, Read.IsToSilentWorker: false };
+        if (allowsRestart && !isSlow && reported.Any(each => WarnsAgainstRestart(each, workerIds)))
+        {
+            advice += ProbeAdvice.OverrulesWarning;
+        }
+
         var finding = Findings.Error(
             $"worker {worker.WorkerId} at {worker.GrpcAddress} {problem}{NameOthers(workerIds[1..])}", advice);
         finding.Check = GetCheck(first).Name;

@@ -39,7 +39,7 @@ public static class HealthSummary
             IsError: related.Exists(Findings.IsError),
             Degrades: related.Exists(finding => finding.Degrades),
             Notes: [.. notes.Where(note => note.Length > 0)],
-            Effects: DescribeEffects(related.FindAll(finding => !alike.Contains(finding)), cause));
+            Effects: DescribeEffects(related.FindAll(finding => !alike.Contains(finding)), alike));
     }
 
     private static List<List<HealthFinding>> GroupAlike(List<HealthFinding> causes)
@@ -77,12 +77,20 @@ public static class HealthSummary
             && first.Summary?.GroupProblem == other.Summary?.GroupProblem;
     }
 
-    private static List<string> DescribeEffects(List<HealthFinding> symptoms, HealthFinding cause) =>
+    private static List<string> DescribeEffects(List<HealthFinding> symptoms, List<HealthFinding> causes) =>
     [
-        .. symptoms.Where(symptom => !symptoms.Append(cause).Any(other => Implies(other, symptom)))
+        .. symptoms.Where(symptom => !symptoms.Append(causes[0]).Any(other => Implies(other, symptom)))
             .GroupBy(symptom => symptom.Check)
-            .SelectMany(alike => SummaryText.DescribeEffect([.. alike])),
+            .SelectMany(alike => SummaryText.DescribeEffect(
+                [.. alike],
+                advising: alike.Where(symptom => !symptoms.Concat(causes).Any(other => Overrules(other, symptom))))),
     ];
+
+    private static bool Overrules(HealthFinding other, HealthFinding symptom) =>
+        other.GetDefinition().Overrules.Contains(symptom.GetDefinition())
+        && other.Summary.Essential.Length > 0
+        && symptom.WorkerIds.All(other.GetAllWorkerIds().Contains)
+        && symptom.NodeIds.All(other.NodeIds.Contains);
 
     // Whether the symptom's line would add nothing to that of the other finding.
     private static bool Implies(HealthFinding other, HealthFinding symptom) =>

@@ -53,14 +53,16 @@ internal static class SummaryText
         finding.Summary is { GroupStep.Length: > 0 } parts ? parts.GroupStep : GetStep(finding);
 
     /// <summary>Returns the advice that must be kept without the step; empty if there is none.</summary>
-    public static string DescribeEssentials(List<HealthFinding> alike) => string.Join(
+    public static string DescribeEssentials(IEnumerable<HealthFinding> alike) => string.Join(
         "; ", alike.Select(finding => finding.Summary.Essential).Where(text => text.Length > 0).Distinct());
 
-    /// <summary>Describes symptoms briefly, with the progress of their repair and their essential advice.</summary>
-    public static IEnumerable<string> DescribeEffect(List<HealthFinding> alike)
+    /// <summary>Describes symptoms briefly, with the progress of their repair and essential advice.</summary>
+    /// <param name="alike">The symptoms.</param>
+    /// <param name="advising">Those of them whose essential advice is shown.</param>
+    public static IEnumerable<string> DescribeEffect(List<HealthFinding> alike, IEnumerable<HealthFinding> advising)
     {
         var progress = alike[0].Summary.Progress.TrimEnd('.');
-        var essentials = DescribeEssentials(alike);
+        var essentials = DescribeEssentials(advising);
         var ending = (progress.Length > 0 ? $". {progress}" : "") + (essentials.Length > 0 ? $"; {essentials}" : "");
         return ListProblems(alike, isBrief: true).Select(problem => problem + ending);
     }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Probing;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using static Vectron.PlacementDriver.Cli.Tests.Probing.PathSamples;
 
@@ -147,9 +148,11 @@ public sealed class CallPathTests
             return;
         }
 
-        var finding = status.Health.NodeFindings.Single(each => each.Check == "node-down");
-        finding.Problem.Should().EndWith("it runs, and answers at n3:9190");
-        finding.Advice.Should().ContainAll("n3:7001", "firewall", "-raft-addr").And.NotContain("start");
+        status.Health.NodeFindings.SkipLast(1).Should().Equal(before.Health.NodeFindings);
+        var entry = HealthSummary.Of(status.Health)[0];
+        entry.Cause.Problem.Should().Be("node 3 runs, and answers at n3:9190, but not at its Raft port, n3:7001");
+        entry.Notes.Should().ContainSingle().Which.Should().ContainAll("firewall", "-raft-addr");
+        entry.Effects.Should().ContainMatch("node 3*silent*").And.NotContainMatch("*start*");
     }
 
     private static void Alter(GetClusterStatusResponse status, string fault)

@@ -37,8 +37,7 @@ public sealed class HangAdviceTests
         var health = new ClusterHealth { Findings = { FindingNotation.Parse(other) } };
         health.Findings[0].Summary.Essential = health.Findings[0].Is(Checks.WorkerHung) ? Setting : "";
 
-        ProbeAdvice.Adapt(health.Findings, result);
-        health.Findings.AddRange(ProbeFindings.Of(result));
+        health.Findings.AddRange(ProbeFindings.Of(result, health.Findings));
 
         var entry = HealthSummary.Of(health).Should().ContainSingle().Subject;
         entry.Notes.Concat(entry.Effects).Should().ContainSingle(line => line.Contains(Setting));
@@ -47,15 +46,15 @@ public sealed class HangAdviceTests
     [Theory]
     [InlineData(true, "leave them running", true)]
     [InlineData(false, "it does not restart by itself", false)]
-    public void WarningAgainstARestart_IsFoundByItsField(bool field, string advice, bool getsException)
+    public void WarningAgainstARestart_IsFoundByItsField(bool field, string advice, bool isOverruled)
     {
         var finding = new HealthFinding { Check = "shards-leaderless", Advice = advice, WorkerIds = { 2, 3 } };
         finding.WarnsAgainstRestart = field;
 
-        ProbeAdvice.Adapt([finding], CreateResult(ProbeProblem.Hang, sendsHeartbeats: false));
+        var own = ProbeFindings.Of(CreateResult(ProbeProblem.Hang, sendsHeartbeats: false), finding).Single();
 
-        finding.Advice.Should().Be(getsException ? $"apart from worker 2, which may hang: {advice}" : advice);
-        finding.NextStep.Should().BeEmpty();
+        own.Advice.EndsWith("even where it warns against a restart", StringComparison.Ordinal).Should().Be(isOverruled);
+        finding.Advice.Should().Be(advice);
     }
 
     private static ProbeResult CreateResult(ProbeProblem problem, bool sendsHeartbeats, params string[] capabilities)

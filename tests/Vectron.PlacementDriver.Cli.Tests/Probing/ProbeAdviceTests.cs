@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.StateMachine.Settings;
@@ -10,7 +10,7 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Probing;
 
-/// <summary>What the probe has seen corrects the advice of a real node about its silent workers.</summary>
+/// <summary>What the probe has seen precedes the findings of a real node about its silent workers.</summary>
 [Trait("Category", "Long")]
 public sealed class ProbeAdviceTests : IAsyncLifetime
 {
@@ -21,8 +21,8 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
     public async Task DisposeAsync() => await fixture.DisposeAsync();
 
     [Theory]
-    [InlineData(1, "worker 1 at * is silent*It answers reads, so it runs*check its proxy*Do not restart it*")]
-    [InlineData(3, "all 3 workers *They answer reads, so they run*check their proxies*Do not restart them*")]
+    [InlineData(1, "worker 1 answers reads, so it runs*check its proxy*Do not restart it*worker 1 at * is silent*")]
+    [InlineData(3, "workers 1, 2, 3 answer reads, so they run*check their proxies*Do not restart them*all 3 workers *")]
     public async Task SilentWorkersThatAnswerReads_AreNotToldToStart(int count, string entry)
     {
         await using var first = await FakeWorker.StartAsync(_ => FakeWorker.NotFound);
@@ -47,7 +47,7 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
     [InlineData("--output=table")]
     [InlineData("--output=json")]
     [InlineData("--verbose")]
-    public async Task FrozenWorker_IsNamedFirst_AndNoEntryForbidsItsRestart(string option)
+    public async Task FrozenWorker_IsNamedFirst_AndOverrulesTheWarningAgainstItsRestart(string option)
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
         frozen.Start();
@@ -58,44 +58,50 @@ public sealed class ProbeAdviceTests : IAsyncLifetime
             () => InProcessCli.RunAsync("doctor", "--probe", option, "--timeout", "1s", "-a", fixture.Address),
             run => run.Output.Contains("may hang", StringComparison.Ordinal));
 
-        run.Output.Should().Match("*worker 1 at * may hang*Otherwise restart it*is silent*")
-            .And.NotContainAny("not restart", "restart none", "check its proxy");
+        run.Output.Should().Match("*worker 1 at * may hang*Otherwise restart it*warns against a restart*is silent*");
+        if (option == "--output=table")
+        {
+            run.Output.Should().NotContainAny("not restart", "restart none", "check its proxy");
+        }
     }
 
     [Fact]
-    public async Task HungWorkerAmongOtherSilentOnes_IsExceptedFromTheirAdvice()
+    public async Task HungAndRunningWorkersAmongSilentOnes_GetFindingsOfTheirOwn_AndTheDriversStay()
     {
         await SilenceAsync(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"]);
-        var findings = (await fixture.Client.Admin.GetClusterStatusAsync()).Value.Health.Findings;
+        var health = (await fixture.Client.Admin.GetClusterStatusAsync()).Value.Health;
+        var before = health.Clone();
         var read = new ProbeRead(new WorkerView { WorkerId = 2 }, new ShardView());
         var result = new ProbeResult(3, [new ProbeFailure(read, ProbeProblem.Hang, Detail: "")]) { AnsweringIds = [3] };
 
-        ProbeAdvice.Adapt(findings, result);
+        var own = ProbeFindings.Of(result, health.Findings);
 
-        var group = findings.Single(finding => finding.Is(Checks.CommonCause));
-        group.Problem.Should().EndWith("worker 3 answers reads, so it runs");
-        string[] texts = [group.Advice, group.NextStep, group.Summary.Essential];
-        texts.Should().AllSatisfy(text => text.Should().StartWith("apart from worker 2, which may hang: "));
-        findings.Where(finding => finding.Is(Checks.WorkerDown)).Select(finding => finding.Advice).Should()
-            .SatisfyRespectively(
-                advice => advice.Should().StartWith("if it runs"),
-                advice => advice.Should().StartWith("read its log"),
-                advice => advice.Should().StartWith("check its proxy"));
+        health.Should().Be(before);
+        own.Select(finding => (finding.Check, finding.WorkerIds.Single()))
+            .Should().Equal(("probe-read", 2UL), ("probe-running", 3UL));
+        own[0].Advice.Should().EndWith("even where it warns against a restart");
+        own[1].Problem.Should().Be("worker 3 answers reads, so it runs");
     }
 
-    [Fact]
-    public async Task SilentWorkersThatAllLeaveReadsUnanswered_MayBeRestarted()
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(2, false)]
+    public async Task SilentWorkers_MayBeRestarted_OnlyIfAllLeaveReadsUnanswered(int count, bool mayRestart)
     {
         await SilenceAsync(["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"]);
-        var findings = (await fixture.Client.Admin.GetClusterStatusAsync()).Value.Health.Findings;
+        var health = (await fixture.Client.Admin.GetClusterStatusAsync()).Value.Health;
         var picture = await fixture.Client.GetPictureAsync(new WatchRequest(), call: null);
-        var failures = picture.Workers.Values.Select(worker =>
+        var failures = picture.Workers.Values.Take(count).Select(worker =>
             new ProbeFailure(new ProbeRead(worker, new ShardView()), ProbeProblem.NoAnswer, Detail: ""));
 
-        ProbeAdvice.Adapt(findings, new ProbeResult(3, [.. failures]));
+        health.Findings.AddRange(ProbeFindings.Of(new ProbeResult(3, [.. failures]), health.Findings));
 
-        findings.Single(finding => finding.Is(Checks.CommonCause)).Advice
-            .Should().Contain("may be frozen").And.NotContainAny("not restart", "restart none");
+        var entry = HealthSummary.Of(health)[0];
+        var text = string.Join('\n', entry.Notes.Concat(entry.Effects).Prepend(entry.Cause.Problem));
+        text.Contains("may be frozen", StringComparison.Ordinal).Should().Be(mayRestart);
+        var warns = text.Contains("not restart", StringComparison.Ordinal)
+            || text.Contains("restart none", StringComparison.Ordinal);
+        warns.Should().Be(!mayRestart, text);
     }
 
     // The first workers move to the addresses, and send no more heartbeats.

@@ -74,14 +74,13 @@ internal static class DoctorCommand
             status = await reader.ReadAsync(cancellationToken);
         }
 
-        ProbeAdvice.Adapt(status.Health.Findings, result);
         return CreateProbeReport(result) with { Changes = await changes };
 
         DoctorReport CreateProbeReport(ProbeResult? result)
         {
             GivenAddressCheck.AddFinding(status, survey);
             GivenAddressCheck.NameRunningNodes(status, survey);
-            status.Health.Findings.AddRange(ProbeFindings.Of(result ?? ProbeResult.None));
+            status.Health.Findings.AddRange(ProbeFindings.Of(result ?? ProbeResult.None, status.Health.Findings));
             var report = CreateReport(session, status, isVerbose);
             var path = CallPath.Of(status, survey, result);
             return report with

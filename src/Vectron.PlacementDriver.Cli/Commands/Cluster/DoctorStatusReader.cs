@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Health.Nodes;
-using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
@@ -82,7 +81,6 @@ internal sealed class DoctorStatusReader(Session session)
         var hasLeader = answeringNodeKnowsLeader || localStatus.FindLeader() is not null;
         if (!hasLeader)
         {
-            ClusterVerdict.MarkUnavailable(localStatus.Health);
             return localStatus;
         }
 
