@@ -23,7 +23,7 @@ public sealed record RaftTimings
     public TimeSpan SnapshotTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The timeout of the Resign and StandForElection calls. A Hello call, which asks a peer for its identity, gets
+    /// The timeout of a StandForElection call. A Hello call, which asks a peer for its identity, gets
     /// this time plus <see cref="ConnectTimeout"/>.
     /// </summary>
     public TimeSpan ControlCallTimeout { get; init; } = TimeSpan.FromSeconds(1);

@@ -194,9 +194,6 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         return await InstallSnapshotAsync(GetMemberId(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
     }
 
-    /// <summary>Returns the commit index, or null if this node is not the leader.</summary>
-    public ValueTask<long?> HandleSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
-
     /// <summary>Steps down to follower; false when this node is not the leader.</summary>
     public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
 

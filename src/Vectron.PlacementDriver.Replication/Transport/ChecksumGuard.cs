@@ -10,15 +10,14 @@ internal sealed class ChecksumGuard(ILogger logger)
 {
     /// <summary>Checks a request or a response. Call this before any use of the message.</summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION for a forwarded request, and otherwise DATA_LOSS.</exception>
-    public void RequireIntact<T>(T message, ulong senderId)
-        where T : IMessage<T>, new()
+    public void RequireIntact(IMessage message, ulong senderId)
     {
         if (!PeerChecksum.IsDamaged(message))
         {
             return;
         }
 
-        var kind = typeof(T).Name;
+        var kind = message.GetType().Name;
         TransportLog.MessageDamaged(logger, senderId, kind);
 
         // Only FAILED_PRECONDITION tells a follower that nothing has changed, so that the request may be sent again.

@@ -79,10 +79,6 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         }
     }
 
-    /// <summary>Asks the peer to give up its leadership.</summary>
-    public Task<ResignResponse> ResignAsync(CancellationToken cancellationToken) =>
-        CallAsync(options => controlClient.ResignAsync(new ResignRequest(), options), timings.ControlCallTimeout, cancellationToken);
-
     /// <summary>Asks the peer to start an election at once. Returns false if it declines.</summary>
     /// <param name="term">The term in which this node was the leader.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -93,10 +89,6 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             controlClient.StandForElectionAsync, request, timings.ControlCallTimeout, cancellationToken);
         return response.Standing;
     }
-
-    /// <summary>Asks for the peer's commit index.</summary>
-    public Task<SynchronizeResponse> SynchronizeAsync(SynchronizeRequest request, CancellationToken cancellationToken) =>
-        CallAsync(controlClient.SynchronizeAsync, request, timings.AppendTimeout, cancellationToken);
 
     /// <summary>Asks for the peer's term.</summary>
     public async Task<long> AskTermAsync(CancellationToken cancellationToken)
@@ -235,13 +227,13 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan deadline,
         CancellationToken cancellationToken)
         where TRequest : IMessage
-        where TResponse : IMessage<TResponse>, new() =>
+        where TResponse : IMessage =>
         CallAsync(options => call(PeerChecksum.Add(request), options), deadline, cancellationToken);
 
     // Requests without fields need no checksum, so they use this overload directly.
     private async Task<TResponse> CallAsync<TResponse>(
         Func<CallOptions, AsyncUnaryCall<TResponse>> call, TimeSpan deadline, CancellationToken cancellationToken)
-        where TResponse : IMessage<TResponse>, new()
+        where TResponse : IMessage
     {
         var metadata = GetCallerMetadata().Metadata;
         var expiresAt = time.GetUtcNow() + deadline;
@@ -250,7 +242,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     }
 
     private TResponse RequireIntact<TResponse>(TResponse response)
-        where TResponse : IMessage<TResponse>, new()
+        where TResponse : IMessage
     {
         local.Checksums.RequireIntact(response, peer.NodeId);
         return response;

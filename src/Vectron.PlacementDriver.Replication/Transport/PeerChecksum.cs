@@ -28,20 +28,11 @@ internal static class PeerChecksum
         return message;
     }
 
-    /// <summary>Whether a received message has changed on its way.</summary>
-    public static bool IsDamaged<T>(T message)
-        where T : IMessage<T>, new()
+    /// <summary>Whether a received message has changed on its way, which may also have cost it its checksum.</summary>
+    public static bool IsDamaged(IMessage message)
     {
         var (actual, expected) = Compute(message);
-        if (expected is not null)
-        {
-            return actual != expected;
-        }
-
-        // Earlier releases send no checksum, but no unknown fields either. Damage can turn a checksum into such fields.
-        var bytes = message.ToByteArray();
-        var knownFields = new MessageParser<T>(() => new T()).WithDiscardUnknownFields(true).ParseFrom(bytes);
-        return knownFields.CalculateSize() != bytes.Length;
+        return actual != expected;
     }
 
     // Returns the hash of all other fields, and the checksum that the message carries.

@@ -251,30 +251,13 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         return result with { Value = PartialResponses.PreventUnsafeCommit(result.Value, engine.Members.Count) };
     }
 
-    /// <inheritdoc />
-    public async Task<long?> SynchronizeAsync(long commitIndex, CancellationToken cancellationToken)
-    {
-        if (Channel is null)
-        {
-            return null;
-        }
+    /// <summary>Not supported. DotNext needs it only for its own read barrier, which we do not use.</summary>
+    public Task<long?> SynchronizeAsync(long commitIndex, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("a follower asks its leader for a read index instead");
 
-        var request = new SynchronizeRequest { CommitIndex = commitIndex };
-        var response = await CallMemberAsync(linkedToken => Channel.SynchronizeAsync(request, linkedToken), cancellationToken);
-        return response.HasCommitIndex ? response.CommitIndex : null;
-    }
-
-    /// <inheritdoc />
-    public async Task<bool> ResignAsync(CancellationToken cancellationToken)
-    {
-        if (Channel is null)
-        {
-            return await engine.GiveUpLeadershipAsync(cancellationToken);
-        }
-
-        var response = await CallMemberAsync(Channel.ResignAsync, cancellationToken);
-        return response.Resigned;
-    }
+    /// <summary>Not supported. DotNext needs it only to depose another node, which we never ask for.</summary>
+    public Task<bool> ResignAsync(CancellationToken cancellationToken) =>
+        throw new NotSupportedException("only the leader itself gives up its leadership");
 
     /// <inheritdoc />
     public ValueTask CancelPendingRequestsAsync()

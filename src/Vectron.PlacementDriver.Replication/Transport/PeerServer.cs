@@ -33,8 +33,7 @@ internal sealed class PeerServer(
         gate.RequireNoHistoryConflict();
     }
 
-    private PeerCaller RequireIntactFromMember<T>(T request, ServerCallContext context)
-        where T : IMessage<T>, new()
+    private PeerCaller RequireIntactFromMember(IMessage request, ServerCallContext context)
     {
         var caller = guard.RequireMember(context);
         local.Checksums.RequireIntact(request, caller.FromNodeId);
@@ -206,37 +205,12 @@ internal sealed class PeerServer(
     }
 
     /// <inheritdoc />
-    public override async Task<ResignResponse> Resign(ResignRequest request, ServerCallContext context)
-    {
-        RequireServingWithoutConflict();
-        _ = guard.RequireMember(context);
-        var hasResigned = await FailIfStoppingAsync(engine.GiveUpLeadershipAsync(context.CancellationToken));
-        return PeerChecksum.Add(new ResignResponse { Resigned = hasResigned });
-    }
-
-    /// <inheritdoc />
     public override async Task<StandForElectionResponse> StandForElection(StandForElectionRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();
         _ = RequireIntactFromMember(request, context);
         var stands = await FailIfStoppingAsync(elections.StartElectionAsync(request.Term, context.CancellationToken));
         return PeerChecksum.Add(new StandForElectionResponse { Standing = stands });
-    }
-
-    /// <inheritdoc />
-    public override async Task<SynchronizeResponse> Synchronize(SynchronizeRequest request, ServerCallContext context)
-    {
-        RequireServingWithoutConflict();
-        _ = RequireIntactFromMember(request, context);
-        var response = new SynchronizeResponse();
-        var commitIndex = await FailIfStoppingAsync(
-            engine.HandleSynchronizeAsync(request.CommitIndex, context.CancellationToken));
-        if (commitIndex is { } index)
-        {
-            response.CommitIndex = index;
-        }
-
-        return PeerChecksum.Add(response);
     }
 
     /// <inheritdoc />

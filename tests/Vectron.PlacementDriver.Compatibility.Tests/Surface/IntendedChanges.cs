@@ -8,7 +8,13 @@ internal static class IntendedChanges
 {
     private static readonly Dictionary<string, string?> CurrentByReleased = new(StringComparer.Ordinal);
 
+    // No node ever made these calls to another. Each name stands for a call or its messages, in the protos and in C#.
+    private static readonly string[] RemovedNames =
+        ["ResignRequest", "ResignResponse", "SynchronizeRequest", "SynchronizeResponse"];
+
     /// <summary>Returns the lines that this build must have in place of the released ones.</summary>
     public static IEnumerable<string> Apply(IEnumerable<string> releasedLines) =>
-        releasedLines.Select(line => CurrentByReleased.GetValueOrDefault(line, line)).OfType<string>();
+        releasedLines.Where(line => !RemovedNames.Any(name => line.Contains(name, StringComparison.Ordinal)))
+            .Select(line => CurrentByReleased.GetValueOrDefault(line, line))
+            .OfType<string>();
 }

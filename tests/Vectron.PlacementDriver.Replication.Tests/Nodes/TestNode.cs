@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Grpc.Core;
+using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -106,7 +107,8 @@ internal sealed class TestNode : IAsyncDisposable
 
     /// <summary>Creates a peer client for this node. The test supplies the caller's metadata with each call.</summary>
     public PeerService.PeerServiceClient CreatePeerClient() =>
-        new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.ConfigureTls));
+        new(PeerConnection.Open(Options.NodeId, Options.Address, Options.Timings, Options.ConfigureTls)
+            .Intercept(new ChecksumAdder()));
 
     /// <summary>Creates the headers for a call from another node to this node.</summary>
     public Metadata CreateHeadersFrom(TestNode other) => PeerMetadata.Write(other.Raft.Local.CreateCallerFor(Raft.Local.Identity));

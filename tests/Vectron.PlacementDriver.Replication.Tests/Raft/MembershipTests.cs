@@ -211,8 +211,8 @@ public sealed class MembershipTests
         using var cancelled = new CancellationTokenSource();
         await cancelled.CancelAsync();
 
-        var callStoppedMember = () => member.SynchronizeAsync(0, CancellationToken.None);
-        var callWithCancelledToken = () => member.SynchronizeAsync(0, cancelled.Token);
+        var callStoppedMember = () => member.VoteAsync(0, 0, 0, CancellationToken.None);
+        var callWithCancelledToken = () => member.VoteAsync(0, 0, 0, cancelled.Token);
 
         await callStoppedMember.Should().ThrowAsync<MemberUnavailableException>();
         (await callWithCancelledToken.Should().ThrowAsync<OperationCanceledException>()).Which.CancellationToken.Should().Be(cancelled.Token);

@@ -39,7 +39,7 @@ public sealed class PeerChecksumTests
             .Should().Equal(nameof(HelloRequest), nameof(InstallSnapshotRequest));
 
     [Fact]
-    public void Message_OfAnEarlierRelease_IsAccepted() => PeerChecksum.IsDamaged(append).Should().BeFalse();
+    public void Message_WithoutAChecksum_IsDamaged() => PeerChecksum.IsDamaged(append).Should().BeTrue();
 
     [Fact]
     public void Message_WithFieldsThatTheReceiverDoesNotKnow_IsAccepted()
