@@ -41,7 +41,7 @@ jobs:
       # The long simulations run several times faster when they are optimized. They keep their assertions.
       - run: dotnet build -p:Optimize=true
       - run: tests/scripts/released.sh program
-      - run: tests/scripts/released.sh program 5a21e5f1
+      - run: tests/scripts/released.sh program 2b1111ed
       - name: Choose the seeds
         env:
           SEED: ${{ inputs.seed }}

@@ -13,6 +13,6 @@ public sealed record PlacementAnswer<T>(T Value, string Node, int Attempts)
     /// <summary>The node's role ("leader", "follower" or "candidate"), or null if the node did not report it.</summary>
     public string? Role { get; init; }
 
-    /// <summary>Whether a write has changed anything; null for a read, and below feature level 12.</summary>
+    /// <summary>Whether a write has changed anything; null for a read.</summary>
     public bool? Changed { get; init; }
 }

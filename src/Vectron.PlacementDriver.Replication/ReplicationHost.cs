@@ -208,10 +208,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
                 return heartbeatResult;
             }
 
-            var proposal = new Proposal(Guid.CreateVersion7(), command, key)
-            {
-                By = Proposal.MayNameCaller(state) ? by : null,
-            };
+            var proposal = new Proposal(Guid.CreateVersion7(), command, key) { By = by };
             using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
             var applied = await pending.Completion;
             return new CommittedCommand(applied.Outcome, placement.Current);

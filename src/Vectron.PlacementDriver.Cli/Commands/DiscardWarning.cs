@@ -45,9 +45,9 @@ internal static class DiscardWarning
     /// <summary>Describes what a lower replication factor discards.</summary>
     /// <returns>The warning; null if nothing is discarded, or if the driver will refuse the change.</returns>
     public static async Task<string?> DescribeLowerFactorAsync(
-        Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest change, int factor, CancellationToken cancellationToken)
     {
-        var warning = await LowerFactorWarning.BuildAsync(session, change, cancellationToken);
+        var warning = await LowerFactorWarning.BuildAsync(session, change, factor, cancellationToken);
         if (warning is null)
         {
             return null;

@@ -18,11 +18,10 @@ internal static class LowerFactorWarning
 
     /// <summary>Builds the warning; null if no shard has more replicas than the new factor.</summary>
     public static async Task<string?> BuildAsync(
-        Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest change, int factor, CancellationToken cancellationToken)
     {
         var request = new DescribeCopiesRequest { Collection = change.Collection };
         var listing = await CopyListing.ReadAsync(session.Admin, request, cancellationToken);
-        var factor = change.Rules.ReplicationFactor;
         var shrinkingShards = listing.Shards.Where(shard => CountSurplus(shard, factor) > 0).ToArray();
         if (shrinkingShards.Length == 0)
         {
@@ -40,7 +39,7 @@ internal static class LowerFactorWarning
         [
             $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {deletedCopies} "
                 + "of its shards",
-            await Rejoining.AllCanAsync(session, picture, workerIds, cancellationToken) ? null : NoWayBack,
+            Rejoining.AllCan(picture, workerIds) ? null : NoWayBack,
             ChooseAdvice(shrinkingShards, change.AcceptLoss),
             WhichCopiesStay,
         ];

@@ -12,9 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class VersionGuard
 {
-    private const int OldestFeatureLevel = 11;
+    private const int OldestFeatureLevel = 12;
 
-    private static readonly Version OldestRelease = new(1, 12, 0);
+    private static readonly Version OldestRelease = new(2, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -73,7 +73,7 @@ internal static class VersionGuard
 
     private static RefusedException Refuse(string message) => new(message) { Code = FailureCodes.Unsupported };
 
-    // A version looks like 1.12.0+b4a2793847c7, or 1.12.0-rc.1+b4a2793847c7.
+    // A version looks like 2.0.0+b4a2793847c7, or 2.0.0-rc.1+b4a2793847c7.
     private static bool IsTooOld(NodeStatus node) =>
         Version.TryParse(node.Version.Split('+', '-')[0], out var release) && release < OldestRelease;
 }

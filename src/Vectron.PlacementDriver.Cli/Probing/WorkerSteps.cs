@@ -27,16 +27,8 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
     /// <summary>Judges each step.</summary>
     public PathStep[] Check() => [CheckHeartbeats(), CheckShards(), ReadsStep.Of(probe, UnsteadyIds)];
 
-    private PathStep CheckHeartbeats()
-    {
-        // The first releases do not count the workers by their status.
-        if (status.Health.Workers.Count == 0)
-        {
-            return Heartbeats;
-        }
-
-        return Heartbeats.WithFailures(ListHeartbeatFailures()).WithDoubts([.. ListHeartbeatDoubts()]);
-    }
+    private PathStep CheckHeartbeats() =>
+        Heartbeats.WithFailures(ListHeartbeatFailures()).WithDoubts([.. ListHeartbeatDoubts()]);
 
     private IEnumerable<string> ListHeartbeatFailures()
     {
@@ -81,12 +73,6 @@ internal sealed class WorkerSteps(GetClusterStatusResponse status, ProbeResult p
 
     private PathStep CheckShards()
     {
-        // The first releases do not know whether a shard's replicas run.
-        if (status.Health.Shards.Count == 0)
-        {
-            return Shards;
-        }
-
         string[] failures = [.. ListShardFailures()];
         if (FindWhyShardsAreUnclear(hasFailures: failures.Length > 0) is { } reason)
         {

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <summary>The result of a change. Each kind of change fills in only the properties that concern it.</summary>
 internal sealed record ChangeReport(string Message) : MessageReport(Message)
 {
-    /// <summary>Whether anything has changed; null if the nodes do not say, as below feature level 12.</summary>
+    /// <summary>Whether anything has changed; null if the nodes do not say.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Changed { get; init; }
 

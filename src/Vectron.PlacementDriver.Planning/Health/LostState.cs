@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Planning.Health.Checkers;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Restoring;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Planning.Health;
 
@@ -27,10 +26,6 @@ public static class LostState
         var record = new RecordNewerBackup(nodeId, nextWorkerId, nextShardId);
         return record.IsNewsTo(state) ? record : null;
     }
-
-    /// <summary>Whether the cluster's feature level lets it choose its first shard id, and skip a backup's.</summary>
-    public static bool KeepsIdsDistinct(PlacementSnapshot state) =>
-        state.FeatureLevel >= FeatureLevels.DistinctShardIds;
 
     /// <summary>Describes the loss and its remedy, as the check <c>lost-state</c> does; null for no loss.</summary>
     public static (Severity Severity, string Problem, string Advice)? Describe(PlacementSnapshot state) =>

@@ -56,7 +56,7 @@ internal sealed class MemberChangeRouter(
             Outcome = result.Outcome.ToString(),
             Message = result.Message,
             LeaderNodeId = result.LeaderNodeId,
-            Unchanged = request.By.Length > 0 && result.IsUnchanged,
+            Unchanged = result.IsUnchanged,
         };
     }
 

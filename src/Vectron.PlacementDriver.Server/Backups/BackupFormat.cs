@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -14,7 +13,7 @@ internal static class BackupFormat
     /// <summary>Returns the format in which a caller gets this state.</summary>
     /// <param name="state">The state to save.</param>
     /// <param name="maxVersion">The newest format that the caller reads; 0 if it names none.</param>
-    /// <exception cref="RpcException">The caller's format is too old, or cannot hold this state safely.</exception>
+    /// <exception cref="RpcException">The caller's format is too old.</exception>
     public static int Choose(PlacementSnapshot state, uint maxVersion)
     {
         if (maxVersion == 0 || maxVersion >= state.FeatureLevel)
@@ -27,11 +26,6 @@ internal static class BackupFormat
             throw RpcStatus.InvalidArgument(
                 $"backup format {maxVersion} is no longer written: the oldest is {FeatureLevels.OldestServed}. "
                 + "Use a newer vectron-pd or client library");
-        }
-
-        if (BackupOmissions.FindObstacle(state, (int)maxVersion) is { } obstacle)
-        {
-            throw RpcStatus.FailedPrecondition($"a backup in format {maxVersion} cannot be taken, because {obstacle}");
         }
 
         return (int)maxVersion;

@@ -86,7 +86,7 @@ internal sealed partial class BackupSchedule
 
         backups.NewerBackups.ForgetMissing();
         var notice = backups.NewerBackups.ListUnhandled(state)
-            .Select(file => DescribeReset(file, state))
+            .Select(DescribeReset)
             .FirstOrDefault();
         if (resetNotice is not null && resetNotice != notice)
         {
@@ -126,16 +126,10 @@ internal sealed partial class BackupSchedule
         }
     }
 
-    private static string DescribeReset(string file, PlacementSnapshot state)
-    {
-        // Below that level, the cluster cannot record the backup's ids.
-        var caution = LostState.KeepsIdsDistinct(state)
-            ? ""
-            : "Create no collection, because the workers' disks may hold the next shard ids. ";
-        return $"the backup {file} is newer than the nodes' data, so the nodes were probably reset to an older copy. "
-            + $"{caution}Restore that backup, or give up the newer changes: "
-            + "see docs/reference/disasters.md#the-nodes-were-reset-to-older-data";
-    }
+    private static string DescribeReset(string file) =>
+        $"the backup {file} is newer than the nodes' data, so the nodes were probably reset to an older copy. "
+        + "Restore that backup, or give up the newer changes: "
+        + "see docs/reference/disasters.md#the-nodes-were-reset-to-older-data";
 
     [LoggerMessage(3512, LogLevel.Error, "Changes may be lost: {Problem}")]
     private static partial void LogReset(ILogger logger, string problem);

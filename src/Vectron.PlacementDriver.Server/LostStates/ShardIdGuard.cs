@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
-using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -28,13 +27,8 @@ internal sealed class ShardIdGuard(
     public async ValueTask<CreateCollection> PrepareAsync(CreateCollection creation, ServerCallContext call)
     {
         await WaitForReviewOfBackupsAsync(call);
-        if (LostShards.Of(replication.Current).HasHadShard)
-        {
-            return creation;
-        }
-
-        var state = await ReadAsync(call);
-        return LostState.KeepsIdsDistinct(state) ? creation with { FirstShardId = options.FirstShardId } : creation;
+        var hasHadShard = LostShards.Of(replication.Current).HasHadShard;
+        return hasHadShard ? creation : creation with { FirstShardId = options.FirstShardId };
     }
 
     // After a reset to older data, a gateway may ask before this node has looked at its backups. A review ends without

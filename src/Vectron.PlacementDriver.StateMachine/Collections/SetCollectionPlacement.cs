@@ -32,10 +32,6 @@ public sealed record SetCollectionPlacement(
     /// </summary>
     public NamedRules? Only { get; init; }
 
-    /// <summary>Whether the cluster's feature level allows <see cref="Only"/>.</summary>
-    public static bool AllowsNamedRules(IPlacementState state) =>
-        state.FeatureLevel >= FeatureLevels.PartialRuleChanges;
-
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {

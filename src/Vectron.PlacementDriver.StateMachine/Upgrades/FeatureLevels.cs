@@ -337,7 +337,7 @@ public static class FeatureLevels
     internal const int WorkingDisks = 13;
 
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
-    public const int OldestServed = 11;
+    public const int OldestServed = 12;
 
     /// <summary>The highest level that this program supports.</summary>
     public const int Newest = DecidingFields;

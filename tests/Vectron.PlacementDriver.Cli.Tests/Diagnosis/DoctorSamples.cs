@@ -56,7 +56,7 @@ internal static class DoctorSamples
             case "spelling": lastNode.GrpcAddress = "N2.:09190"; break;
             case "all-at-lower-level": foreach (var node in status.Nodes) { node.MaxFeatureLevel = 2; } (status.FeatureLevel, status.NewestFeatureLevel) = (2, 3); break;
             case "notice": lastNode.Notices.Add("two workers register with the same raft address w1:9191"); break;
-            case "version": lastNode.Version = "2.1"; break;
+            case "version": lastNode.Version = "2.1.0"; break;
             case "non-member": lastNode.Member = false; break;
             case "one-machine":
                 foreach (var node in status.Nodes)
@@ -77,7 +77,7 @@ internal static class DoctorSamples
         GrpcAddress = $"n{id}:9190",
         RaftAddress = $"n{id}:7001",
         Member = true,
-        Version = "2.0",
+        Version = "2.0.0",
         CommitIndex = 50_000,
         AppliedIndex = 50_000,
         DiskFreeBytes = 50 * GiB,

@@ -110,14 +110,6 @@ public sealed class CallPathTests
     }
 
     [Fact]
-    public void HealthWithoutCounts_LeavesItsStepsNotChecked()
-    {
-        var status = CreateStatus(status => status.Health = new ClusterHealth());
-
-        Describe(status).Should().Contain(["heartbeats not checked", "shards not checked"]);
-    }
-
-    [Fact]
     public void FaultThatOnlyAnotherGivenNodeSees_FailsTheSteps()
     {
         var view = CreateStatus(

@@ -24,32 +24,34 @@ public sealed class VersionGuardTests
     [InlineData("worker drain 1 --yes")]
     [InlineData("worker drain 1 --dry-run")]
     [InlineData("leader transfer 2")]
+    [InlineData("access revoke tom")]
+    [InlineData("access revoke tom --dry-run")]
     [InlineData("placement set docs --replication-factor 1 --yes")]
     [InlineData("settings set max_moves=1")]
     public async Task Command_WithAnOldNode_IsRefused(string line)
     {
-        var run = await RunAsync(line, CreateStatus("1.11.0+1f2e3d4c", featureLevel: 11));
+        var run = await RunAsync(line, CreateStatus("1.12.0+1f2e3d4c", featureLevel: 11));
 
         (run.ExitCode, run.Output).Should().Be(((int)ExitCode.Refused, ""));
-        run.Errors.Should().Contain("node 1 runs 1.11.0+1f2e3d4c, but this vectron-pd needs 1.12.0 or later");
+        run.Errors.Should().Contain("node 1 runs 1.12.0+1f2e3d4c, but this vectron-pd needs 2.0.0 or later");
     }
 
     [Fact]
     public async Task Change_InAClusterThatIsHeldBack_IsRefused_ButTheStatusIsShown()
     {
-        var status = CreateStatus("1.12.0+1f2e3d4c", featureLevel: 10);
+        var status = CreateStatus("2.0.0+1f2e3d4c", featureLevel: 11);
 
         var change = await RunAsync("worker drain 1 --yes", status);
 
         change.ExitCode.Should().Be((int)ExitCode.Refused);
-        change.Errors.Should().Contain("at feature level 10").And.Contain("without -max-feature-level");
-        (await RunAsync("status", status)).Output.Should().Contain("feature level 10");
+        change.Errors.Should().Contain("at feature level 11").And.Contain("without -max-feature-level");
+        (await RunAsync("status", status)).Output.Should().Contain("feature level 11");
     }
 
     [Fact]
     public async Task OldMember_ThatIsDead_IsNoObstacle()
     {
-        var status = CreateStatus("2.0.0", featureLevel: 11);
+        var status = CreateStatus("2.0.0", featureLevel: 12);
         status.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Version = "1.4.0", Problem = "no answer" });
 
         (await RunAsync("status", status)).ExitCode.Should().Be(0);

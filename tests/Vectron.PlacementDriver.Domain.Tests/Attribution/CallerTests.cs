@@ -56,7 +56,7 @@ public sealed class CallerTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.OldestServed, null)]
+    [InlineData(FeatureLevels.HistoryActors - 1, null)]
     [InlineData(FeatureLevels.HistoryActors, Tom)]
     public void Snapshot_HasTheCaller_OnlyFromItsLevelOn(int level, string? expected)
     {
@@ -74,7 +74,7 @@ public sealed class CallerTests
     {
         var bytes = new ArrayBufferWriter<byte>();
 
-        CommandBatchCodec.Write(new CommandBatch(1, [Ask(Pause)]), FeatureLevels.OldestServed, bytes);
+        CommandBatchCodec.Write(new CommandBatch(1, [Ask(Pause)]), FeatureLevels.HistoryActors - 1, bytes);
 
         Encoding.UTF8.GetString(bytes.WrittenSpan).Should().StartWith("{\"version\":12,");
         CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes.WrittenMemory)).Proposals.Single().By.Should().Be(Tom);

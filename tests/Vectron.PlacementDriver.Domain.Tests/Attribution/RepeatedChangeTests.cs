@@ -52,7 +52,7 @@ public sealed class RepeatedChangeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.OldestServed, 2)]
+    [InlineData(FeatureLevels.QuietRepeats - 1, 2)]
     [InlineData(FeatureLevels.QuietRepeats, 1)]
     public void SecondConfirmation_IsRecorded_OnlyAtEarlierLevels(int level, int entries)
     {
@@ -67,7 +67,7 @@ public sealed class RepeatedChangeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.OldestServed, "suspect_after_ms")]
+    [InlineData(FeatureLevels.QuietRepeats - 1, "suspect_after_ms")]
     [InlineData(FeatureLevels.QuietRepeats, "")]
     public void ShownSettings_ChangeNothing_ExceptAtEarlierLevels(int level, string changed)
     {

@@ -243,7 +243,7 @@ public sealed partial class LostStateEvidenceTests
     // The cluster counts from 1, as older ones do, so that only the signs keep its ids apart from the old ones.
     private ulong CreateFirstShard()
     {
-        var firstId = LostState.KeepsIdsDistinct(cluster.Current) ? 1UL : (ulong?)null;
+        var firstId = cluster.Current.FeatureLevel >= FeatureLevels.DistinctShardIds ? 1UL : (ulong?)null;
         var creation = new CreateCollection("docs", 4, Distance.Cosine);
         cluster.Apply(creation with { FirstShardId = firstId }).IsAccepted.Should().BeTrue();
         return cluster.Current.Shards.Keys.Min();

@@ -5,16 +5,16 @@ namespace Vectron.PlacementDriver.Replication.Tests.Upgrades;
 public sealed class LevelChoiceTests
 {
     [Theory]
-    [InlineData(12, 12)]
-    [InlineData(12, 12, 12, 12)]
-    [InlineData(11, 12, 12, 11)]
-    [InlineData(11, 12, 12, 0)]
-    [InlineData(11, 12, 11, 10)]
-    [InlineData(11, 12, 12, 12, 4, 0)]
-    [InlineData(0, 12, 10, 10)]
-    [InlineData(0, 12, 0, 10)]
-    [InlineData(0, 12, 12, 10, 10)]
+    [InlineData(13, 13)]
+    [InlineData(13, 13, 13, 13)]
+    [InlineData(12, 13, 13, 12)]
+    [InlineData(12, 13, 13, 0)]
+    [InlineData(12, 13, 12, 11)]
+    [InlineData(12, 13, 13, 13, 4, 0)]
+    [InlineData(0, 13, 11, 11)]
+    [InlineData(0, 13, 0, 11)]
+    [InlineData(0, 13, 13, 11, 11)]
     [InlineData(0)]
-    public void Choose_NeedsAMajorityForLevel11AndEveryMemberAboveIt(int expected, params int[] levels) =>
+    public void Choose_NeedsAMajorityForLevel12AndEveryMemberAboveIt(int expected, params int[] levels) =>
         LevelChoice.Choose([.. levels]).Should().Be(expected);
 }

@@ -38,36 +38,23 @@ public sealed class BackupFormatCallsTests
         var take = () => TakeBackupAsync(maxVersion);
 
         await take.Should().ThrowAsync<RpcException>()
-            .WithMessage($"*InvalidArgument*backup format {maxVersion} is no longer written: the oldest is 11*");
+            .WithMessage($"*InvalidArgument*backup format {maxVersion} is no longer written: the oldest is 12*");
     }
 
     [Fact]
-    public async Task TakeBackup_WhileANameIsRevoked_RefusesOnlyFormat11()
-    {
-        cluster.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
-
-        await AssertOnlyFormat11IsRefusedAsync("the revocation of 1 name");
-    }
-
-    [Fact]
-    public async Task TakeBackup_WhileAReplicaHasItsOwnNodeId_RefusesOnlyFormat11()
+    public async Task TakeBackup_InTheFormerFormat_KeepsRevocationsAndNodeIds()
     {
         var state = BusyFleet.Create(workerCount: 3, shardCount: 1, cluster.NowUnixMs);
         var shard = state.Shards.Values.Single();
         shard = shard with { Nodes = [new ReplicaNode((1UL << 32) | shard.Replicas[0])] };
         cluster.Restore(state with { Shards = state.Shards.SetItem(shard.Id, shard) });
+        cluster.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
 
-        await AssertOnlyFormat11IsRefusedAsync("the node ids*1 shard");
-    }
+        var (_, file) = await TakeBackupAsync(WayBack);
 
-    [Fact]
-    public async Task TakeBackup_InFormat11_NamesWhatItDrops()
-    {
-        var change = new StateMachine.Freezing.DeclareRestore("");
-        _ = await cluster.ProposeAsync(change, key: null, by: "ann", DateTime.MaxValue, CancellationToken.None);
-
-        (await TakeBackupAsync(WayBack)).Description.Omissions.Should().Equal("the callers' names in the history");
-        (await TakeBackupAsync(0)).Description.Omissions.Should().BeEmpty();
+        var saved = SnapshotCodec.Read(new MemoryStream(file), maxFeatureLevel: WayBack);
+        saved.Revocations!.Value.Should().ContainSingle();
+        saved.Shards[shard.Id].HasHostWithOwnNodeId.Should().BeTrue();
     }
 
     [Fact]
@@ -80,14 +67,6 @@ public sealed class BackupFormatCallsTests
             .BeginRestoreAsync(new() { Version = FeatureLevels.Newest }).ResponseAsync;
 
         await begin.Should().ThrowAsync<RpcException>().WithMessage("*FailedPrecondition*again in a few seconds*");
-    }
-
-    private async Task AssertOnlyFormat11IsRefusedAsync(string reason)
-    {
-        var take = () => TakeBackupAsync(WayBack);
-
-        await take.Should().ThrowAsync<RpcException>().WithMessage($"*FailedPrecondition*format 11*{reason}*");
-        (await TakeBackupAsync(0)).File.Should().NotBeEmpty();
     }
 
     private async Task<(BackupDescription Description, byte[] File)> TakeBackupAsync(uint maxVersion)

@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
@@ -13,7 +12,7 @@ public sealed class ChangeReportTests : ServiceFixture
     [Fact]
     public async Task Repeat_ChangesNothing_ButARetryGetsTheFirstAnswer()
     {
-        await StartAtLevelAsync(FeatureLevels.Newest);
+        await AddWorkersAsync(2);
         var key = new Metadata { { "idempotency-key", "drain-1" } };
         var drain = new DrainWorkerRequest { WorkerId = "1" };
 
@@ -29,27 +28,9 @@ public sealed class ChangeReportTests : ServiceFixture
     [Fact]
     public async Task Rebalance_WithNothingToMove_ChangesNothing()
     {
-        await StartAtLevelAsync(FeatureLevels.Newest);
+        await AddWorkersAsync(2);
 
         (await GetChangedAsync(Client.RebalanceAsync(new RebalanceRequest()))).Should().Be("false");
-    }
-
-    [Fact]
-    public async Task Write_BelowLevel12_NamesNoCaller_AndDoesNotGuess()
-    {
-        await StartAtLevelAsync(FeatureLevels.OldestServed);
-
-        var changed = await GetChangedAsync(Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" }));
-
-        changed.Should().BeNull();
-        Replication.Current.History.Entries[^1].By.Should().BeNull();
-    }
-
-    private async Task StartAtLevelAsync(int level)
-    {
-        Replication.MaxFeatureLevel = level;
-        Replication.Restore(Replication.Current with { FeatureLevel = level });
-        await AddWorkersAsync(2);
     }
 
     private static async Task<string?> GetChangedAsync<T>(AsyncUnaryCall<T> call)

@@ -4,9 +4,9 @@ public sealed class MaxFeatureLevelTests
 {
     [Fact]
     public void Level_ThatIsNotServed_IsRefused() =>
-        TestSettingsReader.Read("-max-feature-level 10").Errors.Should().Contain("from 11 to");
+        TestSettingsReader.Read("-max-feature-level 11").Errors.Should().Contain("from 12 to");
 
     [Fact]
     public void OldestServedLevel_IsAccepted() =>
-        TestSettingsReader.Read("-max-feature-level 11").Options.MaxFeatureLevel.Should().Be(11);
+        TestSettingsReader.Read("-max-feature-level 12").Options.MaxFeatureLevel.Should().Be(12);
 }

@@ -30,6 +30,7 @@ internal static class AccessCommand
 
     private static async Task<Report> RevokeAsync(Session session, CancellationToken cancellationToken)
     {
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var request = new RevokeNameRequest
         {
             Name = session.GetRequired(Name),
@@ -38,8 +39,6 @@ internal static class AccessCommand
         };
         if (session.Get(ChangeCommand.DryRun))
         {
-            // A node before 2.0.0 would take the dry run for an empty one. This call fails there with the real reason.
-            await session.Admin.DescribeCallerAsync(call: null, cancellationToken);
             var dryRun = new DryRunRequest { RevokeName = request, SkipPlan = true };
             return DryRunReport.Of([await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken)], dangers: []);
         }

@@ -95,23 +95,21 @@ internal static class PlacementCommand
         {
             Collection = collection,
             Changes = changes,
-
-            // A node before 2.0.0 ignores the changes, and replaces all rules with these.
-            Rules = PlacementRuleEdits.Apply(changes, oldRules),
             Force = session.Get(Force),
             RequireEnoughWorkers = !session.Get(Force),
             AcceptLoss = session.Get(AcceptLoss),
         };
-        var lowersFactor = request.Rules.ReplicationFactor < oldRules.ReplicationFactor;
+        var newRules = PlacementRuleEdits.Apply(changes, oldRules);
+        var lowersFactor = newRules.ReplicationFactor < oldRules.ReplicationFactor;
         if (lowersFactor || request.AcceptLoss)
         {
-            await ConfirmDiscardingCopiesAsync(session, request, cancellationToken);
+            await ConfirmDiscardingCopiesAsync(session, request, newRules.ReplicationFactor, cancellationToken);
         }
 
         var report = session.Get(ChangeCommand.DryRun)
-            ? await DryRunAsync(session, request, cancellationToken)
+            ? await DryRunAsync(session, request, newRules, cancellationToken)
             : await ApplyAsync(session, request, oldRules, scrubOptions, cancellationToken);
-        return report.WithChanges(oldRules, request.Rules);
+        return report.WithChanges(oldRules, newRules);
     }
 
     private static async Task<PlacementRules> GetRulesAsync(
@@ -124,9 +122,9 @@ internal static class PlacementCommand
 
     // Throws NotConfirmedException if the operator does not agree. A script or a dry run only gets a warning.
     private static async Task ConfirmDiscardingCopiesAsync(
-        Session session, SetPlacementRequest request, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest request, int factor, CancellationToken cancellationToken)
     {
-        var risk = await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken);
+        var risk = await DiscardWarning.DescribeLowerFactorAsync(session, request, factor, cancellationToken);
         if (risk is not null)
         {
             Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
@@ -134,11 +132,11 @@ internal static class PlacementCommand
     }
 
     private static async Task<PlacementReport> DryRunAsync(
-        Session session, SetPlacementRequest request, CancellationToken cancellationToken)
+        Session session, SetPlacementRequest request, PlacementRules newRules, CancellationToken cancellationToken)
     {
         var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
         var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
-        var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", request.Rules);
+        var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", newRules);
         return report with { Changed = false, Warnings = [.. response.Warnings] };
     }
 
@@ -155,7 +153,7 @@ internal static class PlacementCommand
         var response = answer.Value;
 
         // Somebody else may have changed another rule meanwhile.
-        var rulesNow = response.Rules ?? request.Rules;
+        var rulesNow = response.Rules ?? PlacementRuleEdits.Apply(request.Changes, oldRules);
         var goal = new SetPlacementRequest(request) { Rules = rulesNow };
         var (code, waitWarnings) = session.Get(Wait)
             ? await WaitAsync(session, goal, removalScrub, cancellationToken)
@@ -219,7 +217,7 @@ internal static class PlacementCommand
         const string Unchanged = "it already has these rules";
         const string WaiverEnded = "The earlier --accept-loss is withdrawn";
 
-        if (!oldRules.Equals(request.Rules))
+        if (!oldRules.Equals(PlacementRuleEdits.Apply(request.Changes, oldRules)))
         {
             return endsWaiver ? $"{Changed}. {WaiverEnded}" : Changed;
         }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Grpc.Core;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
@@ -187,20 +186,8 @@ internal sealed class RemovalScrub(
         StopReason = report.StopReason;
     }
 
-    private async Task<bool> MayRecordScrubsAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            mayRecordScrubs ??= (await client.Admin.DescribeCallerAsync(null, cancellationToken)).Value.MayRecordScrubs;
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            // Before 2.0.0, only operators can change rules.
-            mayRecordScrubs = true;
-        }
-
-        return mayRecordScrubs.Value;
-    }
+    private async Task<bool> MayRecordScrubsAsync(CancellationToken cancellationToken) =>
+        mayRecordScrubs ??= (await client.Admin.DescribeCallerAsync(null, cancellationToken)).Value.MayRecordScrubs;
 
     private static bool NeedsFirstScrub(ShardCopies shard)
     {

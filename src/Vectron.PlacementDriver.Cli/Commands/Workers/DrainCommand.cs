@@ -42,7 +42,7 @@ internal static class DrainCommand
             {
                 var workerId = ulong.Parse(session.GetRequired(workerArgument), CultureInfo.InvariantCulture);
                 var picture = await ClusterStateReader.FetchWorkerAsync(session, workerId, token);
-                return await Rejoining.AllCanAsync(session, picture, [workerId], token) ? null : NoWayBack;
+                return Rejoining.AllCan(picture, [workerId]) ? null : NoWayBack;
             },
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
@@ -59,7 +59,7 @@ internal static class DrainCommand
         var replicasToMove = FindShardsToMove(initialPicture, workerId).Length;
 
         // Say it before the wait, while the operator can still undrain.
-        if (!await Rejoining.AllCanAsync(session, initialPicture, [workerId], cancellationToken))
+        if (!Rejoining.AllCan(initialPicture, [workerId]))
         {
             CommandOutput.WriteHint(NoWayBack);
         }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Health.Advice;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -21,9 +20,11 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
         var problem = $"{DescribeWorker(worker)} is drained and holds no replicas";
         var keepDisk = AdviseToKeepDisk(context, worker);
-        var canReturn = worker.SupportsRejoin && context.Snapshot.FeatureLevel >= FeatureLevels.Rejoins;
         return CreateViolation(
-            Severity.Warning, problem, worker, id => keepDisk ?? AdviseToRemove(id) + AdviseToReuse(id, canReturn));
+            Severity.Warning,
+            problem,
+            worker,
+            id => keepDisk ?? AdviseToRemove(id) + AdviseToReuse(id, worker.SupportsRejoin));
     }
 
     private static AdviceText AdviseToRemove(string id) =>

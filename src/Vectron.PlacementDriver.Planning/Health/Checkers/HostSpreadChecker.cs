@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Health;
-using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -42,9 +41,6 @@ internal sealed class HostSpreadChecker : SpreadChecker
             $"too many replicas on one host, such as {QuotedText.Of(fullestHost.Key)}{risk}",
             context.Advice.PrependRemedyIfUnmovable(shardIds, advice));
     }
-
-    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
-        HostName.IsFailureDomain(planning.Snapshot.FeatureLevel) ? base.FindShardsToFix(planning) : [];
 
     protected override bool HasEnoughLocations(Topology topology) => topology.HasSharedHost && topology.HostCount > 1;
 

@@ -82,11 +82,10 @@ internal sealed class MemberService(IReplicationHost replication, DeadlineTokens
     {
         var dryRunContext = DryRunContext.Of(context);
         change.DryRun = dryRunContext is not null;
-        var isRecorded = Proposal.MayNameCaller(replication.Current);
-        change.By = isRecorded ? CallerName.Of(context) : "";
+        change.By = CallerName.Of(context);
         var result = await replication.ChangeMembersAsync(change, deadlines.GetToken(context));
         dryRunContext?.AddMessage(result.Message);
-        if (isRecorded && result.Outcome == MemberChangeOutcome.Done)
+        if (result.Outcome == MemberChangeOutcome.Done)
         {
             RpcMetadata.ReportChanged(context, hasChanged: !result.IsUnchanged);
         }

@@ -28,7 +28,7 @@ internal static class PlacementRequests
         return new(request.Collection, rules.ReplicationFactor, ToPlacement(rules), request.Force);
     }
 
-    // The command holds all rules, because the checks of workers and memory need them, as do earlier feature levels.
+    // The command holds all rules, because the checks of workers and memory need them.
     private static SetCollectionPlacement ChangeNamedRules(SetPlacementRequest request, PlacementSnapshot snapshot)
     {
         var name = CollectionRequests.RequireValidName(request.Collection);
@@ -48,7 +48,7 @@ internal static class PlacementRequests
         // An even factor that stays was accepted when it was set.
         return new SetCollectionPlacement(name, factor, placement, Forced: request.Force || !named.ReplicationFactor)
         {
-            Only = SetCollectionPlacement.AllowsNamedRules(snapshot) ? named : null,
+            Only = named,
         };
     }
 
