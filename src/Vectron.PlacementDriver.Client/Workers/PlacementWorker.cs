@@ -140,7 +140,7 @@ public sealed class PlacementWorker
         var assignmentsJson = response.Message;
         if (assignmentsJson != appliedAssignmentsJson)
         {
-            await ApplyAsync(assignmentsJson, cancellationToken).ConfigureAwait(false);
+            await ApplyAsync(assignmentsJson, [.. heartbeat.RunningShards], cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -157,7 +157,7 @@ public sealed class PlacementWorker
         }
     }
 
-    private async Task ApplyAsync(string json, CancellationToken cancellationToken)
+    private async Task ApplyAsync(string json, HashSet<ulong> runningShardIds, CancellationToken cancellationToken)
     {
         try
         {
@@ -170,11 +170,8 @@ public sealed class PlacementWorker
 
             await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);
             appliedAssignmentsJson = json;
-
-            // A replica never goes back to a lower id.
             nodeIdsByShardId = assignments.ToDictionary(
-                shard => shard.ShardId,
-                shard => Math.Max(shard.NodeId, nodeIdsByShardId.GetValueOrDefault(shard.ShardId)));
+                shard => shard.ShardId, shard => GetNodeIdAfterApply(shard, runningShardIds.Contains(shard.ShardId)));
         }
 #pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The callback is retried later.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -183,6 +180,17 @@ public sealed class PlacementWorker
             // The Refused callback reports these failures too, not only refused heartbeats.
             callbacks.Refused($"applying the assignments failed and will be retried after the next heartbeat: {failure.Message}");
         }
+    }
+
+    // A running copy keeps its id unless it was erased, and no replica goes back to a lower id.
+    private ulong GetNodeIdAfterApply(ShardAssignment shard, bool wasRunning)
+    {
+        if (!nodeIdsByShardId.TryGetValue(shard.ShardId, out var formerId))
+        {
+            return shard.NodeId;
+        }
+
+        return wasRunning && !shard.MayErase ? formerId : Math.Max(shard.NodeId, formerId);
     }
 
     private async Task WaitForNextHeartbeatAsync(

@@ -30,7 +30,15 @@ public sealed record ShardAssignment(
 {
     /// <summary>
     /// The id under which this worker must run the replica in the shard's Raft group. It is the worker's id, unless the
-    /// worker announces <c>rejoin</c>. Such a worker must stop and erase a copy with a lower id before it joins.
+    /// worker announces <c>rejoin</c>. Such a worker must skip the shard if its copy has a higher id. For a copy with a
+    /// lower id, see <see cref="MayErase"/>.
     /// </summary>
     public ulong NodeId { get; init; }
+
+    /// <summary>
+    /// Whether a copy with a lower id than <see cref="NodeId"/> must be stopped and erased, so that the worker can
+    /// join. If this is false, the id is already a member's, and the copy may only have lost its Raft log. The worker
+    /// must then keep the copy, and skip the shard.
+    /// </summary>
+    public bool MayErase => !Replicas.Contains(NodeId);
 }

@@ -19,7 +19,8 @@ public sealed record WorkerCallbacks
     /// Applies an assignment list. It should start the new replicas and stop the replicas that are no longer listed.
     /// Calls never overlap. Each list is complete, non-empty and at least as new as the previous list. If the callback
     /// throws, the list is delivered again with the next heartbeat. With <c>rejoin</c>, it must return only once no
-    /// copy runs under a lower id than its <see cref="ShardAssignment.NodeId"/>.
+    /// copy runs under a lower id than its <see cref="ShardAssignment.NodeId"/>, unless it must skip that shard: see
+    /// <see cref="ShardAssignment.MayErase"/>.
     /// </summary>
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 

@@ -50,7 +50,46 @@ public sealed class PlacementWorkerRejoinTests
         reportedIds.Should().Equal(null, null, null, SecondId, ThirdId, ThirdId);
     }
 
-    private IMessage Respond(IMessage request, ulong?[] listedIds)
+    [Theory]
+    [InlineData(true, SecondId)]
+    [InlineData(false, ThirdId)]
+    public async Task Run_HigherIdIsAlreadyAMember_ForbidsTheEraseAndKeepsTheIdOfARunningCopy(bool runs, ulong reported)
+    {
+        ulong?[] listedIds = [SecondId, ThirdId, ThirdId];
+        var mayErase = new List<bool>();
+        using var cancellation = new CancellationTokenSource();
+        await using var node = await FakeDriverNode.StartAsync(request => Respond(request, listedIds, ThirdId));
+        await using var client = PatientClient.Create(node.Address);
+        var callbacks = new WorkerCallbacks
+        {
+            Describe = () => new RegisterWorkerRequest(),
+            Report = () =>
+            {
+                if (reportedIds.Count == listedIds.Length)
+                {
+                    cancellation.Cancel();
+                }
+
+                // A disk that has the third id skips the shard until the list names that id.
+                var isSkipped = !runs && mayErase.Count < 2;
+                return isSkipped ? new HeartbeatRequest() : new HeartbeatRequest { RunningShards = { 2 } };
+            },
+            Apply = (list, _) =>
+            {
+                mayErase.Add(list.Single().MayErase);
+                return Task.CompletedTask;
+            },
+        };
+        var worker = new PlacementWorker(client, callbacks, TimeSpan.FromMilliseconds(1));
+
+        var run = () => worker.RunAsync(cancellation.Token).WaitAsync(Eventually.Limit);
+
+        await run.Should().ThrowAsync<OperationCanceledException>();
+        mayErase.Should().Equal(true, false);
+        reportedIds.Last().Should().Be(reported);
+    }
+
+    private IMessage Respond(IMessage request, ulong?[] listedIds, ulong member = 1)
     {
         if (request is not HeartbeatRequest heartbeat)
         {
@@ -59,6 +98,7 @@ public sealed class PlacementWorkerRejoinTests
 
         var field = listedIds[reportedIds.Count] is { } nodeId ? $"\"node_id\":{nodeId}," : "";
         reportedIds.Enqueue(heartbeat.ShardNodes.SingleOrDefault()?.NodeId);
-        return new HeartbeatResponse { Ok = true, Message = $$$"""[{ {{{field}}} "shard_info":{"shard_id":2}}]""" };
+        var list = $$$"""[{ {{{field}}} "shard_info":{"shard_id":2,"replicas":[{{{member}}}]}}]""";
+        return new HeartbeatResponse { Ok = true, Message = list };
     }
 }
