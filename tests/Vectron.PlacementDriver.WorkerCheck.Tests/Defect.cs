@@ -5,6 +5,11 @@ public enum Defect
 {
     None,
     NeverAnnouncesData,
+    SendsNoIncarnation,
+    ForgetsIncarnation,
+    KeepsIncarnationInRaftFolder,
+    SendsFixedIncarnation,
+    SendsIncarnationWhenSearchOnly,
     RunsCleanup,
     FindsNothing,
     PanicsAtNegativeK,
@@ -17,4 +22,7 @@ public enum Defect
     ErasesLaterShards,
     LeadsUnderWorkerId,
     ErasesAtEveryStart,
+    StartsUnderLowerId,
+    ErasesMemberWithoutLog,
+    ErasesSkippedShard,
 }

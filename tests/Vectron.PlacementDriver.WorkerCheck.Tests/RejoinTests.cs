@@ -14,6 +14,9 @@ public sealed class RejoinTests : IDisposable
     [InlineData(Defect.KeepsOldVectors, 7, "16 fails: a return leaves the old vectors in place")]
     [InlineData(Defect.LeadsUnderWorkerId, 7, "16 fails: a returned leader does not change or report its members")]
     [InlineData(Defect.ErasesAtEveryStart, 7, "16 fails: a restart erases the returned replica")]
+    [InlineData(Defect.StartsUnderLowerId, 7, "16 fails: a shard starts under a lower node id")]
+    [InlineData(Defect.ErasesMemberWithoutLog, 7, "16 fails: a member starts anew when its Raft log is missing")]
+    [InlineData(Defect.ErasesSkippedShard, 7, "16 fails: a skipped shard loses its vectors")]
     public async Task Check_OfABuildThatAnnouncesRejoin_NamesItsDefect(Defect defect, int code, string result)
     {
         sandbox.WriteStandIn(defect);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -5,9 +6,9 @@ namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>
 /// The replicas of a <see cref="StandInWorker"/>. Each is a file of ids in its store. In place of Raft, a new member
-/// reads the file of worker 1, which has founded the group.
+/// reads the file of worker 1, which has founded the group. An empty file stands for the Raft log of each node id.
 /// </summary>
-internal sealed class StandInShards(Defect defect, ulong workerId, string store)
+internal sealed class StandInShards(Defect defect, ulong workerId, string store, string logs)
 {
     private readonly Lock gate = new();
     private readonly SortedDictionary<ulong, (ulong NodeId, ulong[] Replicas)> running = [];
@@ -45,6 +46,7 @@ internal sealed class StandInShards(Defect defect, ulong workerId, string store)
             var heartbeat = new HeartbeatRequest { WorkerId = $"{workerId}" };
             foreach (var (shard, (nodeId, replicas)) in running)
             {
+                heartbeat.RunningShards.Add(shard);
                 var index = shardsWithIndex.Contains(shard) ? 3UL : 0;
                 heartbeat.ShardProgress.Add(new ShardProgressInfo { ShardId = shard, AppliedIndex = index });
                 if (nodeId != workerId && defect != Defect.ReportsNoNodeId)
@@ -79,14 +81,31 @@ internal sealed class StandInShards(Defect defect, ulong workerId, string store)
     {
         Directory.CreateDirectory(store);
         var wasMember = IsMember(shard);
-        var record = Path.Combine(store, $"node-{shard}-{nodeId}");
-        var erasesAgain = defect == Defect.ErasesAtEveryStart && !running.ContainsKey(shard);
-        if (nodeId != workerId && (erasesAgain || !File.Exists(record)))
+        ulong[] knownIds =
+        [
+            .. Directory.GetFiles(logs, $"{shard}-*")
+                .Select(path => ulong.Parse(Path.GetFileName(path).Split('-')[1], CultureInfo.InvariantCulture)),
+        ];
+        var isNewId = nodeId != workerId && !knownIds.Contains(nodeId);
+        var isLowerId = knownIds.Any(id => id > nodeId) && defect != Defect.StartsUnderLowerId;
+        var isMemberWithoutLog = isNewId && replicas.Contains(nodeId) && defect != Defect.ErasesMemberWithoutLog;
+        if (isLowerId || isMemberWithoutLog)
+        {
+            if (defect == Defect.ErasesSkippedShard)
+            {
+                Erase(shard);
+            }
+
+            return;
+        }
+
+        var erasesAgain = defect == Defect.ErasesAtEveryStart && nodeId != workerId && !running.ContainsKey(shard);
+        if (isNewId || erasesAgain)
         {
             Erase(shard);
         }
 
-        File.WriteAllText(record, "");
+        File.WriteAllText(Path.Combine(logs, $"{shard}-{nodeId}"), "");
         running[shard] = (nodeId, replicas);
         if (!wasMember && IsMember(shard) && replicas.Length > 1)
         {

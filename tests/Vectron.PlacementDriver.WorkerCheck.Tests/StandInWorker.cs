@@ -24,13 +24,17 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(200);
 
+    private static bool IsSearchOnly => Environment.GetEnvironmentVariable("VECTRON_SEARCH_ONLY") == "1";
+
     // The first argument is the defect, and the others are the worker's flags.
     public static async Task Main(string[] args)
     {
         string Flag(string name) => args[Array.IndexOf(args, name) + 1];
         var defect = Enum.Parse<Defect>(args[0]);
         var store = Path.Combine(Flag("-data-dir"), "shared-pebble");
-        var shards = new StandInShards(defect, ulong.Parse(Flag("-node-id"), CultureInfo.InvariantCulture), store);
+        var logs = Directory.CreateDirectory(Path.Combine(Flag("-data-dir"), $"node-{Flag("-node-id")}")).FullName;
+        var id = ulong.Parse(Flag("-node-id"), CultureInfo.InvariantCulture);
+        var shards = new StandInShards(defect, id, store, logs);
         var worker = new StandInWorker(defect, store, shards);
 
         using var channel = GrpcChannel.ForAddress($"http://{Flag("-pd-addrs")}");
@@ -40,6 +44,8 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
         {
             RaftAddress = Flag("-raft-addr"),
             Capabilities = { worker.GetCapabilities() },
+            DataIncarnation =
+                worker.GetIncarnation(defect == Defect.KeepsIncarnationInRaftFolder ? logs : Flag("-data-dir")),
         });
 
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -97,9 +103,25 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
         Environment.Exit(code);
     }
 
+    private string GetIncarnation(string folder)
+    {
+        if (defect == Defect.SendsNoIncarnation || (IsSearchOnly && defect != Defect.SendsIncarnationWhenSearchOnly))
+        {
+            return "";
+        }
+
+        var path = Path.Combine(folder, "incarnation");
+        if (!File.Exists(path) || defect == Defect.ForgetsIncarnation)
+        {
+            File.WriteAllText(path, defect == Defect.SendsFixedIncarnation ? "host" : $"{Guid.NewGuid():N}");
+        }
+
+        return File.ReadAllText(path);
+    }
+
     private List<string> GetCapabilities()
     {
-        if (Environment.GetEnvironmentVariable("VECTRON_SEARCH_ONLY") == "1")
+        if (IsSearchOnly)
         {
             return ["search_only"];
         }

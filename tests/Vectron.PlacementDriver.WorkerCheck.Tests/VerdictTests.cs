@@ -59,6 +59,22 @@ public sealed class VerdictTests : IDisposable
     }
 
     [LinuxTheory(Sandbox.Reason)]
+    [InlineData(Defect.None, "12 works: data_incarnation and has_data describe the disk")]
+    [InlineData(Defect.SendsNoIncarnation, "12 fails: no data_incarnation is sent*")]
+    [InlineData(Defect.ForgetsIncarnation, "12 fails: a restart changes the data_incarnation*")]
+    [InlineData(Defect.KeepsIncarnationInRaftFolder, "12 fails: the data_incarnation is kept in * or node-N/")]
+    [InlineData(Defect.SendsFixedIncarnation, "12 fails: an empty disk gets no new data_incarnation")]
+    [InlineData(Defect.SendsIncarnationWhenSearchOnly, "12 fails: a search-only worker sends a data_incarnation")]
+    public async Task Check_OfChange12_JudgesTheIncarnation(Defect defect, string result)
+    {
+        sandbox.WriteStandIn(defect);
+
+        var run = await sandbox.CheckAsync("12");
+
+        run.Changes.Should().ContainSingle().Which.Should().Match(result);
+    }
+
+    [LinuxTheory(Sandbox.Reason)]
     [InlineData(Defect.RunsCleanup, "10", 7, "10 fails: the index's cleanup runs (judged by inspection)")]
     [InlineData(Defect.PanicsAtNegativeK, "14", 7, "14 fails: worker 1 crashed: panic: * len out of range")]
     [InlineData(Defect.ExitsAtNegativeK, "14", 3, "14 untested: worker 1 exited with 1: failed to serve gRPC*")]

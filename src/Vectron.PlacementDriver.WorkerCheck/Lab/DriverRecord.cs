@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 internal sealed class DriverRecord(int id, string grpcAddress, string raftAddress)
 {
     private readonly ConcurrentQueue<(long ArrivedAt, HeartbeatRequest Request)> heartbeats = new();
-    private volatile IReadOnlyList<string>? capabilities;
+    private volatile RegisterWorkerRequest? registration;
 
     private volatile ImmutableSortedDictionary<ulong, ListedShard> shards =
         ImmutableSortedDictionary<ulong, ListedShard>.Empty;
@@ -25,7 +25,10 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
     public string RaftAddress => raftAddress;
 
     /// <summary>What the worker announced, or null if it has not registered since its last start.</summary>
-    public IReadOnlyList<string>? Capabilities => capabilities;
+    public IReadOnlyList<string>? Capabilities => registration?.Capabilities;
+
+    /// <summary>The id that the worker sent for its disk; empty for none, or if it has not registered.</summary>
+    public string DataIncarnation => registration?.DataIncarnation ?? "";
 
     /// <summary>The list, in the order of the shards' ids.</summary>
     public IReadOnlyDictionary<ulong, ListedShard> Shards => shards;
@@ -38,7 +41,7 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
     public string FormatList() =>
         new JsonArray([.. shards.Values.Select(shard => shard.ToJson(this))]).ToJsonString();
 
-    public void Register(IEnumerable<string> announced) => capabilities = [.. announced];
+    public void Register(RegisterWorkerRequest request) => registration = request;
 
     public void AddHeartbeat(HeartbeatRequest request) => heartbeats.Enqueue((Stopwatch.GetTimestamp(), request));
 
@@ -55,7 +58,7 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
 
     public void ForgetReports()
     {
-        capabilities = null;
+        registration = null;
         heartbeats.Clear();
     }
 }

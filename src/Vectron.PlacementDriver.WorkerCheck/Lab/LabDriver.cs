@@ -63,7 +63,7 @@ internal sealed class LabDriver : PlacementService.PlacementServiceBase, IAsyncD
         RegisterWorkerRequest request, ServerCallContext context)
     {
         var record = Find(record => record.RaftAddress == request.RaftAddress);
-        record.Register(request.Capabilities);
+        record.Register(request);
         return Task.FromResult(new RegisterWorkerResponse { Success = true, WorkerId = $"{record.Id}" });
     }
 

@@ -19,6 +19,10 @@ internal sealed partial class WorkerHome(string folder, int workerId)
 
     public string LogPath => Path.Combine(folder, LogName);
 
+    private string RaftPath => Path.Combine(DataPath, $"node-{workerId}");
+
+    private string HiddenRaftPath => Path.Combine(folder, "hidden-raft-logs");
+
     public static WorkerHome Create(string labFolder, int workerId)
     {
         var home = new WorkerHome(Path.Combine(labFolder, $"worker-{workerId}"), workerId);
@@ -52,6 +56,19 @@ internal sealed partial class WorkerHome(string folder, int workerId)
         }
     }
 
+    /// <summary>Removes the whole data directory, as if its volume were not mounted.</summary>
+    public void RemoveAll() => Remove("");
+
+    /// <summary>Moves the Raft logs out of the data directory. A start with another -node-id misses them too.</summary>
+    public void HideRaftLogs() => Directory.Move(RaftPath, HiddenRaftPath);
+
+    /// <summary>Puts the hidden Raft logs back, in place of any newer ones.</summary>
+    public void RestoreRaftLogs()
+    {
+        Remove(Path.GetFileName(RaftPath));
+        Directory.Move(HiddenRaftPath, RaftPath);
+    }
+
     public int CountSealedSegments(ulong shard) =>
         ListEntries(Path.Combine(DataPath, $"shard-{shard}", "segments"), depth: 2)
             .Count(path => path.EndsWith("meta.json", StringComparison.Ordinal));
@@ -59,7 +76,7 @@ internal sealed partial class WorkerHome(string folder, int workerId)
     /// <summary>Returns the log indexes of a shard's complete snapshots, in ascending order.</summary>
     /// <remarks>They are in node-N/HOST/DEPLOYMENT/snapshot-part-P/snapshot-SHARD-WORKER/snapshot-INDEX.</remarks>
     public IEnumerable<ulong> ListSnapshots(ulong shard) =>
-        ListEntries(Path.Combine(DataPath, $"node-{workerId}"), depth: 5)
+        ListEntries(RaftPath, depth: 5)
             .Where(path => Path.GetFileName(Path.GetDirectoryName(path)) == $"snapshot-{shard}-{workerId}")
             .Where(path => SnapshotRegex().IsMatch(path))
             .Where(path => !File.Exists(Path.Combine(path, "dragonboat.snapshot.message")))

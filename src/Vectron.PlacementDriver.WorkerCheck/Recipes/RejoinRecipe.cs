@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.WorkerCheck.Recipes;
 
 /// <summary>
 /// Change 16: a worker that runs an old copy of a shard returns to it under a new node id. The old copy comes from a
-/// group of its own, so the leader's log deletes none of its vectors.
+/// group of its own, so the leader's log deletes none of its vectors. Later it must skip the shard under a lower id,
+/// and without its Raft log.
 /// </summary>
 internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker returner, Judge judge)
 {
@@ -15,6 +16,9 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
 
     // An erase with too wide a range also hits this shard, whose id is higher.
     private const ulong OtherShard = 2;
+
+    // A shard without a folder. It can start while the Raft logs are hidden.
+    private const ulong FreshShard = 3;
     private const int Size = 10;
 
     // The list arrives with one heartbeat, and the next one shows its effect. An erase may delay that one.
@@ -34,7 +38,11 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
         var recipe = new RejoinRecipe(lab, lab.AddWorker(), lab.AddWorker(), judge);
         await recipe.FillSeparateGroupsAsync();
         judge.BlameCrashesOn(Change);
-        Func<Task>[] steps = [recipe.EraseAsync, recipe.JoinAsync, recipe.TakeOverAsync, recipe.RestartAsync];
+        Func<Task>[] steps =
+        [
+            recipe.EraseAsync, recipe.JoinAsync, recipe.TakeOverAsync, recipe.RestartAsync,
+            recipe.ListFirstIdAsync, recipe.StartWithoutLogAsync,
+        ];
         foreach (var step in steps.TakeWhile(_ => !judge.HasFailed(Change)))
         {
             await step();
@@ -104,6 +112,50 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
         await returner.WaitUntilReadyAsync();
         var kept = await returner.CountStoredAsync(Shard, CurrentIds);
         judge.Expect(Change, kept == Size, "a restart erases the returned replica");
+    }
+
+    // A driver that was restored from an older backup does that.
+    private async Task ListFirstIdAsync()
+    {
+        var returned = returner.Record.Shards[Shard];
+        await returner.KillAsync();
+        returner.Record.List(returned with { ReturnedWorker = null });
+        judge.Expect(Change, await SkipsShardAtStartAsync(OtherShard), "a shard starts under a lower node id");
+        await returner.KillAsync();
+        returner.Record.List(returned);
+    }
+
+    private async Task StartWithoutLogAsync()
+    {
+        // The other shard would panic without its log.
+        var returned = returner.Record.Shards[Shard];
+        returner.Record.ClearList();
+        returner.Host(FreshShard).Record.List(returned);
+        returner.Home.HideRaftLogs();
+        var isSkipped = await SkipsShardAtStartAsync(FreshShard);
+        judge.Expect(Change, isSkipped, "a member starts anew when its Raft log is missing");
+        if (!isSkipped)
+        {
+            return;
+        }
+
+        await returner.KillAsync();
+        returner.Home.RestoreRaftLogs();
+        returner.Record.ClearList();
+        returner.Record.List(returned);
+        await returner.StartAsync();
+        await returner.WaitUntilReadyAsync();
+        var kept = await returner.CountStoredAsync(Shard, CurrentIds);
+        judge.Expect(Change, kept == Size, "a skipped shard loses its vectors");
+    }
+
+    // A worker reports all shards of a list at once. So a second shard shows that the list was applied.
+    private async Task<bool> SkipsShardAtStartAsync(ulong secondShard)
+    {
+        await returner.StartAsync();
+        var heartbeat = await FindHeartbeatAsync(HeartbeatsForStart, beat => beat.RunningShards.Contains(secondShard));
+        Judge.Control(heartbeat is not null, $"shard {secondShard} starts");
+        return !heartbeat!.RunningShards.Contains(Shard);
     }
 
     // Returns the first match among the returner's next few heartbeats, or null.

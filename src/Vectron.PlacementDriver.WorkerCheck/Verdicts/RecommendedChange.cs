@@ -30,7 +30,7 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
         new(9, Stalls, "the log holds 9,900 writes"),
         new(10, Crashes, "the index's cleanup does not run", IsInspected: true),
         new(11, Stalls, "segments are never merged, and stay open for a day", IsInspected: true),
-        new(12, LostVectors, "has_data is announced only for a used disk"),
+        new(12, LostVectors, "data_incarnation and has_data describe the disk"),
         new(13, LostVectors, "an idle shard reports its index after a restart"),
         new(14, Crashes, "bad queries do no harm"),
         new(15, MissedResults, "searches find what is left after many deletes"),
