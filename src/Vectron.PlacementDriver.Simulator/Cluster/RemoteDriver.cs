@@ -74,6 +74,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,
         Protocol.Admin.V1.SetMaintenanceRequest maintenance => (await client.Admin.SetMaintenanceAsync(maintenance)).Value,
         Protocol.Admin.V1.UndrainWorkerRequest undrain => (await client.Admin.UndrainWorkerAsync(undrain)).Value,
+        Protocol.Admin.V1.DeclareDiskLostRequest loss => (await client.Admin.DeclareDiskLostAsync(loss)).Value,
         Protocol.Admin.V1.CanStopRequest canStop => (await client.Admin.CanStopAsync(canStop)).Value,
         Protocol.Admin.V1.DescribeCopiesRequest copies => (await client.Admin.DescribeCopiesAsync(copies)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,

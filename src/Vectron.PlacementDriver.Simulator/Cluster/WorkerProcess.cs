@@ -111,6 +111,11 @@ internal sealed class WorkerProcess(
     {
         if (result.Response is not RegisterWorkerResponse response)
         {
+            if (HasLostDisk)
+            {
+                LostDiskReport.SendIfAdvised(network, result.Detail);
+            }
+
             HandleFailedRegistration(firstAttemptAt);
             return;
         }

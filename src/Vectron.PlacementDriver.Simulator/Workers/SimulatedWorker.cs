@@ -57,7 +57,7 @@ internal sealed partial class SimulatedWorker(
             MemoryBytes = Profile.MemoryBytes,
             DiskBytes = 500 * BytesPerGibibyte,
             Zone = Profile.Zone,
-            DataIncarnation = Profile.ReportsDiskId ? disk.Incarnation : "",
+            DataIncarnation = Profile is { ReportsDiskId: true, IsSearchOnly: false } ? disk.Incarnation : "",
         };
         return Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
     }

@@ -59,7 +59,7 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>The memory size to report. Real workers report their process's memory, not the machine's.</summary>
     public long MemoryBytes { get; init; } = 13 * 1024 * 1024;
 
-    /// <summary>Whether the worker reports the id of its data disk. Current Vectron workers do not.</summary>
+    /// <summary>Whether the worker reports the id of its data disk. Unchanged Vectron workers do not.</summary>
     public bool ReportsDiskId { get; init; }
 
     /// <summary>

@@ -10,7 +10,7 @@ internal static partial class EnglishMessages
         "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: "
         + "it leaves the list once its replicas are replaced";
 
-    // Appended to both refusals to declare a disk lost. {0} is the worker's id.
+    // Appended to the refusals to declare a disk lost. {0} is the worker's id.
     private const string WrongWorkerAdvice =
         "Check the id with 'vectron-pd workers'. If worker {0} has only just stopped, try again once it is suspect. "
         + "To retire it all the same, add --force";
@@ -58,6 +58,9 @@ internal static partial class EnglishMessages
         (MessageCode.DiskLossNotDeclared, "the disk of worker '{0}' cannot be declared lost"),
         (MessageCode.DiskDeclaredLost, "an operator declared the disk of worker {0} lost"),
         // In the next two messages, {1} is the number of such shards, and {2} is one of them.
+        (MessageCode.DiskStillWorks,
+            "the disk of worker {0} cannot be declared lost: the worker is running, and still works with {1:shard} "
+            + "that may hold vectors, including shard {2}. " + WrongWorkerAdvice),
         (MessageCode.DiskLostCostsMajority,
             "the disk of worker {0} cannot be declared lost: the worker still takes part in {1:shard} that would have "
             + "no majority without it, including shard {2}. " + WrongWorkerAdvice),
@@ -133,6 +136,11 @@ internal static partial class EnglishMessages
             "worker {0} at raft_address {1:q} is refused: it holds written replicas, but no longer announces has_data, "
             + "so its disk may be empty. Mount its volume, and start it again. "
             + "If the disk is sound, as after going back to an older build, run 'vectron-pd worker disk-sound {0}'. "
+            + "Only if the disk is gone, run 'vectron-pd worker disk-lost {0}'"),
+        // {2} and {3} are the ids of the new and the old data directory.
+        (MessageCode.RegistrationWithOtherDisk,
+            "worker {0} at raft_address {1:q} is refused: it holds written replicas, but has the data_incarnation "
+            + "{2:q} instead of {3:q}, so its disk is empty or another one. Mount its volume, and start it again. "
             + "Only if the disk is gone, run 'vectron-pd worker disk-lost {0}'"),
         // A worker that holds replicas tried to register as search-only. {2} is the name of that capability.
         (MessageCode.WorkerCannotBecome, "worker {0} holds {1:replica} and cannot become {2}: start it without that capability, and drain it first"),

@@ -234,4 +234,5 @@ internal enum MessageCode
 
     // The remaining codes were added at feature level 13. Add new codes at the end.
     GroupNotVerified,
+    RegistrationWithOtherDisk, DiskStillWorks,
 }

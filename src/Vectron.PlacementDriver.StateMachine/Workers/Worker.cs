@@ -247,8 +247,9 @@ public sealed partial record Worker
     public OutdatedEpoch? OutdatedEpoch { get; init; }
 
     /// <summary>
-    /// True from when a worker with written replicas stops announcing <see cref="WorkerCapability.HasData"/> until one
-    /// of its replicas names a leader; otherwise null. See <see cref="MissingData"/>.
+    /// True from when a worker with written replicas stops announcing <see cref="WorkerCapability.HasData"/>, or is
+    /// refused with another disk, until one of its replicas names a leader; otherwise null.
+    /// See <see cref="MissingData"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.MissingData)]
     public bool? ReturnedWithoutData { get; init; }

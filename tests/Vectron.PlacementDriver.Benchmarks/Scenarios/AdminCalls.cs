@@ -62,7 +62,7 @@ internal static class AdminCalls
             Of("protect", () => collections.SetDeleteProtectionAsync(new() { Collection = Collection, DeleteProtected = true })),
             Of("undrain", () => workers.UndrainWorkerAsync(new() { WorkerId = "2" })),
             Of("maintenance", () => workers.SetMaintenanceAsync(new() { WorkerId = "2" })),
-            Of("disk-lost", () => workers.DeclareDiskLostAsync(new() { WorkerId = "3" })),
+            Of("disk-lost", () => workers.DeclareDiskLostAsync(new() { WorkerId = "3", Force = true })),
             Of("remove", () => server.Placement.RemoveWorkerAsync(new() { WorkerId = "3" })),
             Of("rebalance", () => server.Placement.RebalanceAsync(new())),
             Of("plan apply", () => operations.ApplyPlanAsync(new() { Hash = new string('0', 64) })),

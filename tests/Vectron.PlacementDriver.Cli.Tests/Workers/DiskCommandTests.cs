@@ -1,32 +1,75 @@
-using Grpc.Core;
+using System.Diagnostics;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing;
-using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 
 /// <summary>Three workers hold a written collection, and an operator says what has become of their disks.</summary>
 public sealed class DiskCommandTests
 {
+    private const string Waiting = "waiting up to 15 s for worker 2 to become suspect";
+
     [Fact]
-    public async Task DiskLost_OfAWorkerThatTheMajorityNeeds_IsRefusedUnlessForced()
+    public async Task DiskLost_OfARunningWorker_WaitsNeitherInADryRunNorWithForce()
     {
         await using var fixture = await StartAsync();
-        (await fixture.RunAsync("worker", "disk-lost", "3", "--yes")).ExitCode.Should().Be(0);
 
         var dryRun = await fixture.RunAsync("worker", "disk-lost", "2", "--dry-run");
-        var refused = await fixture.RunAsync("worker", "disk-lost", "2", "--yes");
         var forcedDryRun = await fixture.RunAsync("worker", "disk-lost", "2", "--force", "--dry-run");
         fixture.Replication.Current.Workers[2].IsRetired.Should().BeFalse();
         var forced = await fixture.RunAsync("worker", "disk-lost", "2", "--force", "--yes");
 
-        new[] { dryRun.ExitCode, refused.ExitCode }.Should().AllBeEquivalentTo((int)ExitCode.Refused);
-        refused.Errors.Should().ContainAll("worker 2 cannot be declared lost", "no majority", "--force");
+        dryRun.ExitCode.Should().Be((int)ExitCode.Refused);
+        dryRun.Errors.Should().ContainAll("worker 2 cannot be declared lost", "--force");
         new[] { forcedDryRun.ExitCode, forced.ExitCode }.Should().AllBeEquivalentTo(0);
+        (dryRun.Hints + forced.Hints).Should().NotContain(Waiting);
         fixture.Replication.Current.Workers[2].IsRetired.Should().BeTrue();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_OfAWorkerThatKeepsRunning_IsRefusedAfterTheWait()
+    {
+        await using var fixture = await StartAsync();
+        var start = Stopwatch.GetTimestamp();
+
+        var run = await fixture.RunAsync("worker", "disk-lost", "2", "--yes");
+
+        Stopwatch.GetElapsedTime(start).Should().BeGreaterThanOrEqualTo(TimeSpan.FromSeconds(15));
+        run.ExitCode.Should().Be((int)ExitCode.Refused);
+        run.Hints.Should().Contain(Waiting);
+        run.Errors.Should().ContainAll("worker 2 cannot be declared lost", "--force");
+        fixture.Replication.Current.Workers[2].IsRetired.Should().BeFalse();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task DiskLost_OfAWorkerThatHasJustLostPower_WaitsUntilItIsSuspect()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.Workers[1].StopSilentlyAsync();
+
+        var run = await fixture.RunAsync("worker", "disk-lost", "2", "--yes");
+
+        run.ExitCode.Should().Be(0, run.ToString());
+        run.Hints.Should().Contain(Waiting);
+        fixture.Replication.Current.Workers[2].IsRetired.Should().BeTrue();
+    }
+
+    [Fact]
+    public async Task DiskLost_ThatForceWouldNotAllow_IsRefusedWithoutAWait()
+    {
+        await using var fixture = await StartAsync();
+        fixture.Replication.Apply(new DeclareRestore("")).IsAccepted.Should().BeTrue();
+
+        var run = await fixture.RunAsync("worker", "disk-lost", "2", "--yes");
+
+        run.ExitCode.Should().Be((int)ExitCode.Refused);
+        run.Errors.Should().Contain("frozen");
+        run.Hints.Should().NotContain(Waiting);
     }
 
     [Fact]
@@ -50,29 +93,6 @@ public sealed class DiskCommandTests
         doctor.Output.Should().Match("error   worker 1 at * is refused*volume*disk-sound 1*disk-lost 1*");
         sound.Output.Should().Contain("worker 1 may register without has_data");
         fixture.Replication.Apply(registration).Id.Should().Be(1);
-    }
-
-    [Theory]
-    [InlineData("Method is unimplemented.", "this node runs an older version")]
-    [InlineData("Service is unimplemented.", "or this is not its gRPC address")]
-    public async Task DiskSound_WhereTheCallIsUnknown_TellsAnOlderNodeFromAWrongPort(string detail, string expected)
-    {
-        await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.Unimplemented, detail);
-
-        var run = await InProcessCli.RunAsync(["worker", "disk-sound", "1", "--yes", "--address", node.Address]);
-
-        run.ExitCode.Should().Be((int)ExitCode.Refused);
-        run.Errors.Should().Contain(expected);
-    }
-
-    [Fact]
-    public async Task DiskLost_AtALevelWithoutTheGuard_SaysSo()
-    {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(FeatureLevels.OldestServed);
-
-        var run = await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
-
-        run.Errors.Should().Contain("the driver retires even a running worker");
     }
 
     private static async Task<LiveWorkersFixture> StartAsync()

@@ -50,7 +50,7 @@ public sealed class MaintenanceCommandTests
         (await fixture.ScrubAsync()).Should().Be((7, "1:lacking 3:lacking"));
         await ShouldFailAsync(2, "it holds the last complete copy of shard 1");
 
-        await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
+        await fixture.RunAsync("worker", "disk-lost", "3", "--force", "--yes");
         await ShouldFailAsync(2, "2 shards would have no majority, such as shard 1");
 
         async Task ShouldFailAsync(ulong workerId, string reason)
@@ -81,7 +81,7 @@ public sealed class MaintenanceCommandTests
     public async Task Wait_WhenCanStopSaysNo_RefusesWithoutWaitingAndChangesNothing()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
-        await fixture.RunAsync("worker", "disk-lost", "3", "--yes");
+        await fixture.RunAsync("worker", "disk-lost", "3", "--force", "--yes");
 
         var run = await fixture.RunAsync("worker", "maintenance", "2", "2h", "--wait", "--route-ttl", "1h", "--wait-timeout", "10s");
 

@@ -91,7 +91,7 @@ public sealed class MovePlanTests
     {
         foreach (var id in new ulong[] { 3, 4 })
         {
-            cluster.Apply(new DeclareDiskLost(id));
+            cluster.Apply(new DeclareDiskLost(id) { Force = true });
         }
 
         var progress = MoveProgress.Of(cluster.Current).Describe(cluster.Current);

@@ -135,7 +135,7 @@ public sealed class MarkCopiesTests
         var fixture = new SingleShardFixture();
         fixture.MarkIncomplete(3);
 
-        fixture.Cluster.Apply(new DeclareDiskLost(1));
+        fixture.Cluster.Apply(new DeclareDiskLost(1) { Force = true });
 
         MovePlanner.Plan(fixture.State).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }

@@ -62,7 +62,7 @@ public sealed class RecordScrubTests
         Record(restored, checkedIds: [1, 2], poorIds: []);
         GetChecks(restored).Should().Contain("scrub-due");
 
-        restored.Apply(new DeclareDiskLost(3));
+        restored.Apply(new DeclareDiskLost(3) { Force = true });
         Record(restored, checkedIds: [1, 2], poorIds: []);
         GetChecks(restored).Should().NotContain("scrub-due");
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored.Current))).Shards[1].NeedsScrub.Should().BeFalse();

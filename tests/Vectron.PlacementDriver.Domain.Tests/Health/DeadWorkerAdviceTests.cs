@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;
 
@@ -17,6 +18,8 @@ public sealed class DeadWorkerAdviceTests
 
         fleet.Cluster.Apply(new RemoveWorker(1)).Message.Should().Contain("'vectron-pd worker disk-lost 1'");
         fleet.Cluster.Apply(new DrainWorker(1)).Message.Should().Contain("'vectron-pd worker disk-lost 1'");
+        var lastHeartbeatUnixMs = fleet.State.Workers[1].LastHeartbeatUnixMs;
+        fleet.Cluster.Apply(new MarkWorkersSuspect([new SilentWorker(1, lastHeartbeatUnixMs)]));
         fleet.Cluster.Apply(new DeclareDiskLost(1)).IsAccepted.Should().BeTrue();
         fleet.Cluster.Apply(new RemoveWorker(1)).Message.Should().EndWith("finds no eligible worker for them, add one");
         fleet.AddWorkers("a");

@@ -144,7 +144,7 @@ public sealed class LeaderIndexRuleTests
     public void Repair_UnderALeaderWithoutIndex_RemovesNothingFirst(bool hasBegun)
     {
         var fixture = new IdleShardFixture();
-        fixture.Cluster.Apply(new DeclareDiskLost(3)).IsAccepted.Should().BeTrue();
+        fixture.Cluster.Apply(new DeclareDiskLost(3) { Force = true }).IsAccepted.Should().BeTrue();
         if (hasBegun)
         {
             fixture.Schedule();

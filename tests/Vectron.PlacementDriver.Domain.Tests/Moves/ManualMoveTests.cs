@@ -84,7 +84,7 @@ public sealed class ManualMoveTests
         var (cluster, workers) = MoveTestCluster.Create(5);
         var deadWorkerId = cluster.Shard(1).Replicas[1];
         workers.DeadWorkers.Add(deadWorkerId);
-        cluster.Apply(new DeclareDiskLost(deadWorkerId));
+        cluster.Apply(new DeclareDiskLost(deadWorkerId) { Force = true });
         workers.RunScheduledTasks();
         cluster.Apply(new CancelMove(1)).Should().Be(CommandOutcome.Accepted());
 

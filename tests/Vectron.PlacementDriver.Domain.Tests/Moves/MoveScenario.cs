@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Moves;
@@ -13,18 +14,18 @@ internal static class MoveScenario
 {
     public static ulong[] InitialMembers { get; } = [1, 2, 3];
 
-    public static TestCluster CreateWithoutLeader()
+    public static TestCluster CreateWithoutLeader(int featureLevel = FeatureLevels.Newest)
     {
-        var cluster = TestCluster.WithWorkers(
-            4, new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000, RouteGraceMs = 0 });
+        var settings = new ClusterSettings { ShardsPerCollection = 1, CatchUpWaitMs = 30_000, RouteGraceMs = 0 };
+        var cluster = TestCluster.WithWorkers(4, settings, featureLevel);
         cluster.CreateCollection("docs");
         cluster.Shard(1).Replicas.Should().Equal(InitialMembers);
         return cluster;
     }
 
-    public static TestCluster CreateWithLeader()
+    public static TestCluster CreateWithLeader(int featureLevel = FeatureLevels.Newest)
     {
-        var cluster = CreateWithoutLeader();
+        var cluster = CreateWithoutLeader(featureLevel);
         cluster.UnixMs += cluster.Current.Settings.CatchUpIdleMs;
         foreach (var id in InitialMembers)
         {

@@ -110,7 +110,7 @@ public sealed class CopyRuleTests
     [Fact]
     public void Plan_ForALostDisk_ReplacesTheReplicaAtOnce()
     {
-        cluster.Apply(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1) { Force = true });
         ReportAppliedIndex(index: 151, 2, 3);
 
         var move = MovePlanner.Plan(cluster.Current).Should().ContainSingle().Subject;
@@ -125,7 +125,7 @@ public sealed class CopyRuleTests
         var threeWorkerCluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 });
         threeWorkerCluster.CreateCollection("docs");
         threeWorkerCluster.ReportLeaders();
-        threeWorkerCluster.Apply(new DeclareDiskLost(3));
+        threeWorkerCluster.Apply(new DeclareDiskLost(3) { Force = true });
         threeWorkerCluster.Register(3).Id.Should().Be(4);
         threeWorkerCluster.SendHeartbeat(4);
 

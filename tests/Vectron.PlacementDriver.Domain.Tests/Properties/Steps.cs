@@ -84,7 +84,8 @@ internal static class Steps
             0 or 1 => new DrainWorker(id),
             2 => new UndrainWorker(id),
             3 or 4 => new RemoveWorker(id),
-            5 => new DeclareDiskLost(id),
+            5 when aheadMs % 2 == 0 => new DeclareDiskLost(id),
+            5 => new DeclareDiskLost(id).ForcedAt(state.FeatureLevel),
             _ => new SetWorkerMaintenance(id, aheadMs < 0 ? 0 : state.ClockUnixMs + aheadMs),
         }));
 

@@ -181,7 +181,7 @@ public sealed partial class LostStateEvidenceTests
     {
         StartWorker(1);
         CreateFirstShard();
-        cluster.Apply(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1) { Force = true });
 
         cluster.Register(1, "", WorkerCapability.HasData).IsAccepted.Should().BeFalse();
 

@@ -70,7 +70,7 @@ public sealed class ShardRetirementTests
     [Fact]
     public void AssignmentList_LastShardIsReleasedAndAMemberIsForgotten_StillHasEveryInitialMember()
     {
-        cluster.Apply(new DeclareDiskLost(3));
+        cluster.Apply(new DeclareDiskLost(3) { Force = true });
         cluster.DeleteCollection("docs");
         ReportShardEpoch(1, 2);
         ReportShardEpoch(2, 2);

@@ -115,7 +115,7 @@ public sealed class BasicWorkersTests
     [Fact]
     public void Repair_OfAShardOnBasicWorkers_IsBlockedAndReportsTheReason()
     {
-        cluster.Apply(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1) { Force = true });
 
         MovePlanner.PlanAll(cluster.Current).Should().BeEmpty();
         cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Repair, 1, 0, 1, CodedMessage.Empty)])).Message.ToString().Should().Contain(BasicWorkerReason);
@@ -129,7 +129,7 @@ public sealed class BasicWorkersTests
         MoveScenario.SendHeartbeat(cluster, 2, epoch: 1);
         MoveScenario.SendHeartbeat(cluster, 3, epoch: 1);
 
-        cluster.Apply(new DeclareDiskLost(1));
+        cluster.Apply(new DeclareDiskLost(1) { Force = true });
 
         MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }

@@ -57,20 +57,22 @@ public sealed class EmptiedDiskTests
     }
 
     [Fact]
-    public void DiskLost_OfAnotherWorker_DoesNotCountOnTheRefusedOnesVote()
+    public void DiskLost_OfAnotherWorkerAtLevel12_DoesNotCountOnTheRefusedOnesVote()
     {
-        ReturnWithoutData();
+        var older = MissingDataTests.StartWithData(new Fleet("a a a", FeatureLevels.GuardedDisks)).Cluster;
+        older.Register(1, "a");
 
-        Cluster.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsMajority.With(2, 8, 1));
+        older.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsMajority.With(2, 8, 1));
     }
 
     [Fact]
-    public void DiskLost_OfAnotherWorker_DoesNotCountOnTheRefusedOnesCopy()
+    public void DiskLost_OfAnotherWorkerAtLevel12_DoesNotCountOnTheRefusedOnesCopy()
     {
-        Cluster.Apply(new MarkCopies(3, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
-        ReturnWithoutData();
+        var older = MissingDataTests.StartWithData(new Fleet("a a a", FeatureLevels.GuardedDisks)).Cluster;
+        older.Apply(new MarkCopies(3, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
+        older.Register(1, "a");
 
-        Cluster.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsLastCopy.With(2, 1, 5));
+        older.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsLastCopy.With(2, 1, 5));
     }
 
     [Fact]
@@ -128,16 +130,6 @@ public sealed class EmptiedDiskTests
         fleet.Workers.SendHeartbeat(1);
 
         ReturnWithoutData().IsAccepted.Should().BeFalse();
-    }
-
-    [Fact]
-    public void AnotherDataIncarnation_GetsANewIdAtOnce()
-    {
-        Cluster.Apply(TestCluster.Registration(1, "a", WorkerCapability.HasData) with { DataIncarnation = "old" });
-
-        var outcome = Cluster.Apply(TestCluster.Registration(1, "a") with { DataIncarnation = "new" });
-
-        outcome.Should().Be(CommandOutcome.Accepted(4));
     }
 
     [Fact]

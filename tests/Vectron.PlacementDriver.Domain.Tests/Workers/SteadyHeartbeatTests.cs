@@ -29,7 +29,7 @@ public sealed class SteadyHeartbeatTests
         },
         ["the worker was silent"] = cluster => cluster.MarkUnhealthy(SenderId),
         ["the worker is in maintenance"] = cluster => cluster.Apply(new SetWorkerMaintenance(SenderId, cluster.UnixMs + 60_000)),
-        ["the worker's disk was lost"] = cluster => cluster.Apply(new DeclareDiskLost(SenderId)),
+        ["the worker's disk was lost"] = cluster => cluster.Apply(new DeclareDiskLost(SenderId) { Force = true }),
         ["the shard's collection was deleted"] = cluster => cluster.DeleteCollection("docs"),
         ["the shard is being moved"] = cluster =>
         {

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Simulator.Scenarios;
 using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
@@ -24,7 +25,9 @@ public sealed class WipedWorkerTests
         var report = VirtualScenario.Play(scenario with { FullSnapshots = fullSnapshots }, (_, state) => finalState = state);
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
-        var completeReplicaCounts = finalState!.Shards.Values.Select(shard => shard.Replicas.Count(id => finalState.IsComplete(shard, id)));
+        finalState!.History.Entries.Count(entry => entry.Text.Code == MessageCode.RegistrationWithOtherDisk)
+            .Should().Be(fullSnapshots ? 1 : 0);
+        var completeReplicaCounts = finalState.Shards.Values.Select(shard => shard.Replicas.Count(id => finalState.IsComplete(shard, id)));
         completeReplicaCounts.Should().OnlyContain(count => count == (fullSnapshots ? 3 : 2));
     }
 

@@ -41,7 +41,7 @@ public sealed class DismissedWorkerTests
         var report = await RunAsync(async run =>
         {
             var shard = replication.Current.Shards.Values.Single();
-            Apply(new DeclareDiskLost(shard.Replicas.First(id => id != shard.LeaderId)));
+            Apply(new DeclareDiskLost(shard.Replicas.First(id => id != shard.LeaderId)) { Force = true });
 
             // A new leader waits before it plans by itself.
             Apply(new StartMoves(MovePlanner.Plan(replication.Current)));

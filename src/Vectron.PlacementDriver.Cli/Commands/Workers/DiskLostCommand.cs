@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
@@ -10,8 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 internal static class DiskLostCommand
 {
     // A retired worker needs a new id. It cannot start with a new id until its old data has been deleted.
-    private const int FirstGuardedLevel = 12;
-
     private const string RestartAdvice =
         "start it with an empty data directory to get a new id, unless a new worker has already taken its address";
 
@@ -21,7 +18,8 @@ internal static class DiskLostCommand
         var id = WorkerReference.CreateArgument();
         var force = new Option<bool>("--force")
         {
-            Description = "Retire a running worker even if a shard loses its majority or its last complete copy",
+            Description = "Retire a worker that still works with a written shard, "
+                + $"instead of waiting up to {SuspicionWait.LimitSeconds} s for it to become suspect",
         };
         DryRunRequest BuildRequest(Session session) => new()
         {
@@ -42,9 +40,9 @@ internal static class DiskLostCommand
                 var heartbeat = await DescribeHeartbeatIfHealthyAsync(session, worker, cancellationToken);
 
                 // The operator must see the driver's warnings before the prompt. DryRunsFirstForWarnings would print
-                // them only after it.
-                await ChangeCommand.DryRunAndShowWarningsAsync(session, BuildRequest(session), cancellationToken);
-                await WarnIfUnguardedAsync(session, cancellationToken);
+                // them only after it. Without force, a worker that has only just stopped would get none.
+                var forced = new DryRunRequest { DeclareDiskLost = new() { WorkerId = worker, Force = true } };
+                await ChangeCommand.DryRunAndShowWarningsAsync(session, forced, cancellationToken);
                 return $"This retires worker {worker} permanently, "
                     + $"and any data that exists only on its disk is lost.{heartbeat}";
             },
@@ -58,6 +56,7 @@ internal static class DiskLostCommand
     private static async Task<ChangeCommand.Result> DeclareDiskLostAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
+        await SuspicionWait.RunAsync(session, change.DeclareDiskLost, cancellationToken);
         var worker = change.DeclareDiskLost.WorkerId;
         var isId = ulong.TryParse(worker, CultureInfo.InvariantCulture, out var id);
         var wait = isId && session.Get(ChangeWaiter.WaitOption)
@@ -73,18 +72,6 @@ internal static class DiskLostCommand
             ShowsEstimate = true,
         };
         return wait?.AddTo(result) ?? result;
-    }
-
-    // Silence from such a cluster must not read as a passed check.
-    private static async Task WarnIfUnguardedAsync(Session session, CancellationToken cancellationToken)
-    {
-        var status = await session.FetchNodesAsync(cancellationToken);
-        if (status.FeatureLevel < FirstGuardedLevel)
-        {
-            CommandOutput.WriteError(
-                $"warning: below feature level {FirstGuardedLevel}, the driver retires even a running worker "
-                + "that a shard needs, with or without --force. Check that with 'vectron-pd can-stop'");
-        }
     }
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using Grpc.Core;
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
@@ -28,7 +26,6 @@ internal static class DiskSoundCommand
                 $"If the disk of worker {session.GetRequired(id)} is in fact empty, "
                 + "its shards can lose acknowledged writes"),
             Execute = ExecuteAsync,
-            ExplainRefusal = ExplainRefusal,
         }.AttachTo(command);
     }
 
@@ -42,17 +39,4 @@ internal static class DiskSoundCommand
             Changed = answer.Changed,
         };
     }
-
-    private static string? ExplainRefusal(Session session, PlacementDriverException refusal) =>
-        IsFromOlderNode(refusal)
-            ? "this node runs an older version, which refuses no worker for lack of has_data"
-            : null;
-
-    // An older node sees no change in the dry run, and lacks the real call. A wrong port lacks the whole service.
-    private static bool IsFromOlderNode(PlacementDriverException refusal) => refusal.StatusCode switch
-    {
-        StatusCode.InvalidArgument => refusal.Message.Contains("change is required", StringComparison.Ordinal),
-        StatusCode.Unimplemented => refusal.Detail.Contains("Method is unimplemented", StringComparison.Ordinal),
-        _ => false,
-    };
 }

@@ -19,6 +19,16 @@ internal sealed class MissingDataChecker : WorkerChecker
             return null;
         }
 
+        if (!MissingData.IsRefusedForHasData(context.Snapshot, worker))
+        {
+            return CreateViolation(
+                Severity.Error,
+                $"{DescribeWorker(worker)} is refused, because it started with an empty disk or another one: "
+                    + "it has a new data_incarnation",
+                worker,
+                id => "mount its volume and start it again. " + context.Advice.AdviseIfDiskIsGone(worker, id));
+        }
+
         if (context.Snapshot.FeatureLevel >= FeatureLevels.GuardedDisks)
         {
             return CreateViolation(

@@ -5,9 +5,8 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 /// <summary>
 /// Declares a worker's data disk permanently lost. The worker's id is retired: its heartbeats are rejected and its
-/// replicas are replaced. The next worker to register with the same Raft address gets a new id. The driver detects a
-/// wiped disk automatically only if the worker's <c>data_incarnation</c> changes. Otherwise the loss looks like an
-/// ordinary restart, and this command is needed.
+/// replicas are replaced. The next worker to register with the same Raft address gets a new id. Only an operator can
+/// tell a lost disk from one that is not mounted, so the driver refuses such a worker until this command has run.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with

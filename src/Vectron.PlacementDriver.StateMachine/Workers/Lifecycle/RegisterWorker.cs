@@ -24,8 +24,9 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 /// would exceed a limit on the list of workers. Rejected with <see cref="RejectionReason.FailedPrecondition"/> if a
 /// worker with replicas registers as search-only (it would drop its replicas), or if a new id is needed while the
 /// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>. A known worker that has
-/// stopped announcing it may be rejected in the same way: see <see cref="MissingData"/>. So is a worker that does not
-/// announce <see cref="WorkerCapability.Rejoin"/>, although one of its replicas has a node id of its own.
+/// stopped announcing it, or that has a different disk, may be rejected in the same way: see <see cref="MissingData"/>.
+/// So is a worker that does not announce <see cref="WorkerCapability.Rejoin"/>, although one of its replicas has a node
+/// id of its own.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -60,6 +61,11 @@ public sealed record RegisterWorker(
         {
             LostStateEvidence.RecordRefusedDisk(draft, RaftAddress);
             return rejection;
+        }
+
+        if (MissingData.RefuseOtherDiskAndRecord(draft, this) is { } refusal)
+        {
+            return refusal;
         }
 
         if (draft.Freeze is { } freeze)
@@ -122,7 +128,10 @@ public sealed record RegisterWorker(
                 RejectionReason.FailedPrecondition, MessageCode.RegistrationWithoutRejoin.With(known.Id, shard.Id));
         }
 
-        if (MissingData.RefuseAndRecord(draft, known, this) is { } refusal)
+        // A retired worker that returns with its old disk would retire its successor.
+        var refusal = MissingData.RefuseOtherDiskAndRecord(draft, this)
+            ?? MissingData.RefuseAndRecord(draft, known, this);
+        if (refusal is not null)
         {
             return refusal;
         }

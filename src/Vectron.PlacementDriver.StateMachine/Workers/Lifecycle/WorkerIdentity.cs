@@ -97,7 +97,8 @@ internal static class WorkerIdentity
             : MessageCode.HeartbeatOfUnknown.With(id);
     }
 
-    private static bool HasDiskChanged(Worker known, string incarnation)
+    /// <summary>Whether a registration names another disk than a worker has.</summary>
+    public static bool HasDiskChanged(Worker known, string incarnation)
     {
         var areBothDisksNamed = incarnation.Length > 0 && known.DataIncarnation.Length > 0;
         return areBothDisksNamed && incarnation != known.DataIncarnation;

@@ -13,15 +13,15 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 /// <remarks>
 /// A worker that stops announcing <see cref="WorkerCapability.HasData"/> has an empty disk or an older build. The
 /// driver cannot tell which, and with an empty disk the worker would vote although it has forgotten its logs. Below
-/// <see cref="FeatureLevels.GuardedDisks"/>, the worker is only reported.
+/// <see cref="FeatureLevels.GuardedDisks"/>, the worker is only reported. A new <c>data_incarnation</c> shows another
+/// disk even before the worker has announced anything, but not whether the old disk is lost or only not mounted.
 /// </remarks>
 internal static class MissingData
 {
     /// <summary>Refuses a known worker's registration, and records that; null if the worker may register.</summary>
     public static CommandOutcome? RefuseAndRecord(PlacementDraft draft, Worker known, RegisterWorker registration)
     {
-        var isRecorded = known.ReturnedWithoutData == true;
-        var hasAnnounced = isRecorded || known.Capabilities.Contains(WorkerCapability.HasData);
+        var hasAnnounced = IsRefusedForHasData(draft, known) || known.Capabilities.Contains(WorkerCapability.HasData);
         var hasStoppedAnnouncing = hasAnnounced && !registration.Capabilities.Contains(WorkerCapability.HasData);
         if (draft.FeatureLevel < FeatureLevels.GuardedDisks
             || !hasStoppedAnnouncing
@@ -30,14 +30,38 @@ internal static class MissingData
             return null;
         }
 
-        var refusal = MessageCode.RegistrationWithoutData.With(known.Id, known.RaftAddress);
-        if (!isRecorded)
+        return Refuse(draft, known, MessageCode.RegistrationWithoutData.With(known.Id, known.RaftAddress));
+    }
+
+    /// <summary>
+    /// Refuses a registration whose disk would retire the owner of its address, and records that; null if it may. With
+    /// <c>full_snapshots</c>, a retirement moves every copy at once.
+    /// </summary>
+    public static CommandOutcome? RefuseOtherDiskAndRecord(PlacementDraft draft, RegisterWorker registration)
+    {
+        if (draft.FeatureLevel < FeatureLevels.GuardedIncarnations
+            || draft.FindByRaftAddress(registration.RaftAddress) is not { HasFullSnapshots: true } owner
+            || !WorkerIdentity.HasDiskChanged(owner, registration.DataIncarnation)
+            || !HasWrittenReplica(draft, owner))
         {
-            draft.Put(known with { ReturnedWithoutData = true });
-            draft.AddHistoryEntry(HistorySubject.Worker, refusal, known.Id);
+            return null;
         }
 
-        return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
+        var refusal = MessageCode.RegistrationWithOtherDisk.With(
+            owner.Id, owner.RaftAddress, registration.DataIncarnation, owner.DataIncarnation);
+        return Refuse(draft, owner, refusal);
+    }
+
+    /// <summary>
+    /// Whether the worker has returned without <see cref="WorkerCapability.HasData"/>. One that names its disk, and has
+    /// not announced that capability, was refused only for another disk.
+    /// </summary>
+    public static bool IsRefusedForHasData(IPlacementState state, Worker worker)
+    {
+        var isGuardedOnlyByIncarnation = state.FeatureLevel >= FeatureLevels.GuardedIncarnations
+            && worker.DataIncarnation.Length > 0
+            && !worker.Capabilities.Contains(WorkerCapability.HasData);
+        return worker.ReturnedWithoutData == true && !isGuardedOnlyByIncarnation;
     }
 
     /// <summary>Returns the flag after an accepted registration.</summary>
@@ -69,6 +93,17 @@ internal static class MissingData
         state.FindShard(id) is { Retiring: false } shard
         && shard.IndexOfMember(worker.Id) >= 0
         && CopyProof.GetHighestAppliedIndex(state, shard) != 0);
+
+    private static CommandOutcome Refuse(PlacementDraft draft, Worker worker, CodedMessage refusal)
+    {
+        if (worker.ReturnedWithoutData != true)
+        {
+            draft.Put(worker with { ReturnedWithoutData = true });
+            draft.AddHistoryEntry(HistorySubject.Worker, refusal, worker.Id);
+        }
+
+        return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
+    }
 
     private static bool NamesLeader(Worker worker, RecordHeartbeat heartbeat) =>
         LeaderViews.Of(heartbeat).Exists(view => view.LeaderId != 0 && worker.Hosts(view.ShardId));
