@@ -102,5 +102,6 @@ internal static class OperatorObstacle
         or MessageCode.WorkersStaying
         or MessageCode.WorkersUnsteady
         or MessageCode.WorkersBusy
+        or MessageCode.WorkersAwaitingGroup
         or MessageCode.WorkersThatFailed;
 }

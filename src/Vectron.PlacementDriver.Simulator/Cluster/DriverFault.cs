@@ -25,4 +25,7 @@ internal enum DriverFault
 
     /// <summary>An operator freezes the cluster.</summary>
     Freeze,
+
+    /// <summary>An operator unfreezes the cluster by force, as after a restore while all workers were down.</summary>
+    ForceLeaveFreeze,
 }

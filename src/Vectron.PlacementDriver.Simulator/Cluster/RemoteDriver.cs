@@ -31,6 +31,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
             DriverFault.Restore => $"now destroy the driver, and after {seconds:0} s "
                 + "restore the backup into a new cluster at the same addresses",
             DriverFault.LeaveFreeze => "now unfreeze the cluster",
+            DriverFault.ForceLeaveFreeze => "now run 'vectron-pd freeze leave --force'",
             DriverFault.Freeze => "now run 'vectron-pd freeze declare'",
 
             // The only other fault is SilentRestore.

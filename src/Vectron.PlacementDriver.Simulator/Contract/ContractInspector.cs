@@ -139,6 +139,15 @@ internal sealed partial class ContractInspector(ImmutableArray<IContractCheck> c
         }
     }
 
+    /// <inheritdoc cref="ObservedCluster.RecordForcedEndOfFreeze"/>
+    public void RecordForcedEndOfFreeze()
+    {
+        lock (gate)
+        {
+            Cluster.RecordForcedEndOfFreeze();
+        }
+    }
+
     private static ReceivedAssignments? ReadAssignments(IMessage? response) =>
         response is HeartbeatResponse { Ok: true } heartbeat ? ReceivedAssignmentsReader.Read(heartbeat.Message) : null;
 }

@@ -13,6 +13,9 @@ internal sealed partial class ObservedCluster
     /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public bool WasSilentlyRestored { get; private set; }
 
+    /// <summary>Whether the driver may lack node ids that it has given out.</summary>
+    public bool MayLackNodeIds { get; private set; }
+
     /// <summary>Whether the driver has refused a heartbeat that <see cref="ReportsForgottenState"/>.</summary>
     public bool WasForgottenStateRefused { get; set; }
 
@@ -35,6 +38,7 @@ internal sealed partial class ObservedCluster
     public void RecordSilentRestore()
     {
         WasSilentlyRestored = true;
+        MayLackNodeIds = true;
         ForgetWhatTheBackupLacks();
         RecordBackup();
     }
@@ -47,6 +51,13 @@ internal sealed partial class ObservedCluster
         {
             ForgetWhatTheBackupLacks();
         }
+    }
+
+    /// <summary>Records that a restored driver goes on without the members that the groups have now.</summary>
+    public void RecordForcedEndOfFreeze()
+    {
+        MayLackNodeIds = true;
+        ForgetWhatTheBackupLacks();
     }
 
     /// <summary>Records that the driver knows no worker or replica that came after the backup.</summary>

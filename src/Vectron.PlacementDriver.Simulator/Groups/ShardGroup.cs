@@ -186,7 +186,7 @@ internal sealed partial class ShardGroup(
     {
         if (MayDriverForgetFormerMembers && formerMemberIds.Contains(nodeId))
         {
-            return new(IsCommitted: false);
+            return new(IsCommitted: false, IsRejected: true);
         }
 
         if (FindMemberConflict(nodeId, address) is { } conflict)

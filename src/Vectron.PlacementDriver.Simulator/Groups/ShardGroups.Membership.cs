@@ -42,8 +42,8 @@ internal sealed partial class ShardGroups
     /// <summary>Sets <see cref="ShardGroup.WasDriverMisled"/>.</summary>
     public void RecordWrongMark(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDriverMisled = true);
 
-    /// <summary>Records that the driver's state was replaced by an older copy.</summary>
-    public void RecordSilentRestore()
+    /// <summary>Records that the driver's state is an older copy, which no freeze has corrected.</summary>
+    public void RecordOlderState()
     {
         lock (gate)
         {

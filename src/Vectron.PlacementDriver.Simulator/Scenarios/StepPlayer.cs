@@ -258,7 +258,11 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case DriverFault.SilentRestore:
                 cluster.Inspector.RecordSilentRestore();
-                cluster.Groups.RecordSilentRestore();
+                cluster.Groups.RecordOlderState();
+                break;
+            case DriverFault.ForceLeaveFreeze:
+                cluster.Inspector.RecordForcedEndOfFreeze();
+                cluster.Groups.RecordOlderState();
                 break;
             default:
                 break;

@@ -58,13 +58,14 @@ internal sealed partial class SimulatedWorker
                 continue;
             }
 
-            if (TryApplyChange(assignment, currentChange))
+            var outcome = TryApplyChange(assignment, currentChange);
+            if (outcome.IsCommitted)
             {
                 currentChange = null;
                 return ChangeDuration;
             }
 
-            if (now < currentChange.Deadline)
+            if (!outcome.IsRejected && now < currentChange.Deadline)
             {
                 var timeLeft = currentChange.Deadline - now;
                 return timeLeft > RetryDelay ? RetryDelay : timeLeft;
@@ -73,6 +74,13 @@ internal sealed partial class SimulatedWorker
             // Abort the change. The next assignment list will request the change again.
             tally.CountFailedChange();
             failedTargets.Add(currentChange.TargetId);
+            if (outcome.IsRejected)
+            {
+                // Like the real worker, it removes no member after an addition that the group has refused.
+                assignmentsToReconcile.Dequeue();
+                failedTargets.Clear();
+            }
+
             currentChange = null;
         }
 
@@ -146,7 +154,7 @@ internal sealed partial class SimulatedWorker
         return new PendingChange(PendingChangeKind.Remove, memberId, RaftAddress: "", deadline);
     }
 
-    private bool TryApplyChange(Assignment assignment, PendingChange pending)
+    private GroupChangeResult TryApplyChange(Assignment assignment, PendingChange pending)
     {
         var shardId = assignment.ShardId;
         var targetId = pending.TargetId;
@@ -167,7 +175,7 @@ internal sealed partial class SimulatedWorker
             RecordCompleted(assignment, pending);
         }
 
-        return outcome.IsCommitted;
+        return outcome;
     }
 
     private void RecordCompleted(Assignment assignment, PendingChange completed)

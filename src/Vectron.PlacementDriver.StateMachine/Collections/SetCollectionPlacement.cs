@@ -77,7 +77,7 @@ public sealed record SetCollectionPlacement(
             if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != factor)
             {
                 // Scrubs from before this change cannot justify the removal of a surplus replica.
-                var withNewFactor = shard with { ReplicationFactor = factor };
+                var withNewFactor = shard with { ReplicationFactor = factor, IsSurplusFromMove = null };
                 draft.Put(draft.CopyRules.RequireNewScrub(draft, withNewFactor));
             }
         }

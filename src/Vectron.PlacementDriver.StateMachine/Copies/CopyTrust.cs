@@ -95,6 +95,6 @@ internal static class CopyTrust
         var stillHasSurplus = remainingCount > shard.ReplicationFactor;
 
         // Shard.Surplus says which scrub a trim needs. It is cleared once no replica is left to trim.
-        return stillHasSurplus ? cleared : cleared with { Surplus = null };
+        return stillHasSurplus ? cleared : cleared with { Surplus = null, IsSurplusFromMove = null };
     }
 }

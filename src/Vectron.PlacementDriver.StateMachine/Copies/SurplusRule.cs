@@ -42,8 +42,13 @@ internal static class SurplusRule
             return null;
         }
 
-        return FindAwaitedWorkerId(state, shard) is { } workerId
-            ? MessageCode.RemovalAwaitsDeadWorker.With(shard.Id, shard.Collection, workerId)
+        if (FindAwaitedWorkerId(state, shard) is { } workerId)
+        {
+            return MessageCode.RemovalAwaitsDeadWorker.With(shard.Id, shard.Collection, workerId);
+        }
+
+        return FindWorkerIdToConfirm(state, shard) is { } confirmedId
+            ? MessageCode.RemovalAwaitsConfirmation.With(shard.Id, shard.Collection, confirmedId)
             : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
     }
 
@@ -66,6 +71,12 @@ internal static class SurplusRule
         return null;
     }
 
+    /// <summary>A worker to confirm, if the removal waits for the word that the shard is empty; else null.</summary>
+    public static ulong? FindWorkerIdToConfirm(IPlacementState state, Shard shard) =>
+        shard.Scrub is { WasEmpty: true, Emptiness.IsConfirmed: false }
+            ? shard.Replicas.MinBy(id => (!state.IsLive(shard, id), id))
+            : null;
+
     /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
     public static bool RequiresComparison(IPlacementState state, Shard shard)
     {
@@ -80,8 +91,9 @@ internal static class SurplusRule
             return false;
         }
 
-        // Full snapshots say nothing about a copy, because its worker may have gained them after the damage.
-        var trustsFullSnapshots = state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
+        // A worker may have gained full snapshots after the damage, so they do not excuse a lower factor. But a move
+        // needs no scrub, and neither does the removal of what it has left.
+        var trustsFullSnapshots = shard.IsSurplusFromMove == true || state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
         if (trustsFullSnapshots && CopyProof.HaveAllFullSnapshots(state, shard))
         {
             return false;
@@ -108,8 +120,8 @@ internal static class SurplusRule
     }
 
     /// <summary>
-    /// Whether a scrub has compared all replicas that have their disks. If a new scrub was required, only a scrub that
-    /// began after that counts.
+    /// Whether a scrub has compared all replicas that have their disks, or has found them as empty as an operator has
+    /// confirmed. If a new scrub was required, only a scrub that began after that counts.
     /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard)
     {
@@ -120,6 +132,11 @@ internal static class SurplusRule
 
         var scrubsCountFromRevision = shard.Surplus?.Revision ?? 0;
         var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
+        if (scrub is { WasEmpty: true, Emptiness.IsConfirmed: true })
+        {
+            return scrub.VisitRevision >= scrubsCountFromRevision && workerIdsWithDisk.All(scrub.ComparedIds.Contains);
+        }
+
         return scrub.Covers(scrubsCountFromRevision, workerIdsWithDisk);
     }
 

@@ -94,9 +94,9 @@ public sealed record LeaveFreeze(bool Force) : Command
         foreach (var id in draft.ShardIds)
         {
             var shard = draft.FindShard(id)!;
-            if (shard is { Retiring: false, Reported: { } group })
+            if (!shard.Retiring)
             {
-                shard = MembershipAdoption.Adopt(draft, shard, group);
+                shard = MembershipAdoption.AdoptIfReported(draft, shard);
             }
 
             draft.Put(shard with
@@ -105,6 +105,9 @@ public sealed record LeaveFreeze(bool Force) : Command
 
                 // Gateways get the raised epoch, not an older one.
                 Published = null,
+
+                // The state may have missed why the shard has surplus replicas.
+                IsSurplusFromMove = null,
 
                 // Clear what workers reported during the freeze.
                 Reported = null,

@@ -62,10 +62,28 @@ internal static class MembershipAdoption
     }
 
     /// <summary>
-    /// Returns the shard with its reported members, except those that cannot be adopted. If the members change, any
-    /// move in progress is dropped, and the shard is unassigned from every worker that is not a member.
+    /// Returns the shard with its reported members. If there are none, or the state still differs from them, the group
+    /// is unverified.
     /// </summary>
-    public static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
+    public static Shard AdoptIfReported(PlacementDraft draft, Shard shard)
+    {
+        if (shard.Reported is { } group)
+        {
+            shard = Adopt(draft, shard, group);
+            if (MatchesReplicas(shard, group) && shard.ClaimedById is null)
+            {
+                return shard with { IsGroupUnverified = null };
+            }
+        }
+
+        return draft.FeatureLevel >= FeatureLevels.VerifiedGroups
+            ? GroupVerification.Require(draft, CancelStartUnderOldNodeId(draft, shard))
+            : shard;
+    }
+
+    // Leaves out the members that cannot be adopted. If the members change, any move in progress is dropped, and the
+    // shard is unassigned from every worker that is not a member.
+    private static Shard Adopt(PlacementDraft draft, Shard shard, ReportedGroup group)
     {
         if (MatchesReplicas(shard, group))
         {

@@ -67,7 +67,8 @@ internal static class ReportedMembers
         .Select(report => report.NodeId)
         .FirstOrDefault(heartbeat.WorkerId);
 
-    private static ReportedGroup ToGroup(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
+    /// <summary>Splits a member list into worker ids and node ids.</summary>
+    public static ReportedGroup ToGroup(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
     {
         var group = new ReportedGroup(senderId, [.. report.Members.Select(nodeId => GetWorkerId(draft, nodeId))]);
         return group.Members.SequenceEqual(report.Members) ? group : group with { NodeIds = report.Members };

@@ -44,6 +44,10 @@ internal static partial class EnglishMessages
         (MessageCode.RemovalAwaitsScrub, "shard {0} gives up no replica before a new scrub "
             + "has compared all its copies. Run {1:vectron-pd scrub NAME}, "
             + "or override this with {1:vectron-pd placement set NAME --accept-loss}"),
+        // {1} is the name of the shard's collection, and {2} one of its workers.
+        (MessageCode.RemovalAwaitsConfirmation, "shard {0} gives up no replica, because its scrub found no vectors, "
+            + "which proves nothing. If it should be empty, run 'vectron-pd worker confirm {2} --allow-empty'. "
+            + "Otherwise run {1:vectron-pd scrub NAME} again"),
         // {1} is the name of the shard's collection, and {2} the worker whose copy cannot be read.
         (MessageCode.RemovalAwaitsDeadWorker, "shard {0} gives up no replica before a new scrub "
             + "has compared all its copies, but worker {2} sends no heartbeats. Bring it back, "
@@ -67,6 +71,8 @@ internal static partial class EnglishMessages
         // Despite its name, each Confirmed... code is a refusal of 'vectron-pd worker confirm'.
         // {1} is the text of the history entry that records the change.
         (MessageCode.ConfirmedWorkerChanged, "worker {0} is not confirmed, because it changed during the scrub: {1}"),
+        (MessageCode.ConfirmedAfterEvent, "worker {0} is not confirmed, because worker {1} changed during the scrub. "
+            + "'vectron-pd history' says how"),
         (MessageCode.ConfirmedWorkerUnknown, "worker {0} is not confirmed: "
             + "the history does not reach back to the start of the scrub, so a restart cannot be ruled out. "
             + "Run the scrub again, or raise history_kept"),

@@ -84,7 +84,11 @@ internal static partial class EnglishMessages
         (MessageCode.ReturnNeedsProof,
             "worker {0} would erase its old copy of shard {1}, and no live replica is known to hold all vectors"),
         (MessageCode.GroupNotVerified,
-            "the leader of shard {0} has not reported the members and node ids that this restored state expects"),
+            "the leader of shard {0} has not reported the members that the driver expects, so a new replica might "
+            + "erase a member's copy. If that lasts for a minute, run 'vectron-pd freeze declare', wait 20 s, and run "
+            + "'vectron-pd freeze leave'"),
+        (MessageCode.DeciderGroupVerified, "a new replica of shard {0} would erase no member's copy"),
+        (MessageCode.WorkersAwaitingGroup, "waiting until the shard's leader reports the expected members"),
         (MessageCode.RegistrationWithoutRejoin,
             "worker {0} no longer announces rejoin, but holds shard {1} under a node id that needs it. "
             + "Start its former build again. To go back to a build without rejoin, drain the worker first"),

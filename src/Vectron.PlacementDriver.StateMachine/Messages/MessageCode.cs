@@ -233,6 +233,7 @@ internal enum MessageCode
     WorkerListTooLong, RerankerListTooLong, CollectionListTooLong, SearchOnlyListFull, SearchOnlyListTooLong,
 
     // The remaining codes were added at feature level 13. Add new codes at the end.
-    GroupNotVerified,
+    GroupNotVerified, WorkersAwaitingGroup, DeciderGroupVerified,
+    ConfirmedAfterEvent, RemovalAwaitsConfirmation,
     RegistrationWithOtherDisk, DiskStillWorks,
 }

@@ -67,6 +67,11 @@ internal static class MoveSteps
             updated = FormerHostLedger.Remove(FormerReplica.Forget(draft, updated, move.TargetId), move.TargetId);
         }
 
+        if (shard.Replicas.Length == shard.ReplicationFactor && draft.FeatureLevel >= FeatureLevels.SurplusOfMoves)
+        {
+            updated = updated with { IsSurplusFromMove = true };
+        }
+
         updated = draft.CopyRules.WithUnprovenCopy(draft, updated, move.TargetId, isNewcomer: true);
         var getsAllVectors = draft.CopyRules.WillGetAllVectors(draft, shard, move.TargetId);
         long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;

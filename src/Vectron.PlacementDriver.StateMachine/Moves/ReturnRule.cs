@@ -46,6 +46,10 @@ internal static class ReturnRule
         && shard.IsRemovedMember(workerId)
         && !state.GetReplicas(shard).Any(static replica => replica.IsProven && replica.IsLive);
 
+    /// <summary>Whether a new node id would make the worker erase a copy that may be a member of the group.</summary>
+    public static bool MayEraseMember(IPlacementState state, Shard shard, Worker? worker) =>
+        shard.IsGroupUnverified == true && GetsOwnNodeId(state, shard, worker);
+
     /// <summary>Explains why a move's target must no longer be told to start its replica; null if it may.</summary>
     public static CodedMessage? FindObstacleToStart(IPlacementState state, Shard shard, ShardMove move)
     {
@@ -59,6 +63,13 @@ internal static class ReturnRule
         if (state.FindWorker(move.TargetId) is { } target && IsBarred(state, shard, target))
         {
             return MessageCode.DeciderFormerMember.With(target.Id, target.RaftAddress, shard.Id);
+        }
+
+        // A dead source may leave meanwhile, because the target gets its node id only after that removal.
+        var isTargetsTurn = move.Phase != MovePhase.RemovalDue;
+        if (isTargetsTurn && MayEraseMember(state, shard, state.FindWorker(move.TargetId)))
+        {
+            return MessageCode.GroupNotVerified.With(shard.Id);
         }
 
         return MayEraseNeededCopy(state, shard, move.TargetId)

@@ -35,6 +35,7 @@ internal static class RemovedReplicas
     }
 
     /// <summary>Applies the member lists of a heartbeat. The caller must first record its shard leaders.</summary>
+    /// <remarks>From feature level 13 on, the lists have node ids, and may name some that the state lacks.</remarks>
     public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         // A frozen state is expected to be outdated, and has its own record of the members.
@@ -58,17 +59,24 @@ internal static class RemovedReplicas
     {
         var stored = shard.Outsiders ?? [];
         var updated = stored
-            .Select(outsider => outsider with { IsRemoved = report.Members.Contains(outsider.WorkerId) ? null : true })
+            .Select(each => each with { IsRemoved = IsListed(draft, shard, report, each.WorkerId) ? null : true })
             .ToArray();
-        if (!updated.SequenceEqual(stored) && IsCurrent(shard, heartbeat, report))
+        if (!updated.SequenceEqual(stored) && IsCurrent(draft, shard, heartbeat, report))
         {
             draft.Put(shard with { Outsiders = [.. updated] });
         }
     }
 
-    private static bool IsCurrent(Shard shard, RecordHeartbeat heartbeat, ShardMembershipReport report)
+    private static bool IsListed(PlacementDraft draft, Shard shard, ShardMembershipReport report, ulong workerId)
     {
-        var isFromLeader = shard.LeaderId == heartbeat.WorkerId && report.Members.Contains(heartbeat.WorkerId);
+        var hasNodeIds = draft.FeatureLevel >= FeatureLevels.VerifiedGroups;
+        return report.Members.Contains(hasNodeIds ? shard.GetNodeId(workerId) : workerId);
+    }
+
+    private static bool IsCurrent(
+        PlacementDraft draft, Shard shard, RecordHeartbeat heartbeat, ShardMembershipReport report)
+    {
+        var isFromLeader = shard.LeaderId == heartbeat.WorkerId && IsListed(draft, shard, report, heartbeat.WorkerId);
         if (!isFromLeader || report.ConfigChangeId < shard.ConfigChangeId)
         {
             return false;

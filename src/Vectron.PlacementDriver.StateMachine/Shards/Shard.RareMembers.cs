@@ -77,5 +77,9 @@ public sealed partial record Shard
         public ImmutableArray<ulong>? ReportedEpochs { get; init; }
 
         public ImmutableArray<ReplicaNode>? Nodes { get; init; }
+
+        public bool? IsGroupUnverified { get; init; }
+
+        public bool? IsSurplusFromMove { get; init; }
     }
 }

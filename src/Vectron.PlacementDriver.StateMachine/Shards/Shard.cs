@@ -316,4 +316,26 @@ public sealed partial record Shard
     /// </summary>
     [SinceLevel(FeatureLevels.Rejoins)]
     public ImmutableArray<ReplicaNode>? Nodes { get => Rare.Nodes; init => Rare = Rare with { Nodes = value }; }
+
+    /// <summary>
+    /// True while the group may have members that the state does not know; otherwise null. See
+    /// <see cref="GroupVerification"/>.
+    /// </summary>
+    [SinceLevel(FeatureLevels.VerifiedGroups)]
+    public bool? IsGroupUnverified
+    {
+        get => Rare.IsGroupUnverified;
+        init => Rare = Rare with { IsGroupUnverified = value };
+    }
+
+    /// <summary>
+    /// True if the shard has more replicas than its factor only because a move has added one; otherwise null. A new
+    /// factor and the end of a freeze clear it.
+    /// </summary>
+    [SinceLevel(FeatureLevels.SurplusOfMoves)]
+    public bool? IsSurplusFromMove
+    {
+        get => Rare.IsSurplusFromMove;
+        init => Rare = Rare with { IsSurplusFromMove = value };
+    }
 }

@@ -173,7 +173,7 @@ public sealed record ImportCluster(
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };
-            shard = WithTrustInCopies(draft, shard, imported);
+            shard = GroupVerification.Require(draft, WithTrustInCopies(draft, shard, imported));
             draft.Put(shard);
             draft.MarkHostListsChanged(shard, requiresAction: true);
         }

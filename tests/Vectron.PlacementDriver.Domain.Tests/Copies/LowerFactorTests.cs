@@ -275,6 +275,60 @@ public sealed class LowerFactorTests
         RunMoves(deadId: 3).Should().ContainSingle().And.NotContain(3);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.MissedIds, 1)]
+    [InlineData(FeatureLevels.MissedIds - 1, 3)]
+    public void EmptiedShard_ReachesItsFactorOnceItIsConfirmedAsEmpty(int level, int remainingCount)
+    {
+        fixture = new(hasFullSnapshots: true, featureLevel: level);
+        SetFactor(1);
+        FindNothing();
+        RunMoves().Should().HaveCount(3);
+
+        ConfirmAsEmpty();
+
+        RunMoves().Should().HaveCount(remainingCount);
+    }
+
+    [Fact]
+    public void EmptiedShard_WaitsWithTheCommandThatConfirmsIt()
+    {
+        SetFactor(1);
+
+        FindNothing();
+
+        const string Command = "'vectron-pd worker confirm 1 --allow-empty'";
+        ScrubNeeds.ExplainWaitingRemoval(fixture.State, fixture.Shard)!.ToString().Should().Contain(Command);
+        fixture.State.GetFindingsText("shards-over-replicated").Should().Contain(Command);
+    }
+
+    [Fact]
+    public void ConfirmedEmptyShard_NeedsAScrubAfterTheRequest_AndAnotherAfterManyWrites()
+    {
+        ConfirmAsEmpty();
+        SetFactor(1);
+        RunMoves().Should().HaveCount(3);
+        FindNothing();
+        WaitsFor.Should().BeNull();
+
+        WriteUnseen(51);
+
+        RunMoves().Should().HaveCount(3);
+    }
+
+    private void FindNothing()
+    {
+        var result = new ScrubResult(fixture.State.Revision, index, [], []) { IsEmpty = true };
+        Cluster.Apply(new RecordScrub([new ScrubbedShard(1, fixture.Shard.Epoch, [], [], result)]));
+    }
+
+    private void ConfirmAsEmpty()
+    {
+        var confirmation = fixture.CreateConfirmation(1);
+        FindNothing();
+        Cluster.Apply(confirmation).Message.Should().BeEmpty();
+    }
+
     private void SetFactor(int factor, bool? acceptsLoss = null) =>
         Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
 

@@ -37,7 +37,8 @@ public sealed partial class UsersTextTemplateTests
             .SelectMany(template => CommandWithArgument().Matches(template))
             .Select(match => match.Value);
 
-        commands.Should().AllSatisfy(command => command.Should().MatchRegex(@"^'vectron-pd worker [a-z-]+ \{\d\}'$"));
+        commands.Should().AllSatisfy(
+            command => command.Should().MatchRegex(@"^'vectron-pd worker [a-z-]+ \{\d\}( --[a-z-]+)?'$"));
     }
 
     [Fact]

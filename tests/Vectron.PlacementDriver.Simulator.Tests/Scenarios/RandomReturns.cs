@@ -45,6 +45,13 @@ internal sealed class RandomReturns
     public static Scenario AcrossRestore(int seed) =>
         new RandomReturns(seed, WorkerKind.FullSnapshots).CreateWithRestore();
 
+    /// <summary>
+    /// The whole site fails during or after a drain, and gets a backup from before some of its moves. No worker starts
+    /// a shard in the freeze, so that ends by force.
+    /// </summary>
+    public static Scenario AcrossForcedRestore(int seed) =>
+        new RandomReturns(seed, WorkerKind.FullSnapshots).CreateWithForcedRestore();
+
     private Scenario CreateWithFaults()
     {
         DrainInTurn();
@@ -86,6 +93,23 @@ internal sealed class RandomReturns
         Wait(10, 60);
         DrainInTurn();
         return Create("Replicas return before and after a restore.");
+    }
+
+    private Scenario CreateWithForcedRestore()
+    {
+        Add(StepKind.Drain, FirstWorker);
+        Wait(1, 40);
+        AddDriverFault(DriverFault.Backup, now);
+        Wait(60, 180);
+        steps.Add(new() { At = now, Do = StepKind.PowerCut, For = TimeSpan.FromSeconds(30) });
+        AddDriverFault(DriverFault.Restore, now, duration: TimeSpan.FromSeconds(20));
+        Wait(50, 90);
+        AddDriverFault(DriverFault.ForceLeaveFreeze, now);
+
+        // Meanwhile, the restored driver wants to repeat the moves of the drain.
+        now += ReactionTime;
+        Add(StepKind.Undrain, FirstWorker);
+        return Create("A forced restore forgets moves.");
     }
 
     private void DrainInTurn()

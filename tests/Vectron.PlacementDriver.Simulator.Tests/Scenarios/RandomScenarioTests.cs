@@ -60,6 +60,17 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_ManyForcedRestores_NoMemberErasesItsCopy() =>
+        PlayMany("forced restores", fixedSeedCount: 10, RandomReturns.AcrossForcedRestore, PlayWithOperator);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ForcedRestoreAtLevel12_MakesAMemberEraseItsCopy() =>
+        ScenarioVerdict.Play(RandomReturns.AcrossForcedRestore(seed: 1), hasOperator: true, featureLevel: 12)
+            .Failures.Should().Equal("a worker deleted data that was still needed");
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_ManyDamagedCopies_ScrubsAndTheirAdviceDoNoHarm() =>
         PlayMany("damage", fixedSeedCount: 30, RandomDamage.Of, PlayWithRepairs);
 

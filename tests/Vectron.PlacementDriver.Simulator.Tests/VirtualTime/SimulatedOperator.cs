@@ -130,6 +130,13 @@ internal sealed partial class SimulatedOperator
             return LeaveFreeze(finding.Advice);
         }
 
+        // The operator comes late, so that the driver first shows what it does by itself.
+        if (text.Contains("'vectron-pd freeze declare'", StringComparison.Ordinal) && run.AreStepsOver)
+        {
+            Apply(new DeclareRestore(""), "freeze declare");
+            return true;
+        }
+
         return !finding.ShardIds.IsEmpty && FollowAdviceOnCopies(finding);
     }
 

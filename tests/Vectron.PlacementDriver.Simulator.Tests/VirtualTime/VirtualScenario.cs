@@ -136,6 +136,10 @@ internal sealed class VirtualScenario : IDriver, IDisposable
             case DriverFault.LeaveFreeze:
                 LeaveFreeze();
                 break;
+            case DriverFault.ForceLeaveFreeze:
+                driver.Apply(new LeaveFreeze(Force: true));
+                Exemptions.Add(Exemption.ForcedFreezeEnd);
+                break;
             default:
                 driver.RestoreSilently();
                 hasRestoredSilently = true;

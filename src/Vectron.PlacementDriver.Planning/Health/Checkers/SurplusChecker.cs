@@ -111,7 +111,16 @@ internal sealed class SurplusChecker : ShardChecker
                 + "Or repeat 'vectron-pd placement set' with --accept-loss";
         }
 
-        var hint = shard.Scrub is { WasEmpty: true }
+        if (SurplusRule.FindWorkerIdToConfirm(snapshot, shard) is { } confirmedId)
+        {
+            return "the last scrub found no vectors, which proves nothing. "
+                + InvariantText.Of($"If all empty shards of worker {confirmedId} should be empty, run ")
+                + ScrubAdvice.BuildCommand("worker confirm", [confirmedId], "--allow-empty")
+                + ". Otherwise run " + scrub + " again";
+        }
+
+        // Below feature level 13, the state does not record a confirmation as empty.
+        var hint = shard.Scrub is { WasEmpty: true, Emptiness: null }
             ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
             : "Under writes each removal needs a new scrub, so keep " + ShellCommand.Of("scrub --all --follow")
                 + " running";

@@ -71,6 +71,6 @@ internal sealed class NodeIdCheck : IContractCheck
         }
 
         // An older state cannot know the ids that were given after it was saved.
-        return nodeId < highest && !cluster.WasSilentlyRestored ? $"must run as {nodeId}, after {highest}" : null;
+        return nodeId < highest && !cluster.MayLackNodeIds ? $"must run as {nodeId}, after {highest}" : null;
     }
 }

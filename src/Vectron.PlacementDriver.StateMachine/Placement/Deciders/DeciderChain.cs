@@ -24,6 +24,7 @@ internal static class DeciderChain
         new FormerMemberDecider(),
         new ProtocolDecider(),
         new CopyDecider(),
+        new VerifiedGroupDecider(),
         new FailedStartDecider(),
         new FrequentRestartDecider(),
         new CollectionRulesDecider(),

@@ -129,7 +129,7 @@ public sealed record RecordHeartbeat(
             heartbeat = heartbeat with { RunningShards = BasicWorkers.FindRunningShards(heartbeat) };
         }
 
-        heartbeat.Record(draft, worker, protocol, showsLaterState);
+        heartbeat.Record(draft, worker, protocol, showsLaterState, asSent: this);
         return CommandOutcome.Accepted(WorkerId);
     }
 
@@ -152,7 +152,8 @@ public sealed record RecordHeartbeat(
         return absent.Worker;
     }
 
-    private void Record(PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
+    private void Record(
+        PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState, RecordHeartbeat asSent)
     {
         var after = CreateUpdatedWorker(draft, before, protocol, showsLaterState);
         if (after.AreAssignmentsWithheld != before.AreAssignmentsWithheld)
@@ -184,7 +185,8 @@ public sealed record RecordHeartbeat(
         draft.CopyRules.ApplyHeartbeat(draft, before, this);
         draft.CopyRules.ApplyHeartbeatToSearchCopies(draft, after);
         RecordLeaderViews(draft, after, views);
-        RemovedReplicas.ApplyHeartbeat(draft, this);
+        GroupVerification.ApplyHeartbeat(draft, asSent);
+        RemovedReplicas.ApplyHeartbeat(draft, draft.FeatureLevel >= FeatureLevels.VerifiedGroups ? asSent : this);
         ShardBootstrap.ApplyHeartbeat(draft, after, this);
         if (draft.Freeze is null)
         {
