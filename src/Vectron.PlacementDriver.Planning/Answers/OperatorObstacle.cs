@@ -61,7 +61,7 @@ internal static class OperatorObstacle
         }
 
         // The move will be rolled back. The driver may then try another target, unless an operator chose this one.
-        return move.IsByHand || rules.NewReplicaMayBeEmpty(snapshot, shard) ? obstacle : null;
+        return move.IsByHand(snapshot) || rules.NewReplicaMayBeEmpty(snapshot, shard) ? obstacle : null;
     }
 
     private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch

@@ -66,13 +66,15 @@ internal sealed partial class MovePlanning
     /// <param name="neighbourLimit">
     /// The target must have fewer neighbours than this; null for no limit.
     /// </param>
+    /// <param name="cause">The cause whose end makes the move obsolete; null for none.</param>
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? AddReplicaOrWait(
         Shard shard,
         MoveKind kind,
         ulong sourceId,
         CodedMessage reason,
-        Neighbours? neighbourLimit = null)
+        Neighbours? neighbourLimit = null,
+        MoveCause? cause = null)
     {
         if (FindWaitToStart(shard, kind, sourceId, hasTarget: true) is { } wait)
         {
@@ -89,6 +91,7 @@ internal sealed partial class MovePlanning
         if (result.Move is { } move)
         {
             AddMove(shard, kind, sourceId, move.Target, reason);
+            Moves[^1] = Moves[^1].WithCause(cause, Snapshot.FeatureLevel);
             return null;
         }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -88,7 +89,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         // Record the worker as caught up with the logs of its shards, so that a later outage shows what it has missed.
-        draft.Put(ReplicaIndexes.RaiseAllToHighest(draft, worker));
+        long? confirmedRevision = draft.FeatureLevel >= FeatureLevels.DecidingFields ? draft.NextRevision : null;
+        draft.Put(ReplicaIndexes.RaiseAllToHighest(draft, worker) with { ConfirmedRevision = confirmedRevision });
         var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
         draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
@@ -101,52 +103,16 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return MessageCode.ConfirmedWorkerNotServing.With(WorkerId);
         }
 
-        // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or
-        // a mark from another scrub.
-        var entries = draft.History.Entries;
-        var scrubStartRevision = Revision;
-        foreach (var entry in entries)
+        SortedSet<ulong> workerIds = draft.CopyRules.DependsOnReplicas(worker)
+            ? [WorkerId, .. heldShards.SelectMany(shard => shard.Replicas)]
+            : [WorkerId];
+        if (draft.FeatureLevel < FeatureLevels.DecidingFields)
         {
-            var isAfterScrubBegan = entry.Revision > scrubStartRevision;
-            if (isAfterScrubBegan && MayAffectCopies(draft, entry, worker, heldShards))
-            {
-                return MessageCode.ConfirmedWorkerChanged.With(WorkerId, entry.Text);
-            }
+            return Level12Readers.FindEventSince(draft.History, WorkerId, workerIds, Revision);
         }
 
-        // If the history does not reach back to the start of the scrub, what happened to the worker is unknown.
-        var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= scrubStartRevision;
-        return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
-    }
-
-    private static bool MayAffectCopies(
-        PlacementDraft draft, HistoryEntry entry, Worker worker, ImmutableArray<Shard> heldShards)
-    {
-        if (entry.Text.Code == MessageCode.IndexGoodAgain)
-        {
-            // This entry only says that a search index is no longer poor.
-            return false;
-        }
-
-        if (entry.WorkerId == worker.Id)
-        {
-            return true;
-        }
-
-        return draft.CopyRules.DependsOnReplicas(worker) && IsReplicaOfAny(heldShards, entry.WorkerId);
-    }
-
-    private static bool IsReplicaOfAny(ImmutableArray<Shard> shards, ulong workerId)
-    {
-        foreach (var shard in shards)
-        {
-            if (shard.Replicas.Contains(workerId))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var changedId = workerIds.FirstOrDefault(id => draft.FindWorker(id)?.EventRevision > Revision);
+        return changedId == 0 ? null : MessageCode.ConfirmedAfterEvent.With(WorkerId, changedId);
     }
 
     private CodedMessage? FindShardObstacle(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
@@ -189,12 +155,9 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     }
 
     // A first confirmation counts even if no copy needs it, because it outdates the readings of running scrubs.
-    private static bool IsRepeat(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
-    {
-        var lastEvent = draft.History.Entries.FindLast(entry => entry.WorkerId == worker.Id);
-        return lastEvent?.Text.Code == MessageCode.CopiesConfirmed
-            && !heldShards.Any(shard => NeedsConfirmation(draft, shard, worker));
-    }
+    private static bool IsRepeat(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards) =>
+        WorkerEvents.EndWithConfirmation(draft, worker)
+        && !heldShards.Any(shard => NeedsConfirmation(draft, shard, worker));
 
     private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)
     {

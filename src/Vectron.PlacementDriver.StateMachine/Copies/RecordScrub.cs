@@ -69,9 +69,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     /// Drops what the scrub read from a worker if an operator confirmed that worker's copies after the scrub began. The
     /// confirmation is the newer information.
     /// </summary>
-    public RecordScrub WithoutOutdatedReadings(HistoryLedger history)
+    public RecordScrub WithoutOutdatedReadings(IPlacementState state)
     {
-        var confirmations = history.Entries.Where(entry => entry.Text.Code == MessageCode.CopiesConfirmed).ToArray();
+        var confirmations = WorkerEvents.FindConfirmations(state);
         return new RecordScrub([.. Shards.Select(shard => WithoutWorkersConfirmedSince(shard, confirmations))]);
     }
 
@@ -82,7 +82,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         shard?.Result is { Differences.IsDefault: false } result
         && result.Differences.Any(difference => difference is not { HeldPercent: null, Revision: null });
 
-    private static ScrubbedShard WithoutWorkersConfirmedSince(ScrubbedShard scrubbed, HistoryEntry[] confirmations)
+    private static ScrubbedShard WithoutWorkersConfirmedSince(
+        ScrubbedShard scrubbed, (ulong WorkerId, long Revision)[] confirmations)
     {
         // Only a result says when the scrub began.
         if (scrubbed.Result is not { } result)
@@ -105,7 +106,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     {
         var events = new List<CopyEvent>();
         var dropsOutdatedReadings = draft.FeatureLevel >= FeatureLevels.OutdatedScrubs;
-        var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft.History).Shards : Shards;
+        var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft).Shards : Shards;
         foreach (var scrubbed in scrubbedShards)
         {
             if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
@@ -199,7 +200,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             var (workerId, code) = group.Key;
             var message = code.With(workerId, group.Count(), group.First().ShardId);
-            draft.AddHistoryEntry(HistorySubject.Worker, message, workerId);
+            var isHarmless = code == MessageCode.IndexGoodAgain;
+            draft.AddHistoryEntry(HistorySubject.Worker, message, workerId, isHarmless: isHarmless);
         }
     }
 

@@ -23,7 +23,7 @@ internal static class SearchOnlyChecks
         foreach (var id in scrubbed.CheckedWorkerIds)
         {
             if (draft.FindWorker(id) is { IsSearchOnly: true, WasScrubbed: null } worker
-                && HasPassed(draft, id, scrubbed.Result))
+                && HasPassed(draft, worker, scrubbed.Result))
             {
                 draft.Put(worker with { WasScrubbed = true });
             }
@@ -49,7 +49,7 @@ internal static class SearchOnlyChecks
         }
     }
 
-    private static bool HasPassed(PlacementDraft draft, ulong workerId, ScrubResult? result)
+    private static bool HasPassed(PlacementDraft draft, Worker worker, ScrubResult? result)
     {
         if (draft.FeatureLevel < FeatureLevels.CheckedSearchCopies)
         {
@@ -62,16 +62,8 @@ internal static class SearchOnlyChecks
         }
 
         // A copy that is marked already gets no new verdict, only its share.
-        var lacksVectors = result.Marks(workerId)
-            || result.Findings.Any(finding => finding.WorkerId == workerId && finding.HeldPercent < 100);
-        return !lacksVectors && !MayHaveRestartedSince(draft, workerId, result.Revision);
-    }
-
-    // Each registration has an entry in the history.
-    private static bool MayHaveRestartedSince(PlacementDraft draft, ulong workerId, long revision)
-    {
-        var entries = draft.History.Entries;
-        var reachesBack = !entries.IsEmpty && entries[0].Revision <= revision;
-        return !reachesBack || entries.Any(entry => entry.WorkerId == workerId && entry.Revision > revision);
+        var lacksVectors = result.Marks(worker.Id)
+            || result.Findings.Any(finding => finding.WorkerId == worker.Id && finding.HeldPercent < 100);
+        return !lacksVectors && !WorkerEvents.MayHaveOccurredSince(draft, worker, result.Revision);
     }
 }

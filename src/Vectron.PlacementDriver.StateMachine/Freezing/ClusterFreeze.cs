@@ -45,6 +45,10 @@ public sealed record ClusterFreeze
     [SinceLevel(FeatureLevels.RestoredRoutes)]
     public ulong? EpochsRaisedBy { get; init; }
 
+    /// <summary>True if the freeze began only because a backup is arriving; otherwise null.</summary>
+    [SinceLevel(FeatureLevels.DecidingFields)]
+    public bool? IsForRestore { get; init; }
+
     /// <summary>Rejects a command because the cluster is frozen.</summary>
     /// <param name="action">The rejected action, such as "collection 'docs' cannot be created".</param>
     /// <returns>A rejection that includes the reason for the freeze.</returns>

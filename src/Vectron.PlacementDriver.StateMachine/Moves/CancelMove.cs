@@ -42,7 +42,7 @@ public sealed record CancelMove(ulong ShardId) : Command
         var targetId = shard.Move!.TargetId;
         if (shard.Replicas.Contains(targetId))
         {
-            MoveSteps.RollBack(draft, shard, MessageCode.CancelledByOperator.With());
+            MoveSteps.RollBack(draft, shard, MessageCode.CancelledByOperator.With(), hasTargetFailed: false);
             return CommandOutcome.Accepted(targetId);
         }
 

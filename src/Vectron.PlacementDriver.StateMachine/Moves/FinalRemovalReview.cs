@@ -57,7 +57,7 @@ internal static class FinalRemovalReview
 
         if (deadId == move.TargetId)
         {
-            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId));
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId), deadId);
         }
 
         var mayRemoveDeadCopy = state.CopyRules.MayReplace(state, shard, MoveKind.Repair, deadId, target: null);

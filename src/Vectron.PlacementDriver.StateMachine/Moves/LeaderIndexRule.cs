@@ -20,9 +20,7 @@ internal static class LeaderIndexRule
             return null;
         }
 
-        // Only a write helps a leader that is known to have no index. Any other may still report one.
-        var needsWrite = leader is { ClaimsToLead: true, IsLive: true } && IgnoredSnapshots.HasShownNoIndex(leader);
-        var code = needsWrite ? MessageCode.LeaderReportsNoIndex : MessageCode.LeaderIndexUnknown;
+        var code = NeedsWrite(leader) ? MessageCode.LeaderReportsNoIndex : MessageCode.LeaderIndexUnknown;
         return code.With(shard.Id, shard.LeaderId);
     }
 
@@ -38,5 +36,11 @@ internal static class LeaderIndexRule
 
     /// <summary>Like <see cref="FindObstacle(IPlacementState, Shard, bool)"/>, if only a write ends the wait.</summary>
     public static CodedMessage? FindNeedForWrite(IPlacementState state, Shard shard, bool hasTarget = true) =>
-        FindObstacle(state, shard, hasTarget) is { Code: MessageCode.LeaderReportsNoIndex } obstacle ? obstacle : null;
+        FindObstacle(state, shard, hasTarget) is { } obstacle && NeedsWrite(state.GetReplica(shard, shard.LeaderId))
+            ? obstacle
+            : null;
+
+    // Only a write helps a leader that is known to have no index. Any other may still report one.
+    private static bool NeedsWrite(in Replica leader) =>
+        leader is { ClaimsToLead: true, IsLive: true } && IgnoredSnapshots.HasShownNoIndex(leader);
 }

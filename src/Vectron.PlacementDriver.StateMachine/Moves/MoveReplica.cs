@@ -42,7 +42,8 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
 
         var kind = source.IsDraining ? MoveKind.Drain : MoveKind.Rebalance;
         var reason = MessageCode.RequestedByOperator.With();
-        var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, reason);
+        var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, reason)
+            .WithCause(MoveCause.Operator, draft.FeatureLevel);
         var refusal = StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove)
             ?? MoveStartRule.ExplainIfNotIntact(draft, shard);
         if (refusal is not null)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
@@ -10,4 +11,12 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <param name="Epoch">The shard's epoch in the state that the plan is based on.</param>
 /// <param name="Reason">The planner's reason, for operators.</param>
 public sealed record MoveStart(
-    ulong ShardId, MoveKind Kind, ulong SourceId, ulong TargetId, ulong Epoch, CodedMessage Reason);
+    ulong ShardId, MoveKind Kind, ulong SourceId, ulong TargetId, ulong Epoch, CodedMessage Reason)
+{
+    /// <summary>The move's <see cref="ShardMove.Cause"/>; null for none.</summary>
+    public MoveCause? Cause { get; init; }
+
+    /// <summary>Returns the move with a cause, if the feature level knows causes.</summary>
+    internal MoveStart WithCause(MoveCause? cause, int featureLevel) =>
+        featureLevel >= FeatureLevels.DecidingFields ? this with { Cause = cause } : this;
+}

@@ -33,6 +33,7 @@ internal static class MoveSteps
             TargetId = start.TargetId,
             RemovesFirst = removesFirst,
             Reason = draft.ToStoredForm(start.Reason),
+            Cause = start.Cause,
             LiveAtStart = draft.CountLiveReplicas(shard),
             StartedUnixMs = draft.ClockUnixMs,
             PhaseSinceUnixMs = draft.ClockUnixMs,
@@ -179,7 +180,7 @@ internal static class MoveSteps
 
         // Remember where an operator has put a replica, so that balancing does not move it away again.
         var placedByHand = shard.PlacedByHand;
-        var isCompletedManualMove = isCompleted && move.IsByHand;
+        var isCompletedManualMove = isCompleted && move.IsByHand(draft);
         if (isCompletedManualMove && draft.FeatureLevel >= FeatureLevels.PatientPlanning)
         {
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
@@ -222,7 +223,13 @@ internal static class MoveSteps
     }
 
     /// <summary>Starts to undo the move by removing the target, which may already have joined the group.</summary>
-    public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage cause)
+    /// <param name="draft">The state.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="cause">Why the move is undone.</param>
+    /// <param name="hasTargetFailed">
+    /// Whether the target is to blame. A crash may be a single one, so it only starts the shard's cooldown.
+    /// </param>
+    public static void RollBack(PlacementDraft draft, Shard shard, CodedMessage cause, bool hasTargetFailed)
     {
         var move = shard.Move!;
         AddHistoryEntry(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
@@ -232,8 +239,6 @@ internal static class MoveSteps
         var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
 
         // A target that can return would otherwise be chosen again and again, although it always fails.
-        // A crash may be a single one, so it only starts the shard's cooldown.
-        var hasTargetFailed = cause.Code is not (MessageCode.CancelledByOperator or MessageCode.WorkerDied);
         if (hasTargetFailed && shard.HasOwnNodeId(move.TargetId) && draft.FindWorker(move.TargetId) is { } target)
         {
             draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
@@ -246,6 +251,7 @@ internal static class MoveSteps
             TargetId = 0,
             RemovesFirst = false,
             IsRollBack = true,
+            Cause = null,
             Reason = draft.ToStoredForm(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
         };
         EnterPhase(draft, shard with { CopyFailedUnixMs = copyFailedUnixMs, Move = rollBack }, MovePhase.RemovalDue);
@@ -263,6 +269,7 @@ internal static class MoveSteps
         {
             Kind = MoveKind.Repair,
             SourceId = deadWorkerId,
+            Cause = null,
             Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(move.Reason, cause)),
         };
         EnterPhase(draft, shard with { Move = draft.CopyRules.WithoutRollBack(repair) }, MovePhase.RemovalDue);

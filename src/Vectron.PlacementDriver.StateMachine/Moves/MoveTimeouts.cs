@@ -101,7 +101,7 @@ public static class MoveTimeouts
     {
         if (state.IsDead(shard, move.TargetId))
         {
-            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(move.TargetId));
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(move.TargetId), move.TargetId);
         }
 
         if (!HasLastAttemptExpired(move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts))

@@ -8,6 +8,6 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// The reason in one sentence; null for <see cref="MoveAction.Wait"/> and <see cref="MoveAction.Retry"/>.
 /// </param>
 /// <param name="DeadWorkerId">
-/// If the action is <see cref="MoveAction.RemoveInstead"/>, the worker whose dead replica must be removed; otherwise 0.
+/// The worker whose dead replica a rollback or <see cref="MoveAction.RemoveInstead"/> removes; otherwise 0.
 /// </param>
 public readonly record struct MoveVerdict(MoveAction Action, CodedMessage? Reason = null, ulong DeadWorkerId = 0);

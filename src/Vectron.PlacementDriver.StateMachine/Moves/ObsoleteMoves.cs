@@ -45,27 +45,15 @@ internal static class ObsoleteMoves
         if (state.FindWorker(move.SourceId) is not { } source)
         {
             // The move has no source, or its source is absent. Only its target can still be unneeded.
-            return ExplainWhyTargetIsUnneeded(shard, move);
+            return ExplainWhyTargetIsUnneeded(state, shard, move);
         }
 
         return ExplainWhySourceMayStay(state, shard, move, source, rules);
     }
 
-    // A planner stores a PlanTarget message in the move. Its first argument is a nested message, whose code says why
-    // the move was planned.
-    private static MessageCode? FindCauseOfPlan(ShardMove move)
+    private static CodedMessage? ExplainWhyTargetIsUnneeded(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var cause, ..] })
-        {
-            return cause.Message?.Code;
-        }
-
-        return null;
-    }
-
-    private static CodedMessage? ExplainWhyTargetIsUnneeded(Shard shard, ShardMove move)
-    {
-        var wasShortOfReplicas = FindCauseOfPlan(move) == MessageCode.PlanReplicasWanted;
+        var wasShortOfReplicas = move.GetCause(state) == MoveCause.MissingReplica;
         var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
         if (wasShortOfReplicas && hasEnoughReplicas)
         {
@@ -79,29 +67,26 @@ internal static class ObsoleteMoves
     private static CodedMessage? ExplainWhySourceMayStay(
         IPlacementState state, Shard shard, ShardMove move, Worker source, CollectionPlacement rules)
     {
-        var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
+        var cause = move.GetCause(state);
+        var mustSourceLeave = source.IsDraining || !rules.Allows(source) || cause == MoveCause.Operator;
         if (mustSourceLeave)
         {
             return null;
         }
 
         // The source is neither draining nor forbidden now, so a move that was planned for either cause is obsolete.
-        var cause = FindCauseOfPlan(move);
-        var wasDraining = cause == MessageCode.DeciderDraining;
-        if (wasDraining)
+        if (cause == MoveCause.Drain)
         {
             return MessageCode.DrainEnded.With(source.Id);
         }
 
-        var wasForbiddenByRules = cause == MessageCode.PlanLack;
-        if (wasForbiddenByRules)
+        if (cause == MoveCause.Rule)
         {
             return MessageCode.RulesChanged.With(shard.Collection);
         }
 
-        var wasDiskFull = cause == MessageCode.PlanFullDisk;
         var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
-        if (wasDiskFull && hasRoom)
+        if (cause == MoveCause.FullDisk && hasRoom)
         {
             return MessageCode.DiskHasRoomAgain.With(source.Id);
         }

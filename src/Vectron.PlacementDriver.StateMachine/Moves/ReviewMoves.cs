@@ -40,7 +40,7 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                     MoveSteps.Cancel(draft, shard, verdict.Reason!, barsTarget: false);
                     break;
                 case MoveAction.RollBack:
-                    MoveSteps.RollBack(draft, shard, verdict.Reason!);
+                    MoveSteps.RollBack(draft, shard, verdict.Reason!, hasTargetFailed: verdict.DeadWorkerId == 0);
                     break;
                 case MoveAction.RemoveInstead:
                     MoveSteps.RemoveDeadReplicaInstead(draft, shard, verdict.DeadWorkerId, verdict.Reason!);

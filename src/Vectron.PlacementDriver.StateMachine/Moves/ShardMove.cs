@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -36,6 +37,10 @@ public sealed record ShardMove
 
     /// <summary>Why the move was started, for operators.</summary>
     public required CodedMessage Reason { get; init; }
+
+    /// <summary>Why the move was started, for decisions; null if none depends on it, or the move has changed.</summary>
+    [SinceLevel(FeatureLevels.DecidingFields)]
+    public MoveCause? Cause { get; init; }
 
     /// <summary>
     /// The number of live replicas when the move began. The move never leaves the shard with fewer live replicas than
@@ -109,8 +114,12 @@ public sealed record ShardMove
     /// <summary>Whether the move adds a replica.</summary>
     internal bool HasTarget => TargetId != 0;
 
+    /// <summary>The move's <see cref="Cause"/>, at any feature level.</summary>
+    internal MoveCause? GetCause(IPlacementState state) =>
+        state.FeatureLevel >= FeatureLevels.DecidingFields ? Cause : Level12Readers.FindCause(this);
+
     /// <summary>Whether an operator chose this move.</summary>
-    internal bool IsByHand => Reason.Code == MessageCode.RequestedByOperator;
+    internal bool IsByHand(IPlacementState state) => GetCause(state) == MoveCause.Operator;
 
     /// <summary>Returns what a worker has reported; all zeros if it has reported nothing.</summary>
     public ReplicaEvidence GetEvidence(ulong workerId)

@@ -52,6 +52,11 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
+        if (!Moves.IsDefault && Moves.Any(start => start is { Cause: not null }))
+        {
+            return FeatureLevels.DecidingFields;
+        }
+
         if (EndsNewcomerWait is not null)
         {
             return FeatureLevels.PatientPlanning;

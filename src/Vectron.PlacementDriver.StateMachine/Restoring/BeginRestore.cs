@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.StateMachine.Restoring;
@@ -27,8 +28,12 @@ public sealed record BeginRestore(string Reason) : Command
         var id = draft.BeginRestore(Reason);
         if (draft.Freeze is null)
         {
-            var freezeReason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With());
-            draft.SetFreeze(new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = freezeReason });
+            draft.SetFreeze(new ClusterFreeze
+            {
+                SinceUnixMs = draft.ClockUnixMs,
+                Reason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With()),
+                IsForRestore = draft.FeatureLevel >= FeatureLevels.DecidingFields ? true : null,
+            });
         }
 
         var message = Reason.Length == 0

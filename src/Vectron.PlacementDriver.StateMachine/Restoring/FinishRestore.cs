@@ -90,6 +90,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         collidingRerankers.ForEach(draft.RemoveReranker);
 
         Level4Upgrade.ConvertRestoredCopies(draft, backup.FeatureLevel, clusterLevel);
+        Level12Upgrade.Convert(draft, backup.FeatureLevel);
         SearchOnlyChecks.ForgetAll(draft);
         draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, operatorReason));
         draft.AddHistoryEntry(

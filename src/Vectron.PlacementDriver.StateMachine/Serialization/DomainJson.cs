@@ -40,6 +40,7 @@ namespace Vectron.PlacementDriver.StateMachine.Serialization;
         typeof(PersistedEnumConverter<Copies.CopyVerdict>),
         typeof(PersistedEnumConverter<Copies.CopyReason>),
         typeof(PersistedEnumConverter<MoveKind>),
+        typeof(PersistedEnumConverter<MoveCause>),
         typeof(PersistedEnumConverter<MovePhase>),
         typeof(PersistedEnumConverter<ReshapeKind>),
         typeof(PersistedEnumConverter<ReshapePhase>)])]

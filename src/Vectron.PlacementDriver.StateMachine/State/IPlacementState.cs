@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
@@ -29,6 +30,9 @@ public interface IPlacementState
 
     /// <summary>The freeze; null unless the cluster is frozen.</summary>
     ClusterFreeze? Freeze { get; }
+
+    /// <summary>The recent events. From feature level 13 on, no decision reads them.</summary>
+    HistoryLedger History { get; }
 
     /// <summary>All workers, in order of their ids.</summary>
     IEnumerable<Worker> AllWorkers { get; }

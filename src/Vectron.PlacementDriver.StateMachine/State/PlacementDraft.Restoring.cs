@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Freezing;
-using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.State;
 
@@ -107,10 +108,13 @@ internal sealed partial class PlacementDraft
         }
     }
 
-    private static bool ExistsOnlyForRestore(ClusterFreeze freeze)
+    private bool ExistsOnlyForRestore(ClusterFreeze freeze)
     {
         var hasSeenNoLaterState = freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 };
-        return hasSeenNoLaterState && freeze.Reason.HasCode(MessageCode.BackupBeingRestored);
+        var isForRestore = FeatureLevel >= FeatureLevels.DecidingFields
+            ? freeze.IsForRestore == true
+            : Level12Readers.IsForRestore(freeze);
+        return hasSeenNoLaterState && isForRestore;
     }
 
     /// <summary>

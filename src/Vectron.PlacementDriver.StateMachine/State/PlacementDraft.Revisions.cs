@@ -53,6 +53,7 @@ internal sealed partial class PlacementDraft
             }
         }
 
+        StoreEventRevisions();
         if (shouldRaiseAssignmentsEpoch)
         {
             AssignmentsEpoch++;
@@ -70,5 +71,18 @@ internal sealed partial class PlacementDraft
         shouldRaiseAssignmentsEpoch = false;
         shouldUpdateSearchOnlyWorkers = false;
         return hasChanged;
+    }
+
+    private void StoreEventRevisions()
+    {
+        foreach (var id in workersWithEvents)
+        {
+            if (FindWorker(id) is { } worker)
+            {
+                Put(worker with { EventRevision = NextRevision });
+            }
+        }
+
+        workersWithEvents = [];
     }
 }

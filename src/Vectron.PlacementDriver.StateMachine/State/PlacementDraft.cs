@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.State;
@@ -42,6 +43,9 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     // The workers whose assignment lists the current command changed. EndCommand gives those lists a new revision.
     private readonly SortedSet<ulong> workersWithChangedLists = [];
+
+    // The workers that had an event in the current command. EndCommand stores that, so no later Put can undo it.
+    private ImmutableSortedSet<ulong> workersWithEvents = [];
 
     // Whether the current command changed anything. EndCommand then raises the revision.
     private bool hasChanges;
@@ -298,9 +302,20 @@ internal sealed partial class PlacementDraft : IPlacementState
     public CodedMessage ToStoredForm(CodedMessage message) => message.ToFeatureLevel(FeatureLevel);
 
     /// <summary>Adds an event to the history. The message says what happened and why.</summary>
+    /// <remarks>A worker's event also renews its <see cref="Worker.EventRevision"/>, unless it is harmless.</remarks>
     public void AddHistoryEntry(
-        HistorySubject subject, CodedMessage message, ulong workerId = 0, ulong shardId = 0, string collection = "")
+        HistorySubject subject,
+        CodedMessage message,
+        ulong workerId = 0,
+        ulong shardId = 0,
+        string collection = "",
+        bool isHarmless = false)
     {
+        if (workerId != 0 && !isHarmless && FeatureLevel >= FeatureLevels.DecidingFields)
+        {
+            workersWithEvents = workersWithEvents.Add(workerId);
+        }
+
         var storedMessage = ToStoredForm(message);
         var entry = new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, storedMessage);
         history = history.Add(entry with { By = Caller }, Settings.HistoryKept);

@@ -28,9 +28,10 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     {
         if (Level > draft.FeatureLevel)
         {
-            var hadWeakerChecks = draft.FeatureLevel < FeatureLevels.CheckedSearchCopies;
+            var formerLevel = draft.FeatureLevel;
             RaiseLevelAndConvertState(draft);
-            if (hadWeakerChecks)
+            Level12Upgrade.Convert(draft, formerLevel);
+            if (formerLevel < FeatureLevels.CheckedSearchCopies)
             {
                 SearchOnlyChecks.ForgetAll(draft);
             }

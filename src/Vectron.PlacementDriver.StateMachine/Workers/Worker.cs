@@ -268,6 +268,14 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.Rejoins)]
     public bool? SeesNodeIds { get; init; }
 
+    /// <summary>The revision of the last event that may have affected the worker's copies; null for none.</summary>
+    [SinceLevel(FeatureLevels.DecidingFields)]
+    public long? EventRevision { get; init; }
+
+    /// <summary>The revision at which an operator last confirmed the worker's copies; null for never.</summary>
+    [SinceLevel(FeatureLevels.DecidingFields)]
+    public long? ConfirmedRevision { get; init; }
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>

@@ -288,7 +288,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, "*it changed during the scrub*")]
+    [InlineData(true, "*changed during the scrub*")]
     [InlineData(false, "*the last scrub found a poor index*")]
     [Trait("Category", "Long")]
     public async Task Confirmation_ThatARestoredFindingStops_NamesTheSetting(bool beginsEarlier, string reason)

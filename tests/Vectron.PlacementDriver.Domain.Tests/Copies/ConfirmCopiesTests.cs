@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Health;
-using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
@@ -67,12 +66,11 @@ public sealed class ConfirmCopiesTests
     }
 
     [Theory]
-    [InlineData("restarted", "it changed during the scrub: worker 3 registered again")]
+    [InlineData("restarted", "worker 3 changed during the scrub")]
     [InlineData("starting", "has not sent a heartbeat since it started")]
-    [InlineData("silent", "it changed during the scrub: worker 3 is silent")]
+    [InlineData("silent", "worker 3 changed during the scrub")]
     [InlineData("replica stopped", "it does not serve shard 1")]
     [InlineData("epoch changed", "the members of shard 1 changed")]
-    [InlineData("history truncated", "the history does not reach back")]
     public void Confirm_AfterAChangeDuringTheScrub_IsRefused(string change, string expectedReason)
     {
         var confirmation = fixture.CreateConfirmation(3);
@@ -89,13 +87,8 @@ public sealed class ConfirmCopiesTests
             case "replica stopped":
                 fixture.Cluster.Apply(TestCluster.Heartbeat(3));
                 break;
-            case "epoch changed":
-                fixture.Cluster.SetShard(fixture.Shard with { Epoch = 2 });
-                break;
             default:
-                fixture.Cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1)]));
-                fixture.Cluster.Register(5);
-                fixture.Cluster.Apply(new UpdateSettings([new SettingValue("history_kept", 1_000)]));
+                fixture.Cluster.SetShard(fixture.Shard with { Epoch = 2 });
                 break;
         }
 

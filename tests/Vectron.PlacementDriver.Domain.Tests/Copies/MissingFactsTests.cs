@@ -48,10 +48,10 @@ public sealed class MissingFactsTests
     }
 
     [Fact]
-    public void ConfirmCopies_WithoutHistory_IsOutdated()
+    public void ConfirmCopies_WithoutHistory_IsOutdatedAtLevel12()
     {
         cluster.ReportLeaders();
-        cluster.Machine.Restore(cluster.Current with { History = HistoryLedger.Empty });
+        cluster.Machine.Restore(cluster.Current with { History = HistoryLedger.Empty, FeatureLevel = 12 });
 
         Confirm().Reason.Should().Be(RejectionReason.Outdated);
     }
@@ -63,7 +63,7 @@ public sealed class MissingFactsTests
         Confirm().IsAccepted.Should().BeTrue();
         var scrubbed = new ScrubbedShard(1, 1, CheckedWorkerIds: [1, 2], PoorIndexWorkerIds: [1]);
 
-        new RecordScrub([scrubbed]).WithoutOutdatedReadings(cluster.Current.History).Shards.Should().Equal(scrubbed);
+        new RecordScrub([scrubbed]).WithoutOutdatedReadings(cluster.Current).Shards.Should().Equal(scrubbed);
     }
 
     [Fact]

@@ -2,18 +2,21 @@ using System.Text.Json;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Messages;
 
 /// <summary>
-/// The state hash leaves out messages, but some decisions read their codes. Changing which codes decide, or what they
-/// decide, needs a new feature level.
+/// The state hash leaves out messages. Up to feature level 12, some decisions read their codes all the same, and those
+/// must never change.
 /// </summary>
 public sealed class DecidingCodeTests
 {
     private static readonly MessageCode[] AllCodes = Enum.GetValues<MessageCode>();
 
     private readonly TestCluster cluster = MoveScenario.CreateInStartingPhase();
+
+    private PlacementSnapshot State => cluster.Current with { FeatureLevel = FeatureLevels.DecidingFields - 1 };
 
     private ShardMove Move => cluster.Shard(1).Move!;
 
@@ -37,7 +40,7 @@ public sealed class DecidingCodeTests
 
     [Fact]
     public void Move_IsByHand_OnlyWithTheOperatorsCode() =>
-        AllCodes.Where(code => (Move with { Reason = code.With() }).IsByHand)
+        AllCodes.Where(code => (Move with { Reason = code.With() }).IsByHand(State))
             .Should().Equal(MessageCode.RequestedByOperator);
 
     [Fact]
@@ -60,7 +63,7 @@ public sealed class DecidingCodeTests
     // Tries every code, and returns those that end the move, each with the code of the explanation.
     private IEnumerable<(MessageCode Code, MessageCode? Explanation)> FindObsolete(Func<MessageCode, ShardMove> move) =>
         from code in AllCodes
-        let explanation = ObsoleteMoves.ExplainWhyObsolete(cluster.Current, cluster.Shard(1) with { Move = move(code) })
+        let explanation = ObsoleteMoves.ExplainWhyObsolete(State, cluster.Shard(1) with { Move = move(code) })
         where explanation is not null
         select (code, explanation.Code);
 }

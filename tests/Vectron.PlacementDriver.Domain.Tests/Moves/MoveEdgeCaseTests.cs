@@ -47,7 +47,7 @@ public sealed class MoveEdgeCaseTests
     public void ManualMove_KeepsEarlierManualPlacementsOfTheRemainingReplicas()
     {
         var cluster = CreateInRemovingPhase();
-        var move = cluster.Shard(1).Move! with { Reason = MessageCode.RequestedByOperator.With() };
+        var move = cluster.Shard(1).Move! with { Cause = MoveCause.Operator };
         cluster.SetShard(cluster.Shard(1) with { Move = move, PlacedByHand = [1, 3] });
 
         SendHeartbeat(cluster, 2, epoch: 3);

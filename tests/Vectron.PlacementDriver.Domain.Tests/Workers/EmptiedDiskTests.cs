@@ -28,7 +28,8 @@ public sealed class EmptiedDiskTests
 
         outcomes.Should().OnlyContain(outcome => outcome.Reason == RejectionReason.FailedPrecondition);
         outcomes[1].Message.ToString().Should().StartWith("worker 1 at").And.ContainAll(ThreeWays);
-        Cluster.Worker(1).Should().Be(before with { ReturnedWithoutData = true });
+        Cluster.Worker(1).Should()
+            .Be(before with { ReturnedWithoutData = true, EventRevision = fleet.State.Revision });
         fleet.State.History.Entries.Should()
             .ContainSingle(entry => entry.Text.Code == MessageCode.RegistrationWithoutData);
     }

@@ -69,7 +69,7 @@ internal sealed class DiskChecker : WorkerChecker
 
         var percent = worker.Load.DiskMilliPercent / 1000;
         var reason = MessageCode.PlanFullDisk.With(worker.Id, percent);
-        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, worker.Id, reason);
+        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, worker.Id, reason, cause: MoveCause.FullDisk);
     }
 
     private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>

@@ -63,7 +63,8 @@ internal sealed class DrainChecker : WorkerChecker
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        return planning.AddReplicaOrWait(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id));
+        var reason = MessageCode.DeciderDraining.With(worker.Id);
+        return planning.AddReplicaOrWait(shard, MoveKind.Drain, worker.Id, reason, cause: MoveCause.Drain);
     }
 
     // A surplus replica is only removed, and so is one whose replacement has already joined.

@@ -47,7 +47,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
         foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard))
         {
             var reason = MessageCode.PlanLack.With(workerId, unmetRequirement);
-            var wait = planning.AddReplicaOrWait(shard, MoveKind.Rule, workerId, reason);
+            var wait = planning.AddReplicaOrWait(shard, MoveKind.Rule, workerId, reason, cause: MoveCause.Rule);
             var isMovePlanned = wait is null;
             if (isMovePlanned)
             {

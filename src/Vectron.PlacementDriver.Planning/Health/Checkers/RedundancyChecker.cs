@@ -75,7 +75,7 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);
-        return planning.AddReplicaOrWait(shard, MoveKind.FillUp, sourceId: 0, reason);
+        return planning.AddReplicaOrWait(shard, MoveKind.FillUp, sourceId: 0, reason, cause: MoveCause.MissingReplica);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)

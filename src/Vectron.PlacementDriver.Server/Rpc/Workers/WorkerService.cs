@@ -103,7 +103,7 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
 
         // If an operator confirmed a worker's copies after the scrub began, the scrub's readings of that worker are
         // outdated. The state machine would drop them too, but the caller must learn whose they were.
-        var current = reported.WithoutOutdatedReadings(snapshot.History);
+        var current = reported.WithoutOutdatedReadings(snapshot);
         await proposer.ProposeOrThrowAsync(current, request, context);
         return new RecordScrubResponse { ConfirmedWorkerIds = { FindDroppedWorkerIds(reported, current) } };
     }
