@@ -22,7 +22,7 @@ public sealed class FullestCopyRouteTests
     [InlineData(null, 4, new ulong[] { 1, 2, 3 })]
     [InlineData(4, null, new ulong[] { 1, 2, 3 })]
     [InlineData(null, null, new ulong[] { 1, 2, 3 })]
-    public void Route_NamesTheSideThatHeldClearlyMoreOfTheOthersSample(int? heldByMarked, int? heldByLate, ulong[] routedIds)
+    public void Route_NamesTheSideWhoseShareLeadsClearly(int? heldByMarked, int? heldByLate, ulong[] routedIds)
     {
         Scrub(heldByMarked, heldByLate);
 
