@@ -20,6 +20,15 @@ public sealed partial class KubernetesTests
             "allowPrivilegeEscalation: false",
             "capabilities: {drop: [ALL]}");
 
+    // With the update strategy OnDelete, a later patch would not reach a pod that already exists.
+    [Fact]
+    public void Sidecar_HasItsCertificateFromTheStart()
+    {
+        ReadPart("start/containers.md", "initContainers:").Should().ContainAll(
+            "mountPath: /tls/proxy.pem", "mountPath: /tls/ca.pem", "name: POD", "secretName: vectron-pd-worker");
+        Read("start/containers.md").Should().NotContain("kubectl patch statefulset workers");
+    }
+
     [Fact]
     public void BackupsInContainers_GoToStandardOutput() =>
         Repository.GetFiles("docs", "*.md")

@@ -26,7 +26,7 @@ public sealed class CodeBlockTests
         [
             ("try-it.md", "mkdir tls/proxy"),
             ("containers.md", "vectron-pd-$name"),
-            ("containers.md", "kubectl patch statefulset"),
+            ("containers.md", "--proxy-cert /tls/proxy.pem"),
             ("containers.md", "docker push"),
             ("containers.md", "localhost:8001/readyz"),
             ("containers.md", "cli.yml"),

@@ -8,7 +8,7 @@ sudo() { "${@/#10001/0}"; }
 # The certificates for Kubernetes have the names that the sidecar mounts.
 example containers.md 'certs create-worker workers-'
 prints 'vectron://1/worker/workers-2\.workers\.default' vectron-pd certs list
-test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/deploy/sidecar-tls.yml | sed 's/$(POD)/workers-2/')"
+test -f "tls/$(sed -n 's/.*subPathExpr: //p' docs/start/containers.md | sed 's/$(POD)/workers-2/')"
 rm -r tls
 
 example try-it.md 'pd localhost'
