@@ -86,13 +86,17 @@ internal sealed class Authority : IDisposable
             throw new UsageException(DescribeEmptyKey(keyPath));
         }
 
-        var match = CertificateFile.Read(certificatePath).Certificates
-            .Where(PemFile.IsAuthority)
+        var candidates = CertificateFile.Read(certificatePath).Certificates.Where(PemFile.IsAuthority).ToList();
+        var match = candidates
             .OrderByDescending(candidate => candidate.NotAfter)
             .Select(candidate => PemFile.TryAttachKey(candidate, keyPem))
-            .FirstOrDefault(withKey => withKey is not null)
-            ?? throw new UsageException(
+            .FirstOrDefault(withKey => withKey is not null);
+        if (match is null)
+        {
+            candidates.ForEach(candidate => PemFile.RequireSupportedKey(candidate, certificatePath));
+            throw new UsageException(
                 $"{keyPath} does not hold the unencrypted private key of an authority in {certificatePath}");
+        }
 
         var authority = new Authority(match, time);
         if (authority.Expiry <= time.GetUtcNow())

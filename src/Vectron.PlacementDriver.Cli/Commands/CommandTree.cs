@@ -32,7 +32,9 @@ internal static class CommandTree
             // for --help and --version, so that an error while printing their text reaches the catch below.
             var isHelpOrVersion = parsed.Action is SynchronousCommandLineAction;
             var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = !isHelpOrVersion };
-            return (ExitCode)await parsed.InvokeAsync(configuration);
+            return (ExitCode)(isHelpOrVersion
+                ? InvokeWithoutArgumentsOfParents(parsed, configuration)
+                : await parsed.InvokeAsync(configuration));
         }
         catch (IOException failure)
         {
@@ -104,6 +106,22 @@ internal static class CommandTree
         Confirmation.AddYesOptionToChangeCommands(root);
 
         return root;
+    }
+
+    // The help would otherwise show "backup <file> list <directory>", although no subcommand takes such an argument.
+    private static int InvokeWithoutArgumentsOfParents(ParseResult parsed, InvocationConfiguration configuration)
+    {
+        var parents = parsed.CommandResult.Command.Parents.OfType<Command>();
+        var shown = parents.SelectMany(parent => parent.Arguments).Where(argument => !argument.Hidden).ToList();
+        shown.ForEach(argument => argument.Hidden = true);
+        try
+        {
+            return parsed.Invoke(configuration);
+        }
+        finally
+        {
+            shown.ForEach(argument => argument.Hidden = false);
+        }
     }
 
     // Tries synonyms only if the line is not understood as typed, so that they never change a valid command.

@@ -7,6 +7,10 @@ namespace Vectron.PlacementDriver.Platform.Files;
 /// <summary>Reads PEM files with certificates or keys. The message of each exception names the file.</summary>
 public static class PemFile
 {
+    private const string RsaOid = "1.2.840.113549.1.1.1";
+    private const string EllipticCurveOid = "1.2.840.10045.2.1";
+    private const string Ed25519Oid = "1.3.101.112";
+
     /// <summary>
     /// Returns a file's text, with each byte order mark replaced by a line break. A certificate chain that was joined
     /// from several files may have such a mark before each part.
@@ -39,6 +43,7 @@ public static class PemFile
         string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
         var chain = ReadChain(certificatePath);
+        RequireSupportedKey(chain[0], certificatePath);
         var keyPem = Read(keyPath);
         if (string.IsNullOrWhiteSpace(keyPem))
         {
@@ -89,6 +94,24 @@ public static class PemFile
         {
             return null;
         }
+    }
+
+    /// <summary>Refuses a kind of key that cannot be loaded, so that the key's file does not get the blame.</summary>
+    /// <exception cref="InvalidDataException">The certificate has neither an RSA nor an ECDSA key.</exception>
+    public static void RequireSupportedKey(X509Certificate2 certificate, string path)
+    {
+        if (certificate.PublicKey.Oid.Value is RsaOid or EllipticCurveOid)
+        {
+            return;
+        }
+
+        var algorithm = certificate.PublicKey.Oid switch
+        {
+            { Value: Ed25519Oid } => "Ed25519",
+            var other => other.FriendlyName ?? other.Value,
+        };
+        throw new InvalidDataException(
+            $"{path} has a key of the algorithm {algorithm}, which is not supported: use an RSA or ECDSA key");
     }
 
     // A root of the format's first version has no extension that makes it an authority.

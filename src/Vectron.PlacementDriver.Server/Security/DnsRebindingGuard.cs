@@ -14,6 +14,7 @@ internal sealed class DnsRebindingGuard(PlacementDriverOptions options)
 {
     private readonly FrozenSet<string> ownHosts = options.HttpHosts
         .Concat([options.GrpcAdvertised.Host, options.RaftAdvertised.Host])
+        .Concat(options.HttpListen is { } listener ? [listener.Host] : [])
         .Select(host => host.TrimEnd('.'))
         .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 

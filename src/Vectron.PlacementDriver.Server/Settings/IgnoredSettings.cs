@@ -51,10 +51,7 @@ internal static partial class IgnoredSettings
         }
     }
 
-    /// <summary>
-    /// Returns a warning for each key outside the settings section, and for each setting that holds a list or an
-    /// object.
-    /// </summary>
+    /// <summary>Returns a warning for each key outside the settings section.</summary>
     public static IEnumerable<string> FindInFile(IConfiguration file)
     {
         foreach (var entry in file.GetChildren().Where(entry => entry.Key != "$schema"))
@@ -68,17 +65,6 @@ internal static partial class IgnoredSettings
             {
                 // The settings section holds a single value, such as a string.
                 yield return $"{warning}: it must be an object with a key for each setting";
-            }
-        }
-
-        var section = file.GetSection(NodeSettings.Section);
-        foreach (var setting in NodeSettings.All)
-        {
-            var holdsListOrObject = section.GetSection(setting.Key).GetChildren().Any();
-            if (holdsListOrObject)
-            {
-                yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: "
-                    + $"it must be a single value, in the same format as the flag -{setting.Flag}";
             }
         }
     }

@@ -50,6 +50,11 @@ internal sealed class SettingErrors
         lines.Add($"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{hint}");
     }
 
+    /// <summary>Adds an error for a setting that appsettings.json gives as a list or an object.</summary>
+    public void AddNestedValue(Setting setting) => lines.Add(
+        $"{NodeSettings.Section}:{setting.Key} in appsettings.json: must not be a list or an object, "
+        + $"but a single value in the same format as the flag -{setting.Flag}");
+
     /// <summary>
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or
     /// a byte-order mark in the value, and a terminal would interpret control characters. Passwords are hidden.

@@ -21,6 +21,9 @@ internal sealed class SettingValues
     /// <summary>Keys in the appsettings section that are not settings.</summary>
     public ImmutableArray<string> UnknownKeys { get; }
 
+    /// <summary>The settings that appsettings.json gives as a list or an object, and that nothing overrides.</summary>
+    public ImmutableArray<Setting> Nested { get; private init; }
+
     /// <summary>The value of a setting.</summary>
     public RawSettingValue this[Setting setting] => values[setting];
 
@@ -51,7 +54,10 @@ internal sealed class SettingValues
         var knownKeys = NodeSettings.All.Select(setting => setting.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var givenKeys = section.GetChildren().Select(child => child.Key);
         var unknownKeys = givenKeys.Where(key => !knownKeys.Contains(key)).ToImmutableArray();
-        return new SettingValues(values, getVariable, unknownKeys);
+        return new SettingValues(values, getVariable, unknownKeys) { Nested = [.. NodeSettings.All.Where(IsNested)] };
+
+        bool IsNested(Setting setting) =>
+            !values[setting].IsExplicit && section.GetSection(setting.Key).GetChildren().Any();
 
         RawSettingValue ReadValue(Setting setting)
         {

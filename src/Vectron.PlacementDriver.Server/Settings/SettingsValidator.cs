@@ -13,6 +13,11 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             errors.AddUnknownKey(key);
         }
 
+        foreach (var setting in values.Nested)
+        {
+            errors.AddNestedValue(setting);
+        }
+
         CheckListeners(options, isInsecure);
         CheckSecurity(options);
         CheckAdvertisedGrpcAddress(options);

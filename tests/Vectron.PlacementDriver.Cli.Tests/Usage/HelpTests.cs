@@ -41,4 +41,16 @@ public sealed class HelpTests
         run.Output.Should().Contain("Usage:");
         run.Should().Be(await InProcessCli.RunAsync([.. words, "--help"]));
     }
+
+    [Theory]
+    [InlineData("list", " backup list <directory>")]
+    [InlineData("check", " backup check <file>")]
+    public async Task Help_OfASubcommand_LeavesOutItsParentsArgument(string subcommand, string usage)
+    {
+        var run = await InProcessCli.RunAsync(["backup", subcommand, "--help"]);
+        var parentRun = await InProcessCli.RunAsync(["backup", "--help"]);
+
+        run.Output.Should().Contain(usage).And.NotContain("File to write");
+        parentRun.Output.Should().Contain("File to write");
+    }
 }

@@ -236,6 +236,22 @@ public sealed class CredentialsTests : IAsyncLifetime
         FluentActions.Invoking(() => Credentials.Open(options)).Should().Throw<CredentialException>().WithMessage("*" + expected);
     }
 
+    [Fact]
+    public void Open_WithAnEd25519Key_NamesTheAlgorithm()
+    {
+        var options = CreateOptions();
+        using var issuerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var key = new PublicKey(new Oid("1.3.101.112"), parameters: null, new AsnEncodedData(new byte[32]));
+        var name = new X500DistinguishedName("CN=node");
+        var start = DateTimeOffset.UnixEpoch;
+        using var certificate = new CertificateRequest(name, key, HashAlgorithmName.SHA256)
+            .Create(name, X509SignatureGenerator.CreateForECDsa(issuerKey), start, start.AddYears(70), [1]);
+        authority.WriteFile("node.pem", certificate.ExportCertificatePem());
+
+        FluentActions.Invoking(() => Credentials.Open(options)).Should().Throw<CredentialException>()
+            .WithMessage("*node.pem has a key of the algorithm Ed25519, which is not supported*");
+    }
+
     [Theory]
     [InlineData("peer 1 HASH")]
     [InlineData("root anna HASH")]

@@ -1,7 +1,9 @@
 using System.Net;
 using Grpc.Net.Client;
+using Microsoft.AspNetCore.Http;
 using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Server.Tests.Settings;
 using Vectron.PlacementDriver.Testing;
@@ -39,6 +41,19 @@ public sealed class DnsRebindingGuardTests : IAsyncLifetime
                 (await GetAsync(host, path)).Should().Be(expected, $"{host} asks for {path}");
             }
         }
+    }
+
+    [Theory]
+    [InlineData("pd1.admin.test:8001", HttpStatusCode.OK)]
+    [InlineData("pd2.admin.test:8001", HttpStatusCode.MisdirectedRequest)]
+    public async Task Request_UnderTheNameOfTheListener_IsAnswered(string host, HttpStatusCode expected)
+    {
+        var options = TestSettingsReader.Read().Options with { HttpListen = new HostPort("pd1.admin.test", 8001) };
+        var context = new DefaultHttpContext { Request = { Path = "/metrics", Headers = { Host = host } } };
+
+        await new DnsRebindingGuard(options).InvokeAsync(context, _ => Task.CompletedTask);
+
+        context.Response.StatusCode.Should().Be((int)expected);
     }
 
     [Theory]

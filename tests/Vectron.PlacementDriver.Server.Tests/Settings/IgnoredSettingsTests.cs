@@ -47,9 +47,6 @@ public sealed class IgnoredSettingsTests
     [InlineData("""{"DataDir": "d"}""", "\"DataDir\" in appsettings.json is ignored; did you mean DataDir in the section PlacementDriver?")]
     [InlineData("""{"Kestrel": {"Port": 1}}""", "\"Kestrel\" in appsettings.json is ignored: only the section PlacementDriver is read")]
     [InlineData("""{"PlacementDriver": "d"}""", "\"PlacementDriver\" in appsettings.json is ignored: it must be an object with a key for each setting")]
-    [InlineData(
-        """{"PlacementDriver": {"InitialMembers": ["1:a:7001"]}}""",
-        "PlacementDriver:InitialMembers in appsettings.json is ignored: it must be a single value, in the same format as the flag -initial-members")]
     public void FindInFile_IgnoredSection_WarnsWithTheSectionName(string json, string warning) => GetFileWarnings(json).Should().Equal(warning);
 
     [Theory]
@@ -60,6 +57,18 @@ public sealed class IgnoredSettingsTests
     [Fact]
     public void Read_MisspelledKey_IsAnErrorThatSuggestsTheCorrectName() =>
         TestSettingsReader.Read(appSettings: """{"DataDirectory": "d"}""").Errors.Should().EndWith("there is no such setting; did you mean DataDir?");
+
+    [Theory]
+    [InlineData("""{"InitialMembers": ["1:a:7001"]}""", "InitialMembers", "-initial-members")]
+    [InlineData("""{"DataDir": {"Path": "d"}}""", "DataDir", "-data-dir")]
+    public void Read_ListOrObject_IsAnError(string json, string key, string flag) =>
+        TestSettingsReader.Read(appSettings: json).Errors
+            .Should().Match($"*PlacementDriver:{key} in appsettings.json: must not be a list*the flag {flag}");
+
+    [Fact]
+    public void Read_ListThatAFlagOverrides_IsAccepted() =>
+        TestSettingsReader.Read("-data-dir d", appSettings: """{"DataDir": ["e"]}""").Errors
+            .Should().NotContain("DataDir");
 
     private static string[] GetFileWarnings(string json)
     {
