@@ -89,7 +89,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         // These parts serve writes and reads.
         clock = new ClusterClock(time, () => placement.Current.ClockUnixMs);
         heartbeats = new SteadyHeartbeatHandler(node, () => placement.Current, clock, BufferedHeartbeats, time);
-        var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats);
+        var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats)
+        {
+            Restarts = options.SkipsIdsAfterRestarts ? new RestartGuard(node, () => placement.Current) : null,
+        };
         var readIndexHandler = new ReadIndexHandler(node);
         var forwarder = new ProposalForwarder(
             node, leaderMonitor, GetFeatureLevel, () => BufferedHeartbeats.Delay.GetRecentMs(clock.NowUnixMs));

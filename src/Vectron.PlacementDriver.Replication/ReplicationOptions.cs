@@ -50,6 +50,9 @@ public sealed record ReplicationOptions
     /// <summary>The settings of a new cluster, if this node founds it.</summary>
     public ClusterSettings FirstSettings { get; init; } = ClusterSettings.OfNewCluster;
 
+    /// <summary>Whether this node, as the leader, has shard ids skipped after a restart of all nodes.</summary>
+    public bool SkipsIdsAfterRestarts { get; init; } = true;
+
     /// <summary>Timeouts and intervals for communication between nodes.</summary>
     public RaftTimings Timings { get; init; } = new();
 

@@ -11,6 +11,9 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// <summary>Commits a batch of proposals on the leader as one log entry that carries the leader's time.</summary>
 internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<PlacementSnapshot> getState, HeartbeatBuffer heartbeats)
 {
+    /// <summary>Makes the cluster skip shard ids after a restart of all nodes; null if it skips none.</summary>
+    public RestartGuard? Restarts { get; init; }
+
     /// <summary>The cluster's feature level, according to the log entries that this node has applied.</summary>
     public int FeatureLevel => getState().FeatureLevel;
 
@@ -26,9 +29,37 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
             return (SendResult.NotAppended, null);
         }
 
+        if (Restarts is null || !Restarts.IsNeededFor(proposals))
+        {
+            return await AppendAsync(proposals, skip: null, term, cancellationToken);
+        }
+
+        if (!await Restarts.TryCatchUpAsync(cancellationToken))
+        {
+            return (SendResult.NotAppended, null);
+        }
+
+        var skip = Restarts.PlanSkip();
+        var (result, applied) = await AppendAsync(proposals, skip, term, cancellationToken);
+        if (skip is not null && applied is not null)
+        {
+            Restarts.RecordApplied(skip);
+        }
+
+        return (result, applied);
+    }
+
+    private async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> AppendAsync(
+        ImmutableArray<Proposal> proposals, Command? skip, long term, CancellationToken cancellationToken)
+    {
         // The state machine cannot see buffered heartbeats. If a command needs some, as when a worker registers again,
         // they are put in front of the batch, as one extra proposal.
         var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
+        if (skip is not null)
+        {
+            prepared = prepared.Insert(0, new Proposal(Guid.CreateVersion7(), skip));
+        }
+
         var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");
         span?.SetTag("vectron.term", term);
@@ -42,7 +73,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
         {
             span?.SetTag("vectron.index", applied.Index);
 
-            // Leave out the outcome of the heartbeats' extra proposal, if there is one.
+            // Leave out the outcomes of the extra proposals.
             var callerOutcomes = applied.Outcomes[^proposals.Length..];
             return (SendResult.Applied, applied with { Outcomes = callerOutcomes });
         }

@@ -29,6 +29,16 @@ internal sealed partial class LocalPeer(
     /// </summary>
     public string? CopiedDirectoryReason { get; set; }
 
+    /// <summary>
+    /// Whether this process knows that no lost state has used the next shard ids. It learns that by founding the
+    /// cluster, by skipping ids, or from its leader. This is never stored, so a restart of all nodes loses it.
+    /// </summary>
+    public bool HasUnusedShardIds
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Checks the messages that this node receives from its peers.</summary>
     public ChecksumGuard Checksums => checksums;
 

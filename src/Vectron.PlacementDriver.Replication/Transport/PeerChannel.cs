@@ -70,6 +70,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     {
         try
         {
+            request.HasUnusedShardIds = local.HasUnusedShardIds;
             var response = GetOrOpenStream().SendAsync(PeerChecksum.Add(request));
             return RequireIntact(await response.WaitAsync(cancellationToken));
         }

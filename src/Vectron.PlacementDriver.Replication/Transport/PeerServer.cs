@@ -191,7 +191,17 @@ internal sealed class PeerServer(
         AppendEntriesRequest request, PeerCaller leader, CancellationToken cancellationToken)
     {
         using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
-        return PeerChecksum.Add(await gate.AppendAsync(request, leader, cancellationToken));
+        var response = await gate.AppendAsync(request, leader, cancellationToken);
+
+        // What the leader knows of its state holds for this node's only once this node has all committed entries.
+        var hasCaughtUp = response.Outcome is AppendOutcome.Replicated or AppendOutcome.ReplicatedWithLeaderTerm
+            && request.PrevIndex + request.Entries.Count >= request.CommitIndex;
+        if (hasCaughtUp && request.HasUnusedShardIds)
+        {
+            local.HasUnusedShardIds = true;
+        }
+
+        return PeerChecksum.Add(response);
     }
 
     /// <inheritdoc />

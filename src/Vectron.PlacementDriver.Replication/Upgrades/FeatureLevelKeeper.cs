@@ -36,11 +36,14 @@ internal sealed partial class FeatureLevelKeeper(
             if (isLeading && !IsFinished)
             {
                 await RaiseOrHandOverAsync(cancellationToken);
+                committer.Restarts?.RecordLevelChecked();
             }
 
             var intervalWhileOpen = isLeading ? IntervalWhileLeading : IntervalWhileFollowing;
             await Task.Delay(IsOpen ? intervalWhileOpen : IntervalWhileClosed, time, cancellationToken);
         }
+
+        committer.Restarts?.RecordLevelChecked();
     }
 
     // Until a node has replayed its log, its cluster may look new or old.
@@ -90,9 +93,10 @@ internal sealed partial class FeatureLevelKeeper(
             proposals.Add(new Proposal(Guid.CreateVersion7(), new RaiseFeatureLevel(level)));
         }
 
+        ClusterIdentity? identity = null;
         if (state.Identity is null)
         {
-            var identity = new ClusterIdentity(options.ClusterNumber, Uid: Guid.NewGuid().ToString("N"));
+            identity = new ClusterIdentity(options.ClusterNumber, Uid: Guid.NewGuid().ToString("N"));
             proposals.Add(new Proposal(Guid.CreateVersion7(), new InitializeCluster(identity, options.FirstSettings)));
         }
 
@@ -111,6 +115,12 @@ internal sealed partial class FeatureLevelKeeper(
         if (applied.Outcomes.FirstOrDefault(each => each.Reason == RejectionReason.InvalidArgument) is { } refusal)
         {
             throw new InvalidOperationException($"the cluster cannot be founded: {refusal.Message}");
+        }
+
+        // If the identity is another, this node had only not yet applied the founding.
+        if (identity is not null && identity == placement.Current.Identity)
+        {
+            committer.Restarts?.RecordFounding();
         }
 
         LogLevelReached(logger, placement.Current.FeatureLevel);

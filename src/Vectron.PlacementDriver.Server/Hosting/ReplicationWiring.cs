@@ -44,6 +44,7 @@ internal static class ReplicationWiring
         Version = ProgramVersion.Text,
         MaxFeatureLevel = options.MaxFeatureLevel,
         FirstSettings = options.Seed,
+        SkipsIdsAfterRestarts = options.FirstShardId is null,
         Timings = new RaftTimings
         {
             ElectionTimeoutMin = options.ElectionTimeoutMin,

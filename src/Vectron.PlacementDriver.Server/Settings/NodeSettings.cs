@@ -198,8 +198,8 @@ internal static class NodeSettings
     public static readonly Setting FirstShardId = new(
         "first-shard-id",
         "auto",
-        "Id of a new cluster's first shard, for tests and examples. Two clusters with the same ids must never share a "
-        + "worker's disk.");
+        "Id of a new cluster's first shard, for tests and examples. No ids are then skipped after a restart. Two "
+        + "clusters with the same ids must never share a worker's disk.");
 
     public static readonly Setting MaxWorkers = new("max-workers", "30000", "Maximum number of workers. Applies only to a new cluster.");
 

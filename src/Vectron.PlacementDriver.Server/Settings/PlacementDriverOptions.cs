@@ -127,7 +127,7 @@ internal sealed record PlacementDriverOptions
     /// <summary>The cluster settings that a new cluster is seeded with. An existing cluster ignores them.</summary>
     public ClusterSettings Seed { get; init; } = ClusterSettings.OfNewCluster;
 
-    /// <summary>The id of a new cluster's first shard; null to let the cluster choose it.</summary>
+    /// <summary>The id of a new cluster's first shard; null to let the cluster choose and skip ids.</summary>
     public ulong? FirstShardId { get; init; }
 
     /// <summary>The values of <see cref="Seed"/> that the operator gave. The others are defaults.</summary>

@@ -66,6 +66,9 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     /// <inheritdoc/>
     public override bool IsLowPriority() => true;
 
+    /// <inheritdoc/>
+    public override bool MayCreateShards() => true;
+
     /// <summary>The most replicas that the command creates in a cluster with this state's settings.</summary>
     public long CountReplicas(IPlacementState state) => (long)GetShardCount(state) * GetReplicationFactor(state);
 

@@ -60,6 +60,7 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(AbandonRestore), "abandonRestore")]
 [JsonDerivedType(typeof(RecordOldBackup), "recordOldBackup")]
 [JsonDerivedType(typeof(RecordNewerBackup), "recordNewerBackup")]
+[JsonDerivedType(typeof(SkipIdsAfterRestart), "skipIdsAfterRestart")]
 [JsonDerivedType(typeof(AdvanceClock), "advanceClock")]
 [JsonDerivedType(typeof(History.RecordMemberChange), "recordMemberChange")]
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
@@ -92,6 +93,9 @@ public abstract record Command
     /// heartbeats and for commands that the cluster's recovery depends on.
     /// </summary>
     public virtual bool IsLowPriority() => false;
+
+    /// <summary>Whether the command may give out shard ids, and so needs <see cref="SkipIdsAfterRestart"/>.</summary>
+    public virtual bool MayCreateShards() => false;
 
     /// <summary>
     /// The lowest feature level at which the command may be proposed with its current values. Nodes below that level

@@ -60,6 +60,8 @@ internal static partial class EnglishMessages
         (MessageCode.BackupIdsSkipped,
             "the ids of a backup that is newer than the state were skipped: "
             + "the next worker id is {0}, and the next shard id is {1}"),
+        (MessageCode.RestartIdsSkipped,
+            "shard ids were skipped, as after every restart of all nodes: the next shard id is {0}"),
         (MessageCode.NoIdForUsedDisk,
             "the worker at {0} gets no new id, because its disk has held shards (has_data), and this cluster has no "
             + "worker with that raft address and disk. If the driver has lost its state, or was restored from too "

@@ -18,6 +18,9 @@ internal static partial class EnglishMessages
         (MessageCode.TooFewWorkersPresent, "collection {0:q} needs {1:replica} of each shard, but would get only {2} "
             + "now, and replicas that are added later might stay empty. Try again when more workers can take "
             + "replicas, such as worker {3}; see 'vectron-pd doctor'"),
+        (MessageCode.NoMajorityPresent, "collection {0:q} needs {1:replica} of each shard, but would get only {2} "
+            + "now, which is no majority. Try again when the workers that miss heartbeats, such as worker {3}, are "
+            + "back or count as down; see 'vectron-pd doctor'"),
         // An "unsteady" worker keeps restarting.
         // Each Workers... text is shown after a count of rejected workers, as in "3 restarting too often".
         (MessageCode.WorkersUnsteady, "restarting too often"),

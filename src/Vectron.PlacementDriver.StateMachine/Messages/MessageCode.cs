@@ -236,4 +236,5 @@ internal enum MessageCode
     GroupNotVerified, WorkersAwaitingGroup, DeciderGroupVerified,
     ConfirmedAfterEvent, RemovalAwaitsConfirmation,
     RegistrationWithOtherDisk, DiskStillWorks,
+    RestartIdsSkipped, NoMajorityPresent,
 }

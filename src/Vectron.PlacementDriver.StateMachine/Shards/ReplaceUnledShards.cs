@@ -22,6 +22,9 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
     /// <inheritdoc/>
     public override string? Validate() => ShardIds.IsDefault ? "the list of shards is missing" : null;
 
+    /// <inheritdoc/>
+    public override bool MayCreateShards() => true;
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.Freeze is { } freeze)

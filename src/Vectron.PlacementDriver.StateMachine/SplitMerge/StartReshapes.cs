@@ -45,6 +45,9 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
         return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
     }
 
+    /// <inheritdoc/>
+    public override bool MayCreateShards() => true;
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.Freeze is { } freeze)

@@ -7,12 +7,23 @@ namespace Vectron.PlacementDriver.StateMachine.State;
 [method: JsonConstructor]
 public readonly record struct IdRange(ulong First, ulong End)
 {
-    /// <summary>Whether any of the ranges contains the given id.</summary>
+    /// <summary>Whether any of the ranges contains the given id. They must ascend, and not overlap.</summary>
+    /// <remarks>There may be thousands of ranges, and a heartbeat may ask for each of its shards.</remarks>
     public static bool Contains(ImmutableArray<IdRange> ranges, ulong id)
     {
-        foreach (var range in ranges)
+        var (low, high) = (0, ranges.Length);
+        while (low < high)
         {
-            if (id >= range.First && id < range.End)
+            var middle = (low + high) / 2;
+            if (id < ranges[middle].First)
+            {
+                high = middle;
+            }
+            else if (id >= ranges[middle].End)
+            {
+                low = middle + 1;
+            }
+            else
             {
                 return true;
             }

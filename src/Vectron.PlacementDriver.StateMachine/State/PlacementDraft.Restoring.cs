@@ -38,6 +38,11 @@ internal sealed partial class PlacementDraft
     /// <inheritdoc cref="PlacementSnapshot.NewerBackupIds"/>
     public NewerBackupIds? NewerBackupIds { get; private set; }
 
+    /// <summary>
+    /// The id that <see cref="SkipIdsAfterRestart"/> has named in this log entry; null for none. It is not stored.
+    /// </summary>
+    public ulong? ShardIdAtRestart { get; set; }
+
     public bool HasRetiredWorkerAt(string raftAddress) =>
         workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker))
             .Any(worker => worker.IsRetired && worker.RaftAddress == raftAddress);
@@ -51,10 +56,16 @@ internal sealed partial class PlacementDraft
     /// <summary>Stores higher id counters. Workers keep the shards whose ids are skipped.</summary>
     public void SkipIds(ulong newNextWorkerId, ulong newNextShardId)
     {
-        SkippedShardIds = IdRange.Add(SkippedShardIds, first: NextShardId, end: newNextShardId);
+        SkipShardIds(newNextShardId);
         NextWorkerId = newNextWorkerId;
-        NextShardId = newNextShardId;
         FirstDay = null;
+    }
+
+    /// <summary>Stores a higher next shard id. Workers keep the shards whose ids are skipped.</summary>
+    public void SkipShardIds(ulong newNextShardId)
+    {
+        SkippedShardIds = IdRange.Add(SkippedShardIds, first: NextShardId, end: newNextShardId);
+        NextShardId = newNextShardId;
         hasChanges = true;
     }
 
@@ -64,8 +75,7 @@ internal sealed partial class PlacementDraft
         FirstShardId = firstId;
         if (firstId > NextShardId)
         {
-            SkippedShardIds = IdRange.Add(SkippedShardIds, first: NextShardId, end: firstId);
-            NextShardId = firstId;
+            SkipShardIds(firstId);
         }
 
         hasChanges = true;

@@ -322,10 +322,12 @@ internal sealed partial class PlacementDraft : IPlacementState
         hasChanges = true;
     }
 
+    /// <summary>Gives out a shard id. The command must say so in <see cref="Command.MayCreateShards"/>.</summary>
     public ulong AllocateShardId()
     {
         // Splits and replaced shards need this as much as new collections do.
         Restoring.NewerBackupIds.SkipIfRecorded(this);
+        Restoring.RestartSkipRule.SkipIfDue(this);
         return NextShardId++;
     }
 

@@ -107,6 +107,7 @@ internal static class SampleCommands
         ["RecordNewerBackup"] = new RecordNewerBackup(2, 4, 512_345_017),
         ["CreateFirstCollection"] = new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 7001 },
         ["RecordOldBackup"] = new RecordOldBackup(2, "10.0.0.3:9191", 3, 16),
+        ["SkipIdsAfterRestart"] = new SkipIdsAfterRestart(512_345_017),
         ["AdvanceClock"] = new AdvanceClock(),
         ["RecordMemberChange"] = new RecordMemberChange(MemberChange.Readmitted, 3),
         ["PauseScheduling"] = new PauseScheduling(SchedulingKind.LeaderBalance, "night shift"),

@@ -36,7 +36,8 @@ internal static class RepeatedCommands
     private static readonly Type RecordNewerBackup = FindInternalCommand("RecordNewerBackup");
 
     /// <summary>The commands that change nothing when they are repeated.</summary>
-    public static readonly Type[] WithoutEffect = [typeof(InitializeCluster), typeof(RaiseFeatureLevel), AdvanceClock];
+    public static readonly Type[] WithoutEffect =
+        [typeof(InitializeCluster), typeof(RaiseFeatureLevel), AdvanceClock, typeof(SkipIdsAfterRestart)];
 
     public static IReadOnlyDictionary<string, Round> ByName { get; } = new Round[]
     {
@@ -80,6 +81,7 @@ internal static class RepeatedCommands
         cluster.Apply(new InitializeCluster(cluster.State.Identity!, ClusterSettings.Default));
         cluster.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
         cluster.Apply((Command)Activator.CreateInstance(AdvanceClock)!);
+        cluster.Apply(new SkipIdsAfterRestart(cluster.State.NextShardId));
     }
 
     private static void ChangeSettings(RepeatingCluster cluster)

@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -40,7 +42,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
                 + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
             advice)
         {
-            Essential = MayComeFromForgottenMove(snapshot, worker)
+            Essential = MayComeFromForgottenMove(snapshot, worker) || MayComeFromLostCollection(snapshot, worker)
                 ? advice
                 : "if its data directory belongs to another worker or cluster, mount the right one",
         };
@@ -74,8 +76,20 @@ internal sealed class ForeignDiskChecker : WorkerChecker
                 + $"directory: it then starts only the shards that are assigned to it. If not, {WrongDisk}";
         }
 
+        if (MayComeFromLostCollection(snapshot, worker))
+        {
+            return "if the nodes were reset to older data, the shard belongs to a lost collection: see "
+                + $"docs/reference/disasters.md. If not, {WrongDisk}";
+        }
+
         return WrongDisk;
     }
+
+    // A creation right after a reset skips the lost shards' ids, so their workers cannot freeze the cluster any more.
+    private static bool MayComeFromLostCollection(PlacementSnapshot snapshot, Worker worker) =>
+        snapshot.FeatureLevel >= FeatureLevels.RestartIdSkips
+        && worker.StrangeShardId >= LostShards.Of(snapshot).FirstId
+        && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId);
 
     // The end of a freeze adopts each group's members, but not a move's target that had yet to join.
     private static bool MayComeFromForgottenMove(PlacementSnapshot snapshot, Worker worker) =>

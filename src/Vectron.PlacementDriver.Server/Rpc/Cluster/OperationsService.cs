@@ -273,7 +273,8 @@ internal sealed class OperationsService(
             return shard;
         }
 
-        var hasExisted = shardId >= (snapshot.FirstShardId ?? 1) && shardId < snapshot.NextShardId;
+        var hasExisted = shardId >= (snapshot.FirstShardId ?? 1) && shardId < snapshot.NextShardId
+            && !IdRange.Contains(snapshot.SkippedShardIds, shardId);
         if (hasExisted)
         {
             throw RpcStatus.NotFound($"shard {shardId} is gone: "
