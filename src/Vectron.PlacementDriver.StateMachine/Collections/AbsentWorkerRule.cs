@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.StateMachine.Collections;
 
 /// <summary>
 /// Refuses a collection that would start with too few replicas only because some workers are absent. The replicas that
-/// they get on their return might stay empty for good.
+/// they get on their return might stay empty for good. With full snapshots they do not, so a majority is enough.
 /// </summary>
 internal static class AbsentWorkerRule
 {
@@ -44,13 +44,30 @@ internal static class AbsentWorkerRule
             return null;
         }
 
-        var mayLaterCopiesStayEmpty = CopyProof.IsRequired(state) && !staying.All(worker => worker.HasFullSnapshots);
-        if (!mayLaterCopiesStayEmpty)
+        var absent = staying.RemoveAll(worker => present.Any(other => other.Id == worker.Id));
+        if (staying.All(worker => worker.HasFullSnapshots))
+        {
+            return FindAwaitedForMajority(state, replicationFactor, present.Length, absent) is { } awaited
+                ? MessageCode.NoMajorityPresent.With(name, replicationFactor, present.Length, awaited.Id)
+                : null;
+        }
+
+        return CopyProof.IsRequired(state)
+            ? MessageCode.TooFewWorkersPresent.With(name, replicationFactor, present.Length, absent[0].Id)
+            : null;
+    }
+
+    // Returns a suspect or silent worker if the majority is missing only because of such workers.
+    private static Worker? FindAwaitedForMajority(
+        IPlacementState state, int replicationFactor, int presentCount, ImmutableArray<Worker> absent)
+    {
+        var missingCount = (replicationFactor / 2) + 1 - presentCount;
+        if (state.FeatureLevel < FeatureLevels.MajorityAtCreation || missingCount <= 0)
         {
             return null;
         }
 
-        var absent = staying.First(worker => !present.Any(other => other.Id == worker.Id));
-        return MessageCode.TooFewWorkersPresent.With(name, replicationFactor, present.Length, absent.Id);
+        var awaited = absent.Where(worker => !worker.IsDown && (worker.IsSuspect || !worker.Healthy)).ToArray();
+        return awaited.Length >= missingCount ? awaited[0] : null;
     }
 }

@@ -70,9 +70,45 @@ public sealed class AbsentWorkerTests
         ShardBootstrap.FindReplaceableShards(cluster.Current).Should().Equal(1);
     }
 
+    [Theory]
+    [InlineData("uxx", 2)]
+    [InlineData("uss", 2)]
+    [InlineData("usx", 2)]
+    [InlineData("uoo", 2)]
+    [InlineData("udxx", 3)]
+    public void Create_WithFullSnapshotsButNoMajority_IsRefusedFromItsLevelOn(string workers, int absentId)
+    {
+        var cluster = CreateCluster(workers, capability: WorkerCapability.FullSnapshots);
+        var older = CreateCluster(workers, FeatureLevels.MajorityAtCreation - 1, WorkerCapability.FullSnapshots);
+
+        var outcome = cluster.CreateCollection("docs");
+
+        outcome.Reason.Should().Be(RejectionReason.FailedPrecondition);
+        outcome.Message.ToString().Should().Match($"*only 1 now, which is no majority*such as worker {absentId},*");
+        CountReplicasOfNewShard(older).Should().Be(1);
+    }
+
+    [Theory]
+    [InlineData("uux", 2)]
+    [InlineData("uus", 3)]
+    [InlineData("u", 1)]
+    [InlineData("ux", 1)]
+    [InlineData("urr", 1)]
+    public void Create_WithFullSnapshotsAndAMajorityOrFewWorkers_IsAccepted(string workers, int expectedReplicas) =>
+        CountReplicasOfNewShard(CreateCluster(workers, capability: WorkerCapability.FullSnapshots))
+            .Should().Be(expectedReplicas);
+
     [Fact]
-    public void Create_WhenLaterCopiesGetAllVectors_IsAccepted() =>
-        CountReplicasOfNewShard(CreateCluster("uxx", capability: WorkerCapability.FullSnapshots)).Should().Be(1);
+    public void Create_WithFullSnapshots_WaitsUntilAllSilentWorkersAreDown()
+    {
+        var cluster = CreateCluster("uxx", capability: WorkerCapability.FullSnapshots);
+        cluster.MarkDown(2);
+        cluster.CreateCollection("docs").Message.ToString().Should().Contain("such as worker 3,");
+
+        cluster.MarkDown(3);
+
+        CountReplicasOfNewShard(cluster).Should().Be(1);
+    }
 
     [Fact]
     public void Create_WhenOnlyThePresentWorkerHasFullSnapshots_IsRefused()
@@ -93,12 +129,15 @@ public sealed class AbsentWorkerTests
         CountReplicasOfNewShard(cluster).Should().Be(1);
     }
 
-    [Fact]
-    public void Create_Forced_IsAccepted()
+    [Theory]
+    [InlineData(WorkerCapability.Write)]
+    [InlineData(WorkerCapability.FullSnapshots)]
+    public void Create_Forced_IsAccepted(string capability)
     {
         var options = new CollectionOptions(1, 3, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: true);
 
-        CreateCluster("uxx").Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options })
+        CreateCluster("uxx", capability: capability)
+            .Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options })
             .IsAccepted.Should().BeTrue();
     }
 
