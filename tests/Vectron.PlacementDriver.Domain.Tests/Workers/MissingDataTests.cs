@@ -74,19 +74,6 @@ public sealed class MissingDataTests
     }
 
     [Fact]
-    public void Finding_AdvisesTheMount_AndDiskLostOnlyIfTheDiskIsGone()
-    {
-        var cluster = StartWithData(new Fleet("a a a", LastLevelThatOnlyReports)).Cluster;
-
-        cluster.Register(1, "a");
-
-        var finding = cluster.Current.GetFinding("worker-data-missing")!;
-        finding.Problem.Should().StartWith("worker 1 at worker-1:9190 started with an empty disk or an older build");
-        finding.Advice.Should().StartWith("check that its volume is mounted")
-            .And.EndWith("Only if its disk is gone, run 'vectron-pd worker disk-lost 1'");
-    }
-
-    [Fact]
     public void Finding_EndsWithTheWorkersLastWrittenReplica()
     {
         var cluster = StartWithData(new Fleet("a a a")).Cluster;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Health;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 using Vectron.PlacementDriver.TextFormats;
@@ -29,24 +28,13 @@ internal sealed class MissingDataChecker : WorkerChecker
                 id => "mount its volume and start it again. " + context.Advice.AdviseIfDiskIsGone(worker, id));
         }
 
-        if (context.Snapshot.FeatureLevel >= FeatureLevels.GuardedDisks)
-        {
-            return CreateViolation(
-                Severity.Error,
-                $"{DescribeWorker(worker)} is refused, because it started with an empty disk or an older build: "
-                    + "it no longer announces has_data",
-                worker,
-                id => "mount its volume and start it again. If its disk is sound, as after going back to an older "
-                    + "build, run " + ShellCommand.Of("worker disk-sound", id) + ". "
-                    + context.Advice.AdviseIfDiskIsGone(worker, id));
-        }
-
         return CreateViolation(
             Severity.Error,
-            $"{DescribeWorker(worker)} started with an empty disk or an older build: it registered without has_data, "
-                + "and none of its replicas has named a leader since",
+            $"{DescribeWorker(worker)} is refused, because it started with an empty disk or an older build: "
+                + "it no longer announces has_data",
             worker,
-            id => "check that its volume is mounted. If not, stop the worker, mount the volume and start it again. "
+            id => "mount its volume and start it again. If its disk is sound, as after going back to an older "
+                + "build, run " + ShellCommand.Of("worker disk-sound", id) + ". "
                 + context.Advice.AdviseIfDiskIsGone(worker, id));
     }
 }
