@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 
 /// <summary>
 /// Decisions ask the <c>Replica</c> view. Only the files that maintain its lists may read them.
-/// <c>RecordSize</c> only measures their memory.
+/// <c>RecordSize</c> only measures their memory, and the prefetch of a heartbeat only loads them.
 /// </summary>
 public sealed class ReplicaFieldTests
 {
@@ -29,7 +29,7 @@ public sealed class ReplicaFieldTests
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
                 "FormerReplica.cs", "CopyRules.Events.cs", "Level4Distrust.cs", "Level4Evidence.cs",
                     "Level4RestartCheck.cs",
-                "Level4Records.cs", "Level4Upgrade.cs",
+                "Level4Records.cs", "Level4Upgrade.cs", "SteadyHeartbeat.Prefetch.cs",
                 "HypotheticalState.cs", "RecordSize.cs");
 
     [Fact]

@@ -107,9 +107,11 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
     private static KeyNotFoundException CreateNotFoundException(ulong id) => new($"id {id} was not found");
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int GetSlotIndex(ulong id, int shift) => (int)(id >> shift) & SlotIndexMask;
 
     // Whether a tree whose root has this shift is tall enough to hold the id.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool IsTallEnough(int rootShift, ulong id)
     {
         var coveredBits = rootShift + BitsPerLevel;

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 /// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
 /// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
-public static class SteadyHeartbeat
+public static partial class SteadyHeartbeat
 {
     /// <summary>Applies a heartbeat to a draft that is then discarded, and sees what it changes.</summary>
     /// <param name="state">The state that the response will be based on.</param>
@@ -67,15 +67,16 @@ public static class SteadyHeartbeat
     }
 
     // Also lists the members that take no part in their groups, which saves another pass over all members.
-    // Most of a heartbeat's time goes into cache misses here. Short loops let the processor wait for several at once.
     private static bool AreShardsSettled(PlacementSnapshot state, Worker worker, out List<Replica> absentMembers)
     {
         absentMembers = [];
-        if (FindRunningShards(state, worker) is not { } shards || !AreAllMembersListed(state, shards))
+        if (FindRunningShards(state, worker) is not { } shards)
         {
             return false;
         }
 
+        _ = PrefetchShards(shards);
+        _ = PrefetchMembers(state, shards);
         var rules = state.CopyRules;
         foreach (var shard in shards)
         {
@@ -107,27 +108,11 @@ public static class SteadyHeartbeat
         return shards;
     }
 
-    private static bool AreAllMembersListed(PlacementSnapshot state, Shard[] shards)
-    {
-        foreach (var shard in shards)
-        {
-            foreach (var id in shard.Replicas)
-            {
-                if (state.FindWorker(id) is null)
-                {
-                    return false;
-                }
-            }
-        }
-
-        return true;
-    }
-
     private static bool AreReplicasSettled(ShardReplicas replicas, CopyRules rules, List<Replica> absentMembers)
     {
         foreach (var replica in replicas)
         {
-            if (rules.NeedsFreshReports(replica))
+            if (replica.Worker is null || rules.NeedsFreshReports(replica))
             {
                 return false;
             }
