@@ -76,7 +76,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Returns the progress of the moves.</summary>
+    /// <summary>Returns how much is left until a goal holds, or else the progress of all moves.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<GetProgressResponse>> GetProgressAsync(
         GetProgressRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>

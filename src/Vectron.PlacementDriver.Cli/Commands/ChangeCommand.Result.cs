@@ -8,9 +8,9 @@ internal sealed partial record ChangeCommand
 {
     /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
     /// <remarks>
-    /// A change has at most one way to wait. Either it sets <see cref="Poll"/>, which does the whole wait. Or it sets
-    /// <see cref="CountRemaining"/>, and <see cref="ChangeWaiter"/> watches the cluster. Only that watch uses
-    /// <see cref="FinalMessage"/> and the other functions.
+    /// A change has at most one way to wait. Either it sets <see cref="Poll"/>, which does the whole wait, as
+    /// <see cref="Waits.GoalWait"/> does. Or it sets <see cref="CountRemaining"/>, and <see cref="ChangeWaiter"/>
+    /// watches the cluster. Only that watch uses <see cref="CheckGoal"/> and <see cref="FindAbortReason"/>.
     /// </remarks>
     /// <param name="Message">The message to print if the command does not wait, or stops waiting early.</param>
     /// <param name="ProgressLabel">The label of the progress display, for example "replicas on worker 3".</param>
@@ -28,9 +28,6 @@ internal sealed partial record ChangeCommand
         /// <summary>Adds what only the driver's answer shows to the report.</summary>
         public Func<ChangeReport, ChangeReport> AddFields { get; init; } = report => report;
 
-        /// <summary>Limits the watch to this worker and its shards; 0 for the whole cluster.</summary>
-        public ulong WatchedWorkerId { get; init; }
-
         /// <summary>
         /// Decides how the wait ends, if a count of 0 does not prove that the goal is reached. It gets each cluster
         /// state, and returns null to keep waiting.
@@ -42,11 +39,8 @@ internal sealed partial record ChangeCommand
         /// </summary>
         public Func<ClusterPicture, string?>? FindAbortReason { get; init; }
 
-        /// <summary>Says why the change makes no progress. A <see cref="Poll"/> must update it itself.</summary>
+        /// <summary>Says why the change makes no progress. The <see cref="Poll"/> updates it.</summary>
         public StallReporter? StallReporter { get; init; }
-
-        /// <summary>Whether the change needs many moves, so that the wait shows the driver's estimate.</summary>
-        public bool ShowsEstimate { get; init; }
 
         /// <summary>
         /// Polls the driver until the change is complete. Its first argument receives the number of remaining items.

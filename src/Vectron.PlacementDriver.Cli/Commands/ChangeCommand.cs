@@ -61,9 +61,6 @@ internal sealed partial record ChangeCommand
     /// <summary>Describes the value that the change overwrites, as "name: old -> new"; null for none.</summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeReplacedValue { get; init; }
 
-    /// <summary>Adds what the command line knows to the driver's refusal, or returns null to leave it alone.</summary>
-    public Func<Session, PlacementDriverException, string?>? ExplainRefusal { get; init; }
-
     /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
@@ -79,6 +76,9 @@ internal sealed partial record ChangeCommand
     /// Whether the change continues after the driver has responded, or may have to wait. It then accepts <c>--wait</c>.
     /// </summary>
     public bool IsLongRunning { get; init; }
+
+    /// <summary>Whether <c>--wait</c> asks the driver about a goal, which older nodes cannot judge.</summary>
+    public bool WaitsForGoal { get; init; }
 
     /// <summary>The command's own options that have no effect without <c>--wait</c>.</summary>
     public IReadOnlyList<Option> WaitOptions { get; init; } = [];
@@ -181,11 +181,6 @@ internal sealed partial record ChangeCommand
 
             throw;
         }
-        catch (PlacementDriverException refusal) when (ExplainRefusal?.Invoke(session, refusal) is { } explanation)
-        {
-            var isUnsupported = refusal.StatusCode != StatusCode.FailedPrecondition;
-            throw new RefusedException(explanation) { Code = isUnsupported ? FailureCodes.Unsupported : null };
-        }
     }
 
     private async Task<ExitCode?> ShowIfDoneAsync(
@@ -221,6 +216,11 @@ internal sealed partial record ChangeCommand
 
     private async Task<ExitCode> ChangeAsync(Session session, CancellationToken cancellationToken)
     {
+        if (WaitsForGoal && session.Get(ChangeWaiter.WaitOption))
+        {
+            await VersionGuard.CheckGoalsAsync(session, cancellationToken);
+        }
+
         var start = TimeProvider.System.GetTimestamp();
         if (await WaitForObstaclesAsync(session, cancellationToken) is { } obstacle)
         {

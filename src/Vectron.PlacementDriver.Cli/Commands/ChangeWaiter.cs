@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Grpc.Core;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
@@ -9,9 +9,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>
-/// Watches the cluster until a change is complete, and shows the progress and the estimated time left.
-/// </summary>
+/// <summary>Waits until a change is complete, and shows the progress.</summary>
 internal static class ChangeWaiter
 {
     /// <summary>The <c>--wait</c> option.</summary>
@@ -89,9 +87,7 @@ internal static class ChangeWaiter
     private static async Task<(ExitCode Code, string Message)> WatchAsync(
         Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        var estimateReporter = change.ShowsEstimate ? CreateEstimateReporter(session) : null;
-        var request = new WatchRequest { WorkerId = change.WatchedWorkerId };
-        await foreach (var update in session.Client.WatchPicturesAsync(request, cancellationToken))
+        await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
             var remaining = change.CountRemaining!(update.Picture);
             reportRemaining(remaining);
@@ -100,29 +96,10 @@ internal static class ChangeWaiter
             {
                 return outcome;
             }
-
-            // The watch sends a progress update every second, so this code runs even if the cluster does not change.
-            if (change.StallReporter is { } stallReporter)
-            {
-                foreach (var note in await stallReporter.UpdateAsync(remaining, cancellationToken))
-                {
-                    StallReporter.Write(note);
-                }
-            }
-
-            if (estimateReporter is not null && await estimateReporter.UpdateAsync(cancellationToken) is { } estimate)
-            {
-                StallReporter.Write(estimate);
-            }
         }
 
         throw new OperationCanceledException(cancellationToken);
     }
-
-    private static EstimateReporter CreateEstimateReporter(Session session) => new(
-        async token => (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, token)).Value,
-        hasProgressBar: Terminal.IsWatched,
-        TimeProvider.System);
 
     // Returns null while the wait must go on.
     private static async Task<(ExitCode Code, string Message)?> FindOutcomeAsync(
@@ -143,15 +120,12 @@ internal static class ChangeWaiter
         {
             return await change.CheckGoal(picture, cancellationToken);
         }
-        catch (PlacementDriverException failure) when (IsTemporary(failure.StatusCode))
+        catch (PlacementDriverException failure) when (GoalWait.IsTemporary(failure))
         {
             // Like the watch, the wait outlasts an election.
             return null;
         }
     }
-
-    private static bool IsTemporary(StatusCode code) =>
-        code is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.ResourceExhausted;
 
     private static string DescribeUnfinishedChange(ChangeCommand.Result change, int? remaining)
     {

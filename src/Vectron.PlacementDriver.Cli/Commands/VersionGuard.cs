@@ -15,6 +15,7 @@ internal static class VersionGuard
     private const int OldestFeatureLevel = 12;
 
     private static readonly Version OldestRelease = new(2, 0, 0);
+    private static readonly Version OldestReleaseWithGoals = new(3, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -45,13 +46,29 @@ internal static class VersionGuard
     /// <exception cref="RefusedException">A member that has answered is too old.</exception>
     public static void CheckNodes(GetClusterStatusResponse status)
     {
-        if (status.GetAnsweringMembers().FirstOrDefault(IsTooOld) is { } node)
+        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestRelease)) is { } node)
         {
             throw Refuse(
                 $"node {node.NodeId} runs {node.Version}, but this vectron-pd needs {OldestRelease} or later: "
                 + "use the vectron-pd of that node's release until all nodes are upgraded");
         }
     }
+
+    /// <summary>Checks that every node can judge a goal, because a wait may have to go on at another node.</summary>
+    /// <exception cref="RefusedException">A member that has answered cannot.</exception>
+    public static async Task CheckGoalsAsync(Session session, CancellationToken cancellationToken)
+    {
+        var status = await session.FetchNodesAsync(cancellationToken);
+        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithGoals)) is { } node)
+        {
+            throw RefuseWait($"nothing was changed: node {node.NodeId} runs {node.Version}");
+        }
+    }
+
+    /// <summary>Refuses a wait, because of a node that cannot judge its goal.</summary>
+    public static RefusedException RefuseWait(string cause) => Refuse(
+        $"{cause}, but this --wait needs {OldestReleaseWithGoals} or later: "
+        + "use the vectron-pd of that node's release until all nodes are upgraded");
 
     // The node that answered first may be joining, and a cluster that has just started may still raise its level.
     private static async Task WaitForLevelAsync(Session session, CancellationToken cancellationToken)
@@ -74,6 +91,6 @@ internal static class VersionGuard
     private static RefusedException Refuse(string message) => new(message) { Code = FailureCodes.Unsupported };
 
     // A version looks like 2.0.0+b4a2793847c7, or 2.0.0-rc.1+b4a2793847c7.
-    private static bool IsTooOld(NodeStatus node) =>
-        Version.TryParse(node.Version.Split('+', '-')[0], out var release) && release < OldestRelease;
+    private static bool IsOlder(NodeStatus node, Version oldest) =>
+        Version.TryParse(node.Version.Split('+', '-')[0], out var release) && release < oldest;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Goals;
 using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.History;
@@ -120,16 +121,33 @@ public sealed record MoveProgress(
     }
 
     /// <summary>Describes the progress in sentences.</summary>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot) => Describe(snapshot, waitReasons: null);
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot) => Judge(snapshot, waitReasons: null).Sentences;
 
-    /// <summary>Also adds the reasons for waits, with which some sentences end, to a list.</summary>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, List<string>? waitReasons)
+    /// <summary>Judges the goal that no move is in progress or needed, and describes the progress.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="waitReasons">Receives the reasons for waits, with which some sentences end.</param>
+    public (GoalStatus Status, ImmutableArray<string> Sentences) Judge(
+        PlacementSnapshot snapshot, List<string>? waitReasons)
     {
-        var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, hasFindingThatNeedsMove) = IsPartial
             ? (Lines: [MoveFindings.PartialForecastNote], NeedsMoves: true)
             : MoveFindings.DescribeReal(snapshot, waitReasons);
-        sentences.Add(Summarize(snapshot, hasFindingThatNeedsMove));
+        var summary = Summarize(snapshot, hasFindingThatNeedsMove);
+
+        // A frozen cluster plans nothing, whatever it needs.
+        var status = IsIdle(snapshot) && !hasFindingThatNeedsMove && snapshot.Freeze is null
+            ? GoalStatus.Reached
+            : new GoalStatus(MovingShards.Length + PlannedCount, GoalVerdict.Pending, summary);
+        return (status, Describe(snapshot, summary, findings));
+    }
+
+    private bool IsIdle(PlacementSnapshot snapshot) =>
+        MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty;
+
+    private ImmutableArray<string> Describe(PlacementSnapshot snapshot, string summary, string[] findings)
+    {
+        var sentences = ImmutableArray.CreateBuilder<string>();
+        sentences.Add(summary);
         if (RemainingBytes > 0)
         {
             var qualifier = IsPartial ? "At least" : "About";
@@ -177,8 +195,7 @@ public sealed record MoveProgress(
 
     private string Summarize(PlacementSnapshot snapshot, bool hasFindingThatNeedsMove)
     {
-        var isIdle = MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty;
-        if (isIdle)
+        if (IsIdle(snapshot))
         {
             // A health finding can call for a move that cannot be planned, for example for lack of a target.
             return hasFindingThatNeedsMove ? "No move can start now." : "No moves are in progress or needed.";

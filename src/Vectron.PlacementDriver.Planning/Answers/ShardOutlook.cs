@@ -180,7 +180,8 @@ internal static class ShardOutlook
         return nextMoves.Any(next => next.ShardId == move.ShardId && next.Kind == move.Kind);
     }
 
-    private static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch
+    /// <summary>Returns the kind of scheduling whose pause holds a kind of move back.</summary>
+    public static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch
     {
         MoveKind.Drain => SchedulingKind.Drain,
         MoveKind.Rule or MoveKind.Rebalance => SchedulingKind.Rebalance,

@@ -26,6 +26,9 @@ internal static class RefusalAdvice
         var message = command switch
         {
             CreateCollection when state.Workers.Count == 0 => $"{refusal.Message}; {AdviseWithoutWorkers(state)}",
+            CreateCollection { Options.Placement: { IsUnrestricted: false } rules }
+                when refusal.Message.Code == MessageCode.TooFewWorkersForCollection =>
+                $"{refusal.Message}. The rules are {FormatAsOptions(rules)}: compare them with 'vectron-pd workers'",
             DrainWorker drain when state.FindWorker(drain.WorkerId) is { } worker =>
                 ExplainDrain(state, worker, refusal.Message),
             RemoveWorker removal when state.FindWorker(removal.WorkerId) is { } worker =>
@@ -33,6 +36,18 @@ internal static class RefusalAdvice
             _ => null,
         };
         return message is null ? refusal : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
+    }
+
+    private static string FormatAsOptions(CollectionPlacement rules)
+    {
+        (string Name, ImmutableArray<string> Values)[] options =
+        [
+            ("--require", rules.RequiredCapabilities),
+            ("--use-zone", rules.UseZones),
+            ("--avoid-zone", rules.AvoidZones),
+        ];
+        var given = options.Where(option => !option.Values.IsEmpty);
+        return string.Join(", ", given.Select(option => $"{option.Name} {string.Join(' ', option.Values)}"));
     }
 
     private static string ExplainDrain(PlacementSnapshot state, Worker worker, CodedMessage refusal)

@@ -29,6 +29,7 @@ internal static class AdminCalls
             Of("scheduling", () => operations.GetSchedulingAsync(new())),
             Of("history", () => operations.GetHistoryAsync(new())),
             Of("moves", () => operations.GetProgressAsync(new())),
+            Of("goal", () => operations.GetProgressAsync(new() { Goal = new() { Balanced = true } })),
             Of("plan", () => operations.PlanMovesAsync(new())),
             Of("whole plan", () => operations.PlanMovesAsync(new() { Whole = true })),
             Of("plan with assumptions", () => operations.PlanMovesAsync(new() { DrainingWorkerIds = { "2" }, DownWorkerIds = { "1" } })),

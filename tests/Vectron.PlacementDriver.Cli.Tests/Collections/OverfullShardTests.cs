@@ -22,14 +22,15 @@ public sealed class OverfullShardTests
     }
 
     [Theory]
-    [InlineData("removal due", false, true)]
-    [InlineData("removal due", true, false)]
-    [InlineData("catching up", false, false)]
-    public void Move_MayAwaitProof_OnlyOfATargetThatHasCaughtUp(string phase, bool isProven, bool mayAwaitProof)
+    [InlineData("", false, true)]
+    [InlineData("", true, false)]
+    [InlineData("it is still catching up", false, false)]
+    public void Move_MayAwaitProof_OnlyOfATargetThatHasCaughtUp(string obstacle, bool isProven, bool mayAwaitProof)
     {
-        var copies = new ShardCopies { Copies = { new CopyDescription { Proven = isProven } } };
-        var view = new ShardView { Move = new MoveView { Phase = phase } };
+        var target = new CopyDescription { WorkerId = 4, Proven = isProven, Obstacle = obstacle };
+        var move = new MoveView { SourceWorkerId = 1, TargetWorkerId = 4 };
+        var view = new ShardView { Replicas = { 1, 2, 3, 4 }, Move = move };
 
-        new OverfullShard(copies, view, Factor: 3).MayAwaitProof.Should().Be(mayAwaitProof);
+        new OverfullShard(new() { Copies = { target } }, view, Factor: 3).MayAwaitProof.Should().Be(mayAwaitProof);
     }
 }

@@ -36,6 +36,27 @@ public sealed class VersionGuardTests
         run.Errors.Should().Contain("node 1 runs 1.12.0+1f2e3d4c, but this vectron-pd needs 2.0.0 or later");
     }
 
+    // The fake node answers every call with a status, so any further call would fail in another way.
+    [Theory]
+    [InlineData("worker drain 1 --yes")]
+    [InlineData("worker disk-lost 1 --yes")]
+    [InlineData("placement set docs --replication-factor 1 --yes")]
+    [InlineData("plan apply 0123")]
+    [InlineData("rebalance")]
+    [InlineData("moves start 1 --from 1 --to 4 --yes")]
+    [InlineData("moves cancel 1 --yes")]
+    [InlineData("freeze leave --yes")]
+    public async Task WaitForAGoal_WithOneNodeThatCannotJudgeIt_IsRefusedBeforeTheChange(string line)
+    {
+        var status = CreateStatus("3.0.0+1f2e3d4c", featureLevel: 12);
+        status.Nodes.Add(new NodeStatus(status.Nodes[0]) { NodeId = 2, Role = "follower", Version = "2.0.0+5a6b" });
+
+        var run = await RunAsync($"{line} --wait", status);
+
+        (run.ExitCode, run.Output).Should().Be(((int)ExitCode.Refused, ""), run.ToString());
+        run.Errors.Should().ContainAll("nothing was changed: node 2 runs 2.0.0", "use the vectron-pd of that node's");
+    }
+
     [Fact]
     public async Task Change_InAClusterThatIsHeldBack_IsRefused_ButTheStatusIsShown()
     {

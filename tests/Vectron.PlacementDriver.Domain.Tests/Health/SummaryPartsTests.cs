@@ -85,7 +85,7 @@ public sealed class SummaryPartsTests
         var state = Stop("a a a", 2).State;
         List<string> reasons = [];
 
-        var sentences = MoveProgress.Of(state).Describe(state, reasons);
+        var sentences = MoveProgress.Of(state).Judge(state, reasons).Sentences;
 
         var reason = reasons.Should().ContainSingle().Which;
         sentences.Should().Contain(sentence => sentence.EndsWith($"is waiting. {reason}", StringComparison.Ordinal));

@@ -106,6 +106,108 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
+    public async Task GetProgress_OfAGoal_ReturnsWhatTheNextCallNeedsToNoticeACancellation()
+    {
+        await SetUpClusterAsync(4);
+        var operations = CreateOperationsClient();
+        await operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "drain" });
+        await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+        var plan = await operations.PlanMovesAsync(new PlanMovesRequest());
+        await operations.ApplyPlanAsync(new ApplyPlanRequest { Hash = plan.Hash });
+        var planned = plan.Moves[0];
+        var move = new GoalMove
+        {
+            ShardId = planned.ShardId, Kind = planned.Kind, SourceWorkerId = 1, TargetWorkerId = planned.TargetWorkerId,
+        };
+
+        var all = await operations.GetProgressAsync(new());
+        var running = await operations.GetProgressAsync(
+            new() { Goal = new() { PlanFinished = true, FollowedMoves = { move } } });
+        await operations.CancelMoveAsync(new CancelMoveRequest { ShardId = move.ShardId });
+        var cancelled = await operations.GetProgressAsync(new() { Goal = running.Goal });
+
+        (all.Remaining, all.Verdict, all.Reason).Should()
+            .Be((all.OnTheirWay + all.Wanted, GoalVerdict.Pending, all.Sentences[0]));
+        (running.Remaining, running.Verdict).Should().Be((1, GoalVerdict.Pending));
+        running.Goal.FollowedMoves.Should().Equal(move);
+        cancelled.Verdict.Should().Be(GoalVerdict.Withdrawn);
+        cancelled.Reason.Should().Contain("drain is paused");
+    }
+
+    [Fact]
+    public async Task GetProgress_OfAReplacement_ListsTheWorkersShards()
+    {
+        await SetUpClusterAsync(4);
+
+        var answer = await CreateOperationsClient().GetProgressAsync(
+            new() { Goal = new() { Replacement = new() { WorkerId = "1" } } });
+
+        answer.Goal.Replacement.Before.Shards.Should()
+            .Equal(Replication.Current.Workers[1].Shards.Select(id => new ShardSize { ShardId = id, Members = 3 }));
+    }
+
+    [Theory]
+    [InlineData("{}", StatusCode.InvalidArgument, "one kind of goal")]
+    [InlineData("{'balanced': false}", StatusCode.InvalidArgument, "one kind of goal")]
+    [InlineData("{'drainedWorkerId': 'x'}", StatusCode.InvalidArgument, "worker_id")]
+    [InlineData("{'drainedWorkerId': '99'}", StatusCode.NotFound, "worker '99' not found")]
+    [InlineData("{'replacement': {}}", StatusCode.InvalidArgument, "worker_id")]
+    [InlineData("{'rules': {'collection': 'docs'}}", StatusCode.InvalidArgument, "rules are required")]
+    [InlineData("{'rolledBackShardId': 0}", StatusCode.NotFound, "shard 0 not found")]
+    [InlineData("{'planFinished': true, 'followedMoves': [{}]}", StatusCode.InvalidArgument, "kind of a move")]
+    public async Task GetProgress_OfAnInvalidGoal_FailsWithTheReason(string json, StatusCode code, string reason)
+    {
+        await SetUpClusterAsync(3);
+        var request = new GetProgressRequest { Goal = Goal.Parser.ParseJson(json.Replace('\'', '"')) };
+
+        var status = await GetFailureStatusAsync(CreateOperationsClient().GetProgressAsync(request));
+
+        status.StatusCode.Should().Be(code);
+        status.Detail.Should().Contain(reason);
+    }
+
+    [Fact]
+    public async Task GetProgress_OfRandomGoals_HasAVerdictOrRefusesThem()
+    {
+        await SetUpClusterAsync(4);
+        await Client.DrainWorkerAsync(new DrainWorkerRequest { WorkerId = "1" });
+        var random = new Random(1);
+        ulong[] ids = [0, 1, 2, 4, ulong.MaxValue, .. Replication.Current.Shards.Keys.Take(3)];
+        for (var i = 0; i < 200; i++)
+        {
+            Goal[] goals =
+            [
+                new() { DrainedWorkerId = $"{Pick()}" },
+                new() { Replacement = new() { WorkerId = "1", Before = new() { Shards = { PickSize() } } } },
+                new() { Rules = new() { Collection = "docs", Rules = new() { ReplicationFactor = (int)Pick() } } },
+                new() { PlanFinished = true },
+                new() { Balanced = true },
+                new() { Move = PickMove() },
+                new() { RolledBackShardId = Pick() },
+                new() { ReportedShardId = Pick() },
+                new() { FreezeMayEnd = true },
+            ];
+            var goal = new Goal(goals[i % goals.Length]) { FollowedMoves = { PickMove(), PickMove() } };
+            try
+            {
+                var answer = await CreateOperationsClient().GetProgressAsync(new() { Goal = goal });
+                answer.Verdict.Should().NotBe(GoalVerdict.Unspecified, "{0}", goal);
+            }
+            catch (RpcException refusal)
+            {
+                refusal.StatusCode.Should().BeOneOf([StatusCode.InvalidArgument, StatusCode.NotFound], "{0}", goal);
+            }
+        }
+
+        ulong Pick() => ids[random.Next(ids.Length)];
+
+        ShardSize PickSize() => new() { ShardId = Pick(), Members = (int)Pick() };
+
+        GoalMove PickMove() =>
+            new() { ShardId = Pick(), Kind = "drain", SourceWorkerId = Pick(), TargetWorkerId = Pick() };
+    }
+
+    [Fact]
     public async Task PlanMoves_WithASimulatedFailure_ShowsAllMovesAndCannotBeApplied()
     {
         await SetUpClusterAsync(4);

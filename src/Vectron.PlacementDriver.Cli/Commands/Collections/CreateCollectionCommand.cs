@@ -81,7 +81,6 @@ internal static class CreateCollectionCommand
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
             FindDoneResult = FindExistingAsync,
-            ExplainRefusal = NameRules,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -171,20 +170,6 @@ internal static class CreateCollectionCommand
                 return isReady ? (ExitCode.Done, finalMessage) : null;
             },
         };
-    }
-
-    // The driver's refusal mentions the rules without naming them, and has no code of its own.
-    private static string? NameRules(Session session, PlacementDriverException refusal)
-    {
-        var isAboutRules = refusal.StatusCode == StatusCode.FailedPrecondition
-            && refusal.Detail.Contains("its rules allow", StringComparison.Ordinal);
-        var rules = CustomOptions.OfType<Option<string[]>>()
-            .Where(session.IsGiven)
-            .Select(option => $"{option.Name} {string.Join(' ', session.Get(option) ?? [])}")
-            .ToArray();
-        return isAboutRules && rules.Length > 0
-            ? $"{refusal.Detail}. The rules are {string.Join(", ", rules)}: compare them with 'vectron-pd workers'"
-            : null;
     }
 
     private static int CountLeaderlessShards(ClusterPicture picture, string collection) => picture.Shards.Values

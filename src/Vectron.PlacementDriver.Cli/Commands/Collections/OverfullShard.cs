@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -13,15 +12,17 @@ internal sealed record OverfullShard(ShardCopies Copies, ShardView View, int Fac
     public bool HasSurplus => View.Replicas.Count - (HasExtraReplicaOfMove ? 1 : 0) > Factor;
 
     /// <summary>Whether its move may keep the source until a scrub has proven a copy.</summary>
-    public bool MayAwaitProof =>
-        View.Move is { Phase: "removal due" } && Copies.Copies.Any(copy => !copy.SearchOnly && !copy.Proven);
+    /// <remarks>A target that is still catching up has an obstacle, so no scrub could compare it yet.</remarks>
+    public bool MayAwaitProof => HasExtraReplicaOfMove
+        && !Copies.Copies.Any(copy => copy.WorkerId == View.Move.TargetWorkerId && copy.Obstacle.Length > 0)
+        && Copies.Copies.Any(copy => !copy.SearchOnly && !copy.Proven);
 
     private bool HasExtraReplicaOfMove => View.Move switch
     {
         null => false,
 
         // A rule move that is rolled back has no target. Its source is the replica that it had added.
-        { TargetWorkerId: 0 } move => move.Kind == MoveKinds.Rule && View.Replicas.Contains(move.SourceWorkerId),
+        { TargetWorkerId: 0 } move => move.Kind == "rule move" && View.Replicas.Contains(move.SourceWorkerId),
         var move => View.Replicas.Contains(move.SourceWorkerId) && View.Replicas.Contains(move.TargetWorkerId),
     };
 }

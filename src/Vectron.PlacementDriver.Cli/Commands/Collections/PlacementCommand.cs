@@ -80,6 +80,11 @@ internal static class PlacementCommand
         }
 
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
+        if (session.Get(Wait) && !session.Get(ChangeCommand.DryRun))
+        {
+            await VersionGuard.CheckGoalsAsync(session, cancellationToken);
+        }
+
         var oldRules = await GetRulesAsync(session, collection, cancellationToken);
 
         // Without a rule, --accept-loss and --wait still apply to the work that an earlier change has left.
@@ -154,7 +159,7 @@ internal static class PlacementCommand
 
         // Somebody else may have changed another rule meanwhile.
         var rulesNow = response.Rules ?? PlacementRuleEdits.Apply(request.Changes, oldRules);
-        var goal = new SetPlacementRequest(request) { Rules = rulesNow };
+        var goal = new WantedRules { Collection = request.Collection, Rules = rulesNow };
         var (code, waitWarnings) = session.Get(Wait)
             ? await WaitAsync(session, goal, removalScrub, cancellationToken)
             : (await ScrubOnceIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken), []);
@@ -177,7 +182,7 @@ internal static class PlacementCommand
 
     // The driver removes surplus replicas before it makes other moves. Both waits share one time limit.
     private static async Task<(ExitCode Code, IReadOnlyList<string> Warnings)> WaitAsync(
-        Session session, SetPlacementRequest request, RemovalScrub removalScrub, CancellationToken cancellationToken)
+        Session session, WantedRules goal, RemovalScrub removalScrub, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System;
         long? startTimestamp = null;
@@ -187,8 +192,13 @@ internal static class PlacementCommand
             return (removalCode, []);
         }
 
-        var moves = new RulesWait(session, request, new MoveFollower(session), time);
-        var (code, message) = await WaitForPartAsync(moves.ToResult());
+        var moves = new ChangeCommand.Result("the rules are set", $"shards of {goal.Collection} to move or fill");
+        var wait = new GoalWait(session, new Goal { Rules = goal })
+        {
+            ObstaclePrefix = "the rules are set, but not met: ",
+            ShowsEstimate = true,
+        };
+        var (code, message) = await WaitForPartAsync(wait.AddTo(moves));
         return (code, code == ExitCode.Done ? [] : [message]);
 
         Task<(ExitCode Code, string Message)> WaitForPartAsync(ChangeCommand.Result part)

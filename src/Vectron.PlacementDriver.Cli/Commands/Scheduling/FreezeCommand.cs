@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -72,12 +73,14 @@ internal static class FreezeCommand
             },
             CreateObstacleFinder = session => token => FindObstaclesAsync(session, token),
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
     private static async Task<string?> FindObstaclesAsync(Session session, CancellationToken cancellationToken)
     {
-        if ((await session.FetchSchedulingAsync(cancellationToken)).Freeze is not { Obstacles.Count: > 0 } freeze)
+        var answer = await GoalWait.AskAsync(session, new Goal { FreezeMayEnd = true }, cancellationToken);
+        if (answer.Verdict == GoalVerdict.Reached)
         {
             return null;
         }
@@ -88,7 +91,7 @@ internal static class FreezeCommand
             Confirmation.Require(session, ListsApplyAgain);
         }
 
-        return string.Join("; ", freeze.Obstacles);
+        return answer.Reason;
     }
 
     // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.

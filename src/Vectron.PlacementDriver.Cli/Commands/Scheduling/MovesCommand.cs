@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
@@ -55,6 +54,7 @@ internal static class MovesCommand
             Execute = (session, change, cancellationToken) =>
                 StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -64,43 +64,15 @@ internal static class MovesCommand
         var shardId = request.ShardId;
         var response = await session.Admin.MoveReplicaAsync(request, null, cancellationToken);
         var warning = FormatWarningSuffix(response.Value.Warning);
-        var stuckShards = new StuckShards(session);
-        return new ChangeCommand.Result(
+        var result = new ChangeCommand.Result(
             Message: $"shard {shardId} is moving from worker {source} to worker {target}{warning}",
             ProgressLabel: "moves",
-            CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1)
+            FinalMessage: $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
         {
             Changed = true,
-            FindAbortReason = picture => FindAbortReason(picture, shardId, source, target),
-            CheckGoal = async (picture, token) => HasMoved(picture, shardId, source, target)
-                ? (ExitCode.Done, $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
-                : await stuckShards.CheckMovesAsync([picture.Shards[shardId]], token),
         };
-    }
-
-    private static bool HasMoved(ClusterPicture picture, ulong shardId, ulong source, ulong target)
-    {
-        if (!picture.Shards.TryGetValue(shardId, out var shard))
-        {
-            return false;
-        }
-
-        var hasTargetReplacedSource = shard.Replicas.Contains(target) && !shard.Replicas.Contains(source);
-        var isStillMoving = shard.Move is not null && shard.Move.SourceWorkerId == source;
-        return hasTargetReplacedSource && !isStillMoving;
-    }
-
-    private static string? FindAbortReason(ClusterPicture picture, ulong shardId, ulong source, ulong target)
-    {
-        // A cancelled move may still be rolling back, which has no target.
-        var isUnderWay = FindMove(picture, shardId)?.TargetWorkerId == target;
-        if (isUnderWay || HasMoved(picture, shardId, source, target))
-        {
-            return null;
-        }
-
-        return $"the move of shard {shardId} ended without moving the replica: "
-            + $"see 'vectron-pd history --shard {shardId}'";
+        var move = new GoalMove { ShardId = shardId, SourceWorkerId = source, TargetWorkerId = target };
+        return new GoalWait(session, new Goal { Move = move }).AddTo(result);
     }
 
     private static Command BuildCancel()
@@ -126,6 +98,7 @@ internal static class MovesCommand
             },
             Execute = CancelAsync,
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -143,22 +116,15 @@ internal static class MovesCommand
             return new ChangeCommand.Result($"the move of shard {shardId} is cancelled") { Changed = answer.Changed };
         }
 
-        return new ChangeCommand.Result(
+        var result = new ChangeCommand.Result(
             Message: $"the move of shard {shardId} is being rolled back{FormatWarningSuffix(response.Warning)}",
             ProgressLabel: "rollbacks",
-            CountRemaining: picture => IsRollingBack(picture, shardId) ? 1 : 0,
             FinalMessage: $"the move of shard {shardId} has been rolled back")
         {
             Changed = answer.Changed,
         };
+        return new GoalWait(session, new Goal { RolledBackShardId = shardId }).AddTo(result);
     }
-
-    // A rollback is a move without a target (id 0), which removes the new replica.
-    private static bool IsRollingBack(ClusterPicture picture, ulong shardId) =>
-        FindMove(picture, shardId) is { TargetWorkerId: 0 };
-
-    private static MoveView? FindMove(ClusterPicture picture, ulong shardId) =>
-        picture.Shards.GetValueOrDefault(shardId)?.Move;
 
     private static string FormatWarningSuffix(string warning) => warning.Length == 0 ? "" : $". {warning}";
 

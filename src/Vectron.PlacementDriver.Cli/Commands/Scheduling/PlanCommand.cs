@@ -47,6 +47,7 @@ internal static class PlanCommand
             }),
             Execute = ApplyAsync,
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -91,6 +92,13 @@ internal static class PlanCommand
             Changed = true,
             AddFields = report => report with { StartedMoves = moveCount },
         };
-        return new PlanWait(moves, new MoveFollower(session), new StuckShards(session)).AddTo(result);
+        var followedMoves = moves.Select(move => new GoalMove
+        {
+            ShardId = move.ShardId,
+            Kind = move.Kind,
+            SourceWorkerId = move.SourceWorkerId,
+            TargetWorkerId = move.TargetWorkerId,
+        });
+        return new GoalWait(session, new Goal { PlanFinished = true, FollowedMoves = { followedMoves } }).AddTo(result);
     }
 }

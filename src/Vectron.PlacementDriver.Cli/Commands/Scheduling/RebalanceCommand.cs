@@ -15,6 +15,7 @@ internal static class RebalanceCommand
         BuildRequests = ChangeCommand.SingleRequest(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
         Execute = ExecuteAsync,
         IsLongRunning = true,
+        WaitsForGoal = true,
     }.AttachTo(new Command("rebalance", "Starts a round of balancing that makes only safe moves"));
 
     private static async Task<ChangeCommand.Result> ExecuteAsync(
@@ -33,23 +34,23 @@ internal static class RebalanceCommand
         Session session, RebalanceResponse response, CancellationToken cancellationToken)
     {
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+        var goal = new Goal { Balanced = true };
         if (DescribeRound(response.Started, picture) is not { } roundDescription)
         {
             // Moves may still be due, and only wait for others to end.
             var notStarted = new ChangeCommand.Result(
-                $"nothing was moved: {response.Message}", ProgressLabel: "balancing moves");
-            return new BalanceWait(session, new MoveFollower(session)).AddTo(notStarted, picture);
+                Message: $"nothing was moved: {response.Message}",
+                ProgressLabel: "balancing moves",
+                FinalMessage: "nothing is left to balance");
+            return new GoalWait(session, goal) { IdleMessage = notStarted.Message }.AddTo(notStarted);
         }
 
         var driverNote = FormatNoteOnNewRound(response);
         var result = new ChangeCommand.Result(
             Message: roundDescription + driverNote,
             ProgressLabel: "balancing moves",
-            FinalMessage: $"{roundDescription}, and nothing is left to balance{driverNote}")
-        {
-            ShowsEstimate = true,
-        };
-        return new BalanceWait(session, new MoveFollower(session)).AddTo(result, picture);
+            FinalMessage: $"{roundDescription}, and nothing is left to balance{driverNote}");
+        return new GoalWait(session, goal) { ShowsEstimate = true }.AddTo(result);
     }
 
     // Returns the driver's message as a sentence to append; empty if there is no message or no new round.
@@ -67,6 +68,8 @@ internal static class RebalanceCommand
             return "a round of balancing has started";
         }
 
-        return BalanceWait.FindMovingShards(picture).Length > 0 ? "a round of balancing was already in progress" : null;
+        // A round also starts the moves that a collection's rules need.
+        var isBalancing = picture.Shards.Values.Any(shard => shard.Move?.Kind is "rebalance" or "rule move");
+        return isBalancing ? "a round of balancing was already in progress" : null;
     }
 }

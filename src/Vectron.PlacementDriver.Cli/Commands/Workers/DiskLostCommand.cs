@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
+using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
@@ -50,6 +51,7 @@ internal static class DiskLostCommand
             GetDryRunNotes = (session, cancellationToken) =>
                 StopImpactNotes.FetchAsync(session, session.GetRequired(id), cancellationToken),
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -58,10 +60,13 @@ internal static class DiskLostCommand
     {
         await SuspicionWait.RunAsync(session, change.DeclareDiskLost, cancellationToken);
         var worker = change.DeclareDiskLost.WorkerId;
-        var isId = ulong.TryParse(worker, CultureInfo.InvariantCulture, out var id);
-        var wait = isId && session.Get(ChangeWaiter.WaitOption)
-            ? await ReplacementWait.PrepareAsync(session, id, cancellationToken)
-            : null;
+        var goal = new Goal { Replacement = new() { WorkerId = worker } };
+        if (session.Get(ChangeWaiter.WaitOption))
+        {
+            // The answer lists the worker's shards and their sizes, which the repairs will change.
+            goal.Replacement = (await GoalWait.AskAsync(session, goal, cancellationToken)).Goal.Replacement;
+        }
+
         var answer = await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
         var result = new ChangeCommand.Result(
             Message: $"worker {worker} is retired; {RestartAdvice}",
@@ -69,10 +74,20 @@ internal static class DiskLostCommand
             FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}")
         {
             Changed = answer.Changed,
-            ShowsEstimate = true,
+            StallReporter = new(token => FetchOutlookAsync(session, token), TimeProvider.System),
         };
-        return wait?.AddTo(result) ?? result;
+        return new GoalWait(session, goal)
+        {
+            ObstaclePrefix = $"{result.Message}. Not all its replicas have a complete replacement: ",
+            ShowsEstimate = true,
+        }.AddTo(result);
     }
+
+    // Says why shards are short of replicas, and what happens next.
+    private static async Task<IEnumerable<string>> FetchOutlookAsync(Session session, CancellationToken token) =>
+        (await session.FetchStatusAsync(token)).Health.Findings
+            .Where(finding => finding.Check == Checks.ShardsUnderReplicated.Name && finding.Outlook.Length > 0)
+            .Select(finding => finding.Outlook);
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the
     // operator may have given the wrong id.

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -46,6 +45,7 @@ internal static class DrainCommand
             },
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
+            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -56,7 +56,8 @@ internal static class DrainCommand
         var answer = await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
         var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
         var initialPicture = await ClusterStateReader.FetchWorkerAsync(session, workerId, cancellationToken);
-        var replicasToMove = FindShardsToMove(initialPicture, workerId).Length;
+        var replicasToMove = initialPicture.Shards.Values
+            .Count(shard => !shard.Retiring && shard.Replicas.Contains(workerId));
 
         // Say it before the wait, while the operator can still undrain.
         if (!Rejoining.AllCan(initialPicture, [workerId]))
@@ -69,45 +70,21 @@ internal static class DrainCommand
             await WarnIfDrainPausedAsync(session, cancellationToken);
         }
 
-        var stuckShards = new StuckShards(session);
-        return new ChangeCommand.Result(
+        var result = new ChangeCommand.Result(
             Message: $"worker {idText} is draining (replicas to move: {replicasToMove})",
             ProgressLabel: $"replicas on worker {idText}",
-            CountRemaining: picture => CountHeldReplicas(picture, workerId))
+            FinalMessage: $"worker {workerId} no longer holds replicas: it may be stopped and removed. "
+                + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}")
         {
             Changed = answer.Changed,
-            WatchedWorkerId = workerId,
-            CheckGoal = (picture, token) => CheckGoalAsync(picture, workerId, stuckShards, token),
-            FindAbortReason = picture => FindCancellation(picture, workerId),
             StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),
-            ShowsEstimate = true,
         };
-    }
-
-    private static async Task<(ExitCode Code, string Message)?> CheckGoalAsync(
-        ClusterPicture picture, ulong workerId, StuckShards stuckShards, CancellationToken cancellationToken)
-    {
-        if (CountHeldReplicas(picture, workerId) == 0)
+        return new GoalWait(session, new Goal { DrainedWorkerId = idText })
         {
-            return (ExitCode.Done, $"worker {workerId} no longer holds replicas: it may be stopped and removed. "
-                + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}");
-        }
-
-        var shards = FindShardsToMove(picture, workerId);
-        return await stuckShards.CheckAsync(shards, copyObstacles: [], cancellationToken) is { } obstacle
-            ? (ExitCode.No, $"do not stop worker {workerId}, which is still draining: {obstacle}")
-            : null;
+            ObstaclePrefix = $"do not stop worker {workerId}, which is still draining: ",
+            ShowsEstimate = true,
+        }.AddTo(result);
     }
-
-    private static ShardView[] FindShardsToMove(ClusterPicture picture, ulong workerId) =>
-        [.. picture.Shards.Values.Where(shard => !shard.Retiring && shard.Replicas.Contains(workerId))];
-
-    /// <summary>
-    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas of shards that no
-    /// longer list the worker as a member, so the wait uses this count.
-    /// </summary>
-    internal static int CountHeldReplicas(ClusterPicture picture, ulong workerId) =>
-        picture.Workers.TryGetValue(workerId, out var worker) ? worker.Replicas : 0;
 
     private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)
     {
@@ -123,11 +100,4 @@ internal static class DrainCommand
         CommandOutput.WriteNote($"draining has been paused since {since}{reason}: "
             + "nothing moves until you run 'vectron-pd scheduling resume drain'");
     }
-
-    /// <summary>Says that the drain was cancelled; null if it goes on, or has nothing left to move.</summary>
-    internal static string? FindCancellation(ClusterPicture picture, ulong workerId) =>
-        picture.Workers.GetValueOrDefault(workerId) is { Draining: false, Replicas: > 0 } worker
-            ? $"worker {workerId} is no longer draining: "
-                + $"the drain was cancelled (remaining replicas: {worker.Replicas})"
-            : null;
 }

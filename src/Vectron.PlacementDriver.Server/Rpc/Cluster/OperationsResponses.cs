@@ -117,21 +117,19 @@ internal static class OperationsResponses
 
     public static GetProgressResponse Of(MoveProgress progress, PlacementSnapshot snapshot)
     {
-        var response = new GetProgressResponse
-        {
-            Revision = progress.Revision,
-
-            // OnTheirWay counts the moves in progress. Wanted counts the moves that are needed but not started.
-            OnTheirWay = progress.MovingShards.Length,
-            Wanted = progress.PlannedCount,
-            CompletedLately = progress.RecentlyCompletedCount,
-            BytesLeft = progress.RemainingBytes,
-            MsLeft = progress.RemainingMs,
-            Partial = progress.IsPartial,
-            Outlook = progress.Outlook,
-        };
         List<string> waitReasons = [];
-        response.Sentences.AddRange(progress.Describe(snapshot, waitReasons));
+        var (status, sentences) = progress.Judge(snapshot, waitReasons);
+        var response = GoalResponses.Of(status, snapshot);
+
+        // OnTheirWay counts the moves in progress. Wanted counts the moves that are needed but not started.
+        response.OnTheirWay = progress.MovingShards.Length;
+        response.Wanted = progress.PlannedCount;
+        response.CompletedLately = progress.RecentlyCompletedCount;
+        response.BytesLeft = progress.RemainingBytes;
+        response.MsLeft = progress.RemainingMs;
+        response.Partial = progress.IsPartial;
+        response.Outlook = progress.Outlook;
+        response.Sentences.AddRange(sentences);
         response.WaitReasons.AddRange(waitReasons);
         var listedShards = progress.MovingShards.Take(MaxListedItems);
         response.Moves.AddRange(listedShards.Select(shard => DescribeMove(snapshot, shard)));

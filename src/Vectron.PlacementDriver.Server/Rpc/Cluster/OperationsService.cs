@@ -181,11 +181,9 @@ internal sealed class OperationsService(
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await reader.ReadAsync(context);
-        return await AnswerWithForecastAsync(snapshot, question: request, context, token =>
-        {
-            var progress = MoveProgress.Of(snapshot, token);
-            return OperationsResponses.Of(progress, snapshot);
-        });
+        return await AnswerWithForecastAsync(snapshot, question: request, context, token => request.Goal is { } goal
+            ? GoalResponses.Of(goal, snapshot, token)
+            : OperationsResponses.Of(MoveProgress.Of(snapshot, token), snapshot));
     }
 
     /// <inheritdoc/>

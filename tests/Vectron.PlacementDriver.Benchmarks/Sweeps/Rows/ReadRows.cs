@@ -34,6 +34,8 @@ internal static class ReadRows
         Rpc(new GetSettingsHistoryRequest()),
         Rpc(new GetSchedulingRequest()),
         Rpc(new GetProgressRequest()),
+        Rpc(new GetProgressRequest { Goal = new() { Balanced = true } }, "balanced"),
+        Rpc(new GetProgressRequest { Goal = new() { Replacement = new() { WorkerId = "2" } } }, "replacement"),
         Rpc(new GetHistoryRequest()),
         Rpc(new GetPlacementRequest { Collection = "small" }),
         Rpc(new DescribeCallerRequest()),

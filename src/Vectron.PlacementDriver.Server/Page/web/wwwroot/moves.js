@@ -60,9 +60,8 @@ export function Moves() {
 }
 
 /** Returns the completed percentage of the present run of moves; null if none is running or pending. */
-function getPercentComplete({ moving = 0, wanted = 0, completed = 0 }) {
-  const total = moving + wanted + completed;
-  return moving + wanted === 0 ? null : Math.round((100 * completed) / total);
+function getPercentComplete({ remaining = 0, completed = 0 }) {
+  return remaining === 0 ? null : Math.round((100 * completed) / (remaining + completed));
 }
 
 function getSearchText({ id, c: collection, m: move }) {

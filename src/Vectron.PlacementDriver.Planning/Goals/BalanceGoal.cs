@@ -1,0 +1,60 @@
+using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.StateMachine.Moves;
+
+namespace Vectron.PlacementDriver.Planning.Goals;
+
+/// <summary>The replicas are balanced, and no balancing move is left.</summary>
+public static class BalanceGoal
+{
+    /// <summary>Counts the balancing moves that are under way. It plans only while there is none.</summary>
+    public static GoalStatus Check(
+        PlacementSnapshot state, IReadOnlyCollection<FollowedMove> seen, CancellationToken cancellationToken)
+    {
+        var shards = state.MovingShards
+            .Select(id => state.Shards[id])
+            .Where(shard => shard.IsMoving && IsBalancing(shard.Move!.Kind))
+            .ToArray();
+
+        // Balancing may replace a cancelled move with one of another shard. So only a cancellation after which no move
+        // has started keeps the round from its goal.
+        var running = LostMoves.Follow(state, shards, seen: []);
+        var moves = running.Except(seen).Any() ? running : LostMoves.Follow(state, shards, seen);
+        var status = running.IsEmpty
+            ? JudgeByPlan(state, cancelled: moves, shards.Length, cancellationToken)
+            : StuckShards.Judge(state, shards.Length, shards, needingCopies: []);
+        return status with { FollowedMoves = moves };
+    }
+
+    // A round also starts the moves that a collection's rules need.
+    private static bool IsBalancing(MoveKind kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
+
+    private static GoalStatus JudgeByPlan(
+        PlacementSnapshot state, IReadOnlyList<FollowedMove> cancelled, int rollbacks, CancellationToken token)
+    {
+        var plan = MovePlan.CreateForAllMoves(state, token);
+        var mayBePlanned = LostMoves.ListUpcoming(state, plan, token)?.Any(move => IsBalancing(move.Kind)) ?? true;
+
+        // A frozen cluster plans nothing, whatever it needs, and no plan has a shard that is rolling back.
+        if (mayBePlanned || state.Freeze is not null || rollbacks > 0)
+        {
+            return LostMoves.JudgeHeld(state, cancelled, rollbacks)
+                ?? new(rollbacks, GoalVerdict.Pending, "no balancing move is running yet: see 'vectron-pd moves'");
+        }
+
+        if (cancelled is [.., var last])
+        {
+            return LostMoves.JudgeHeld(state, cancelled, remaining: 0)
+                ?? LostMoves.DescribeUnplanned(last.ShardId, remaining: 0);
+        }
+
+        if (Imbalance.Find(state, plan) is not { } imbalance)
+        {
+            return GoalStatus.Reached;
+        }
+
+        var reason = $"balancing cannot go on without you: {imbalance.Explanation}";
+        return imbalance.NeedsOperator
+            ? new(Remaining: 0, GoalVerdict.NeedsOperator, reason) { ConfirmMs = StuckShards.ConfirmMs }
+            : new(Remaining: 0, GoalVerdict.Pending, imbalance.Explanation);
+    }
+}

@@ -1,0 +1,25 @@
+using Vectron.PlacementDriver.StateMachine.Shards;
+
+namespace Vectron.PlacementDriver.Planning.Goals;
+
+/// <summary>Judges a goal that needs moves which the driver plans by itself, and then complete copies.</summary>
+internal static class UnfinishedShards
+{
+    /// <summary>Judges the shards that are left, and follows their moves.</summary>
+    public static GoalStatus Judge(
+        PlacementSnapshot state, Shard[] needingMoves, Shard[] needingCopies, IEnumerable<FollowedMove> seen,
+        CancellationToken cancellationToken)
+    {
+        var remaining = needingMoves.Length + needingCopies.Length;
+        if (remaining == 0)
+        {
+            return GoalStatus.Reached;
+        }
+
+        var ids = needingMoves.Select(shard => shard.Id).ToHashSet();
+        var moves = LostMoves.Follow(state, needingMoves, seen.Where(move => ids.Contains(move.ShardId)));
+        var status = LostMoves.Judge(state, moves, remaining, cancellationToken)
+            ?? StuckShards.Judge(state, remaining, needingMoves, needingCopies);
+        return status with { FollowedMoves = moves };
+    }
+}
