@@ -8,14 +8,15 @@ public static class BackupOmissions
     /// <summary>Lists what a backup in the given format leaves out.</summary>
     public static IEnumerable<string> Describe(PlacementSnapshot state, int formatLevel)
     {
-        if (formatLevel < FeatureLevels.DistinctShardIds && state.NewerBackupIds is not null)
+        var shards = state.Shards.Values;
+        if (formatLevel < FeatureLevels.MissedIds && shards.Any(shard => shard.MissedVectors is not null))
         {
-            yield return "the ids of a newer backup, which the cluster has yet to skip";
+            yield return "the ids that poor indexes have missed";
         }
 
-        if (formatLevel < FeatureLevels.HistoryActors && state.History.Entries.Any(entry => entry.By is not null))
+        if (formatLevel < FeatureLevels.VerifiedGroups && shards.Any(shard => shard.IsGroupUnverified is true))
         {
-            yield return "the callers' names in the history";
+            yield return "which shards' groups may have members that the driver does not know";
         }
     }
 }

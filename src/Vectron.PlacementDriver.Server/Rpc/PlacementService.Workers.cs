@@ -33,8 +33,10 @@ internal sealed partial class PlacementService
     /// <inheritdoc/>
     public override async Task<HeartbeatResponse> Heartbeat(HeartbeatRequest request, ServerCallContext context)
     {
-        var command = WorkerRequests.ToCommand(request)
-            .WithTimestamp(request.Timestamp, replication.Current.FeatureLevel);
+        var command = WorkerRequests.ToCommand(request) with
+        {
+            SentUnixSeconds = request.Timestamp > 0 ? request.Timestamp : null,
+        };
         var (outcome, snapshot) = await proposer.ProposeAsync(command, request, context);
         if (!outcome.IsAccepted && outcome.Reason != RejectionReason.NotFound)
         {

@@ -25,8 +25,4 @@ public readonly record struct CopyDifference(ulong WorkerId, ulong HolderId, str
     /// </summary>
     [SinceLevel(FeatureLevels.DifferenceShares)]
     public long? Revision { get; init; }
-
-    /// <summary>Returns the difference with its share, if the feature level stores shares.</summary>
-    public CopyDifference WithShare(int heldPercent, int featureLevel) =>
-        featureLevel >= FeatureLevels.DifferenceShares ? this with { HeldPercent = heldPercent } : this;
 }

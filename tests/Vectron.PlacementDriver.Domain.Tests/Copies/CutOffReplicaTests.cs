@@ -37,10 +37,10 @@ public sealed class CutOffReplicaTests
     public void SecondHeartbeat_AtLevel11_GivesOnlyADoubtAndStoresNoTimestamp()
     {
         fixture = new(featureLevel: FeatureLevels.CutOffFollowers - 1);
-        Cluster.Apply(CreateHeartbeat()).IsAccepted.Should().BeTrue();
+        Cluster.Apply(CreateHeartbeat(hasTimestamps: false)).IsAccepted.Should().BeTrue();
         LetOthersWrite();
 
-        Cluster.Apply(CreateHeartbeat());
+        Cluster.Apply(CreateHeartbeat(hasTimestamps: false));
 
         Reason.Should().Be(Doubt);
         Cluster.Worker(3).LeaderlessReportUnixSeconds.Should().BeNull();
@@ -258,8 +258,10 @@ public sealed class CutOffReplicaTests
     }
 
     private RecordHeartbeat CreateHeartbeat(ulong index = 150, ulong leader = 0, bool hasTimestamps = true) =>
-        MoveScenario.CreateHeartbeat(worker: 3, fixture.Shard.Epoch, index, leader)
-            .WithTimestamp(hasTimestamps ? Cluster.UnixMs / 1_000 : 0, fixture.State.FeatureLevel);
+        MoveScenario.CreateHeartbeat(worker: 3, fixture.Shard.Epoch, index, leader) with
+        {
+            SentUnixSeconds = hasTimestamps ? Cluster.UnixMs / 1_000 : null,
+        };
 
     private void CutOffAndReturn()
     {

@@ -58,6 +58,21 @@ public sealed class BackupFormatCallsTests
     }
 
     [Fact]
+    public async Task TakeBackup_InTheFormerFormat_NamesWhatItDrops()
+    {
+        var state = BusyFleet.Create(workerCount: 3, shardCount: 1, cluster.NowUnixMs);
+        var shard = state.Shards.Values.Single();
+        ulong[] poor = [shard.Replicas[0]];
+        shard = shard with { PoorIndexes = [.. poor], MissedVectors = [new(poor[0], "a")], IsGroupUnverified = true };
+        cluster.Restore(state with { Shards = state.Shards.SetItem(shard.Id, shard) });
+
+        (await TakeBackupAsync(WayBack)).Description.Omissions.Should().Equal(
+            "the ids that poor indexes have missed",
+            "which shards' groups may have members that the driver does not know");
+        (await TakeBackupAsync(0)).Description.Omissions.Should().BeEmpty();
+    }
+
+    [Fact]
     public async Task Restore_WhileTheRaiseIsStillToCome_SaysToTryAgain()
     {
         cluster.Restore(cluster.Current with { FeatureLevel = WayBack });

@@ -43,22 +43,20 @@ public sealed class ScrubCallsTests : ServiceFixture
     {
         var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Empty = true } };
 
-        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 11);
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 12);
 
         command.Shards[0].Result!.IsEmpty.Should().BeTrue();
     }
 
-    [Theory]
-    [InlineData(11, null)]
-    [InlineData(12, 0)]
-    public void ShareOfADifference_EntersTheCommandFromLevel12On(int level, int? share)
+    [Fact]
+    public void ShareOfADifference_EntersTheCommand()
     {
         Admin.CopyDifference[] differences = [new() { HeldPercent = 0 }, new()];
         var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Differences = { differences } } };
 
-        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, level);
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 12);
 
-        command.Shards[0].Result!.Differences.Select(each => each.HeldPercent).Should().Equal(share, null);
+        command.Shards[0].Result!.Differences.Select(each => each.HeldPercent).Should().Equal(0, null);
     }
 
     [Fact]

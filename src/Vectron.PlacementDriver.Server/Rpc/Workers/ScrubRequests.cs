@@ -13,7 +13,7 @@ internal static class ScrubRequests
 
     private static ScrubbedShard ToShard(Wire.ScrubbedShard shard, int featureLevel)
     {
-        var result = shard.Result is null ? null : ToResult(shard.Result, featureLevel);
+        var result = shard.Result is null ? null : ToResult(shard.Result);
         var scrubbed = new ScrubbedShard(
             shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], result);
         return scrubbed.WithMisses(ToStorable(shard.MissedVectors), ToStorable(shard.SettledVectors), featureLevel);
@@ -26,24 +26,24 @@ internal static class ScrubRequests
             .Select(vector => new MissedVector(vector.WorkerId, vector.VectorId)),
     ];
 
-    private static ScrubResult ToResult(Wire.ScrubResult message, int featureLevel)
+    private static ScrubResult ToResult(Wire.ScrubResult message)
     {
         var start = message.Start ?? new Wire.ScrubStart();
         var result = new ScrubResult(
             start.Revision,
             start.AppliedIndex,
             [.. message.Findings.Select(ToFinding)],
-            [.. message.Differences.Select(difference => ToDifference(difference, featureLevel))]);
+            [.. message.Differences.Select(ToDifference)]);
         return message.Empty ? result with { IsEmpty = true } : result;
     }
 
     private static CopyFinding ToFinding(Wire.CopyFinding finding) =>
         new(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId));
 
-    private static CopyDifference ToDifference(Wire.CopyDifference message, int featureLevel)
+    private static CopyDifference ToDifference(Wire.CopyDifference message)
     {
         var difference = new CopyDifference(message.WorkerId, message.HolderId, KeepIfStorable(message.VectorId));
-        return message.HasHeldPercent ? difference.WithShare(message.HeldPercent, featureLevel) : difference;
+        return message.HasHeldPercent ? difference with { HeldPercent = message.HeldPercent } : difference;
     }
 
     private static string? KeepIfStorable(string vectorId)

@@ -43,12 +43,6 @@ public sealed record RecordHeartbeat(
     /// <summary>The running replicas that have node ids of their own; null for none.</summary>
     public ImmutableArray<ShardNodeReport>? Nodes { get; init; }
 
-    /// <summary>Returns the heartbeat with the worker's timestamp, if there is one and the level knows it.</summary>
-    public RecordHeartbeat WithTimestamp(long unixSeconds, int featureLevel) =>
-        unixSeconds > 0 && featureLevel >= FeatureLevels.CutOffFollowers
-            ? this with { SentUnixSeconds = unixSeconds }
-            : this;
-
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
