@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Planning.Collections;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Planning.Workers;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Collections;

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Planning.Health.Checkers;
+using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Goals;
-using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Answers;

@@ -13,7 +13,7 @@ public sealed record StopForecast
 
     /// <summary>
     /// Shards that have a live majority now and would lose it, sorted by id. After the stop, only the replicas that
-    /// <see cref="StateMachine.Health.Replica.TakesPart">take part</see> and are not behind count, and those that are
+    /// <see cref="StateMachine.Statuses.Replica.TakesPart">take part</see> and are not behind count, and those that are
     /// expected to start a new shard.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.Planning.Shards;
-using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Answers;

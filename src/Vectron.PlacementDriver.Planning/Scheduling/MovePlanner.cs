@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.Planning.Health.Checkers;
+using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Scheduling.Fixes;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Scheduling;

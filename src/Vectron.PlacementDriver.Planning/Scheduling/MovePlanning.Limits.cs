@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Planning.Health;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;

@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.State;
 

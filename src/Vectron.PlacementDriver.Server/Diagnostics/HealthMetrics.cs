@@ -2,11 +2,10 @@ using System.Diagnostics.Metrics;
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Health.Verdicts;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;
-using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;

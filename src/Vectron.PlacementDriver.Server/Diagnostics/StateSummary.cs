@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// Size and load totals of a snapshot. For its health, see <see cref="Planning.Health.HealthReport"/>.
+/// Size and load totals of a snapshot. For its health, see <see cref="Planning.Diagnosis.HealthReport"/>.
 /// </summary>
 internal sealed record StateSummary
 {

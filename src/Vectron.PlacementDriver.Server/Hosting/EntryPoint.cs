@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Offline;
+using Vectron.PlacementDriver.Server.Readiness;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 

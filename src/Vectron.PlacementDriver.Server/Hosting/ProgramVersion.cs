@@ -37,7 +37,7 @@ internal static class ProgramVersion
 
     private static string ComputeBuildHash()
     {
-        // These types stand for their projects: Server, Replication, Domain and Protocol.
+        // These types stand for their projects: Server, Replication, StateMachine and Protocol.
         Type[] types =
             [typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo)];
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;

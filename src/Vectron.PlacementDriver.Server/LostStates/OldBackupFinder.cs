@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Settings;

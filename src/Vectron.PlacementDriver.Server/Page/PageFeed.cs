@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Diagnostics;
-using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 

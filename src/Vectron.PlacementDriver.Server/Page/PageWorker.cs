@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Health.Advice;
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Page;

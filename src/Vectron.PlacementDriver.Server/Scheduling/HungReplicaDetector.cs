@@ -1,8 +1,8 @@
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Planning.Workers;
-using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;

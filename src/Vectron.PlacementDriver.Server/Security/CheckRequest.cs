@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Primitives;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Readiness;
 
 namespace Vectron.PlacementDriver.Server.Security;
 

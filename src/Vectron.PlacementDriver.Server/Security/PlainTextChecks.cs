@@ -4,7 +4,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Vectron.PlacementDriver.Server.Defences.Rates;
 using Vectron.PlacementDriver.Server.Defences.Shedding;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Readiness;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
 

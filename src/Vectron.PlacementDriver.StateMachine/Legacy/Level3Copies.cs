@@ -1,7 +1,7 @@
-using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Registration = (ulong WorkerId, long UnixMs);
 
 namespace Vectron.PlacementDriver.StateMachine.Legacy;

@@ -2,8 +2,9 @@ using System.Diagnostics;
 using Vectron.PlacementDriver.Benchmarks.Results;
 using Vectron.PlacementDriver.Benchmarks.States;
 using Vectron.PlacementDriver.Planning.Answers;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 

@@ -28,7 +28,7 @@ public sealed class CauseOrderTests
     [Fact]
     public void Causes_AndTheirSymptoms_AreNeitherLostNorRepeated()
     {
-        string[] checks = [.. NodeCheckerList.CheckNames, .. Planning.Health.HealthReport.CheckNames];
+        string[] checks = [.. NodeCheckerList.CheckNames, .. Planning.Diagnosis.HealthReport.CheckNames];
         var health = new ClusterHealth { Findings = { checks.Select(check => Parse($"{check}#1")) } };
 
         ClusterVerdict.GetFindings(health).Select(finding => finding.Check).Should().BeEquivalentTo(checks);

@@ -1,8 +1,8 @@
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Workers;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Planning.Answers;
-using Vectron.PlacementDriver.StateMachine.Health;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Xunit.Abstractions;

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Freezing;

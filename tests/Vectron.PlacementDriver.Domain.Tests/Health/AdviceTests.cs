@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Domain.Tests.Takeover;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Upgrades;

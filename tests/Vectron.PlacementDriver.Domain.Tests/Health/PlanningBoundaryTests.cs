@@ -1,6 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.StateMachine;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Health;

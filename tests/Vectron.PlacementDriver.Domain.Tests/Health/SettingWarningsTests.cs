@@ -1,4 +1,4 @@
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;

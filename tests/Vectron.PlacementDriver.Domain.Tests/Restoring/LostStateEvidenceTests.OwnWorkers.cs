@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Planning.Health;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;

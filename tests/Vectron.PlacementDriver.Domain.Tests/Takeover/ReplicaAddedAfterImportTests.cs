@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain.Tests.Health;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using static Vectron.PlacementDriver.Domain.Tests.Takeover.ImportSamples;

@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Domain.Tests.Copies;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Defences.Memory;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Tests.Rpc;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Serialization;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Server.Defences.Memory;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Moves;

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Readiness;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Testing;
 

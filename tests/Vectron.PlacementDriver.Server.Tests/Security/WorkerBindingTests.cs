@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 

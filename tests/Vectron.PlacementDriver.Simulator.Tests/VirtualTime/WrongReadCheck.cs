@@ -1,5 +1,5 @@
-using Vectron.PlacementDriver.Planning.Shards;
-using Vectron.PlacementDriver.StateMachine.Health;
+using Vectron.PlacementDriver.Planning.Routes;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Replication;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Idempotency;

@@ -6,7 +6,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Offline;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Restoring;

@@ -4,7 +4,7 @@ using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.StateMachine.Commands;

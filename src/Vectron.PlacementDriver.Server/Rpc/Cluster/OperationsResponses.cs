@@ -1,7 +1,8 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Answers;
-using Vectron.PlacementDriver.Planning.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Moves;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Grpc.Core;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.Health;
+using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Assignments;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;

@@ -1,0 +1,49 @@
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.StateMachine.Answers;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.TextFormats;
+
+namespace Vectron.PlacementDriver.Planning.Checkers;
+
+/// <summary>Reports paused scheduling, because operators can easily forget to resume it.</summary>
+internal sealed class PauseChecker : ClusterChecker
+{
+    public override CheckDefinition Definition => Checks.Paused;
+
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        var pauses = context.Snapshot.Pauses;
+        foreach (var pause in pauses)
+        {
+            var kind = SchedulingKindName.Of(pause.Kind);
+            var reasonSuffix = pause.Reason.IsEmpty ? "" : ": " + pause.Reason;
+            var violation = new Violation(
+                Severity.Warning,
+                $"{kind} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{reasonSuffix}",
+                "when the reason no longer applies, run " + ShellCommand.Of("scheduling resume", kind));
+
+            // Scripts and metrics rely on a finding for each kind, but an import pauses all kinds for one reason.
+            var alike = pauses.Where(other => other.Reason.ToString() == pause.Reason.ToString()).ToArray();
+            if (alike.Length == 1)
+            {
+                yield return violation;
+                continue;
+            }
+
+            var kinds = Array.ConvertAll(alike, other => SchedulingKindName.Of(other.Kind));
+            var since = Wording.FormatTime(alike.Max(other => other.SinceUnixMs));
+            yield return violation with
+            {
+                GroupProblem = $"{string.Join(", ", kinds[..^1])} and {kinds[^1]} have been paused since {since}"
+                    + reasonSuffix,
+                GroupStep = AdviseResuming(kinds.Length),
+            };
+        }
+    }
+
+    // 'resume all' would also end the pauses that have another reason.
+    private static string AdviseResuming(int kindCount) => kindCount == SchedulingKindName.All.Length
+        ? "when the reason no longer applies, run 'vectron-pd scheduling resume all'"
+        : "when the reason no longer applies, run 'vectron-pd scheduling resume KIND' for each";
+}

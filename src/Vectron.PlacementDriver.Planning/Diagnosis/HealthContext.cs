@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Advice;
+using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.Planning.Diagnosis;
+
+/// <summary>The input of the checkers: one state, plus derived data that the checkers share. Not thread-safe.</summary>
+internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
+{
+    // These fields cache what is derived from the snapshot. Each value is computed when it is first needed.
+    private readonly SortedDictionary<string, CollectionSpread> spreadsByCollection = new(StringComparer.Ordinal);
+    private SortedDictionary<ulong, int>? recentRemovalsByWorker;
+    private SortedDictionary<ulong, ulong>? unprovenShardByMember;
+    private ImmutableArray<LimitUse>? limits;
+    private (Worker? Worker, long Bytes)? longestList;
+    private bool? hasPlacementRules;
+    private int? healthyStorageWorkerCount;
+
+    public HealthContext(PlacementSnapshot snapshot)
+        : this(snapshot, new PlacementContext(snapshot, enforcesMoveLimits: false))
+    {
+    }
+
+    public PlacementSnapshot Snapshot => snapshot;
+
+    /// <summary>Adapts advice for operators to the capabilities of the cluster's workers.</summary>
+    public ReplicaAdvice Advice => field ??= new ReplicaAdvice(snapshot);
+
+    /// <summary>The groups of workers whose silence probably has a common cause.</summary>
+    public SilentGroups SilentGroups => field ??= new SilentGroups(snapshot);
+
+    /// <summary>How much of each limit is in use.</summary>
+    public ImmutableArray<LimitUse> Limits => limits ??= LimitChecker.Measure(this);
+
+    /// <inheritdoc cref="AssignmentListSize.FindLongest"/>
+    public (Worker? Worker, long Bytes) LongestList => longestList ??= AssignmentListSize.FindLongest(snapshot);
+
+    /// <summary>The shards to check, in ascending order of id.</summary>
+    public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
+
+    /// <summary>The workers that could hold replicas of a collection without rules.</summary>
+    public Topology KnownWorkers => field ??= GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+
+    /// <summary>Whether any collection has placement rules.</summary>
+    public bool HasPlacementRules =>
+        hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
+
+    /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
+    public int HealthyStorageWorkerCount =>
+        healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker.Healthy && !worker.IsSearchOnly);
+
+    /// <summary>Whether to check a shard's health. Retiring and forming shards are skipped.</summary>
+    public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };
+
+    /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
+    public MatchingWorkers GetMatchingWorkers(Shard shard) => placement.GetMatchingWorkers(shard);
+
+    /// <summary>The workers that satisfy the given rules.</summary>
+    public MatchingWorkers GetMatchingWorkers(CollectionPlacement rules) => placement.GetMatchingWorkers(rules);
+
+    /// <inheritdoc cref="MatchingWorkers.HasSpareWorker"/>
+    public bool HasSpareWorker(Shard shard) => GetMatchingWorkers(shard).HasSpareWorker(shard);
+
+    /// <summary>Whether the shard has a spare worker, or gets one back when the source of its move has left.</summary>
+    public bool WillHaveSpareWorker(Shard shard) => HasSpareWorker(shard)
+        || (shard.Move is { Kind: not MoveKind.Rule } move
+            && snapshot.FindWorker(move.SourceId) is { IsServing: true, IsDraining: false } source
+            && ReturnRule.GetsOwnNodeId(snapshot, shard, source));
+
+    /// <summary>The shards that serve a collection.</summary>
+    public IEnumerable<Shard> GetShards(Collection collection) =>
+        collection.Routes.ShardIds.Select(id => snapshot.Shards[id]);
+
+    /// <summary>
+    /// How a collection is spread over its workers. Every call for a collection returns the same object, and
+    /// <see cref="Scheduling.MovePlanning"/> adds the moves that it plans to that object.
+    /// </summary>
+    public CollectionSpread GetSpread(string collectionName)
+    {
+        if (!spreadsByCollection.TryGetValue(collectionName, out var spread))
+        {
+            var collection = snapshot.Collections[collectionName];
+            FairShares GetShares() => GetMatchingWorkers(collection.Placement).GetShares(collection.ReplicationFactor);
+            spread = new CollectionSpread(GetShares, GetShards(collection), collection.Routes.ShardIds.Length);
+            spreadsByCollection.Add(collectionName, spread);
+        }
+
+        return spread;
+    }
+
+    /// <summary>
+    /// Returns a context for the same state with empty caches, so that its spreads include no planned moves.
+    /// </summary>
+    public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
+
+    /// <summary>
+    /// Finds a shard that has no proven replica, and that has or had the worker as a member; 0 for none. The worker's
+    /// disk may hold that shard's last copy, even if the replica was removed or the disk was declared lost.
+    /// </summary>
+    public ulong FindShardThatMayNeedDisk(ulong workerId)
+    {
+        unprovenShardByMember ??= IndexUnprovenShardsByMember();
+        return unprovenShardByMember.GetValueOrDefault(workerId);
+    }
+
+    /// <summary>
+    /// Counts the replicas that were recently removed from a worker. The worker's heartbeats might not show the freed
+    /// disk space yet.
+    /// </summary>
+    public int CountRecentlyRemovedReplicas(ulong workerId)
+    {
+        recentRemovalsByWorker ??= CountRecentRemovalsByWorker();
+        return recentRemovalsByWorker.GetValueOrDefault(workerId);
+    }
+
+    private SortedDictionary<ulong, ulong> IndexUnprovenShardsByMember()
+    {
+        var firstShardByMember = new SortedDictionary<ulong, ulong>();
+        foreach (var shard in Shards.Where(LacksProvenReplica))
+        {
+            var formerMemberIds = shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId);
+            foreach (var workerId in shard.Replicas.Concat(formerMemberIds))
+            {
+                firstShardByMember.TryAdd(workerId, shard.Id);
+            }
+        }
+
+        return firstShardByMember;
+    }
+
+    private bool LacksProvenReplica(Shard shard) =>
+        shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven);
+
+    private SortedDictionary<ulong, int> CountRecentRemovalsByWorker()
+    {
+        var counts = new SortedDictionary<ulong, int>();
+        foreach (var shard in snapshot.Shards.Values)
+        {
+            foreach (var formerHost in shard.FormerHosts)
+            {
+                var hasLeftRecently = snapshot.ClockUnixMs - formerHost.UnixMs < snapshot.Settings.UnhealthyAfterMs;
+                if (formerHost.WasMember && hasLeftRecently)
+                {
+                    counts[formerHost.WorkerId] = counts.GetValueOrDefault(formerHost.WorkerId) + 1;
+                }
+            }
+        }
+
+        return counts;
+    }
+}

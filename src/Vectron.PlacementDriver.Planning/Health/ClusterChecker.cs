@@ -1,8 +1,0 @@
-namespace Vectron.PlacementDriver.Planning.Health;
-
-/// <summary>Base class for checkers that examine the whole cluster or its collections.</summary>
-internal abstract class ClusterChecker : Checker
-{
-    /// <summary>Finds the violations.</summary>
-    public abstract IEnumerable<Violation> Check(HealthContext context);
-}

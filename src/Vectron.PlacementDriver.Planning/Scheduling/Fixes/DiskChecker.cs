@@ -1,0 +1,121 @@
+using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.Planning.Scheduling.Fixes;
+
+/// <summary>
+/// Moves replicas off workers whose disk is above the high-water mark, until the expected usage is below that mark.
+/// </summary>
+/// <remarks>These are balancing moves, so their targets must stay a margin below the high-water mark (see
+/// <see cref="DiskSpaceDecider"/>), and they never put too many of a shard's replicas in one zone or rack.</remarks>
+internal sealed class DiskChecker : WorkerChecker
+{
+    private const int CriticalMilliPercent = 95_000;
+
+    public override CheckDefinition Definition => Checks.WorkerDiskFull;
+
+    public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
+
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (!IsAboveHighWaterMark(context.Snapshot, worker))
+        {
+            return null;
+        }
+
+        var percent = worker.Load.DiskMilliPercent / 1000;
+        var advice = worker.Location.Zone is ""
+            ? "add workers and rebalance"
+            : $"add workers and rebalance (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})";
+        return new Violation(
+            Severity.Warning,
+            InvariantText.Of($"the disk of {DescribeWorker(worker)} is {percent}% full, so it gets no new replicas"),
+            "give this worker a larger disk, or "
+                + context.Advice.PrependRemedyIfUnmovable(worker.Shards, advice),
+            DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent);
+    }
+
+    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)
+    {
+        var isInService = worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false };
+        if (!IsAboveHighWaterMark(planning.Snapshot, worker) || !isInService)
+        {
+            return [];
+        }
+
+        // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
+        var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
+            .OrderByDescending(shard => SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard))
+            .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
+            .ThenByDescending(shard => IsFollower(worker, shard));
+        return TakeUntilDiskHasRoom(planning, worker, preferredFirst);
+    }
+
+    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
+    {
+        if (planning.FindWaitAndCountThrottled(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        var percent = worker.Load.DiskMilliPercent / 1000;
+        var reason = MessageCode.PlanFullDisk.With(worker.Id, percent);
+        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, worker.Id, reason, cause: MoveCause.FullDisk);
+    }
+
+    private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
+        !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
+
+    private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;
+
+    private static IEnumerable<Shard> TakeUntilDiskHasRoom(
+        MovePlanning planning, Worker worker, IEnumerable<Shard> shards)
+    {
+        var stuckCount = CountStuckMovesFrom(planning.Snapshot, worker);
+        foreach (var shard in shards)
+        {
+            if (!WillStayAboveHighWaterMark(planning, worker, stuckCount))
+            {
+                yield break;
+            }
+
+            // The caller now plans this shard's move, which lowers the expected disk usage.
+            yield return shard;
+        }
+    }
+
+    // These moves free no space until their shards have a majority again, which may never happen.
+    private static int CountStuckMovesFrom(PlacementSnapshot snapshot, Worker worker)
+    {
+        return snapshot.MovingShards.Select(id => snapshot.Shards[id]).Count(shard =>
+            shard.Move is { } move
+            && move.SourceId == worker.Id
+            && shard.IsHost(worker.Id)
+            && StalledMoves.IsStalled(snapshot, move)
+            && !ShardTally.Of(snapshot, shard).HasLiveMajority);
+    }
+
+    // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
+    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker, int stuckCount)
+    {
+        long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker) + stuckCount;
+
+        // The reported usage may still include recently removed replicas.
+        long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
+        var highWaterMark = planning.Snapshot.Settings.DiskHighWaterMilliPercent;
+
+        // Tests usage * (futureCount / measuredCount) >= highWaterMark, without dividing.
+        return worker.Load.DiskMilliPercent * futureCount >= highWaterMark * measuredCount;
+    }
+}
