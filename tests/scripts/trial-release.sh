@@ -48,13 +48,13 @@ CS
 replace $machine/Commands/Command.cs '^public abstract record Command$' '[JsonDerivedType(typeof(Trial), "trial")]\n&'
 replace src/Vectron.PlacementDriver.Server/Scheduling/MoveScheduler.cs '^        lastCheckTimestamp = time.GetTimestamp();$' \
   '&\n        if (snapshot.FeatureLevel >= StateMachine.Upgrades.FeatureLevels.TrialCommand \&\& snapshot.Revision % 20 == 0) { return new Trial(); }'
-replace tests/Vectron.PlacementDriver.Domain.Tests/Serialization/SampleCommands.cs '^        \["ReviewMoves"\]' '        ["Trial"] = new Trial(),\n&'
+replace tests/Vectron.PlacementDriver.StateMachine.Tests/Serialization/SampleCommands.cs '^        \["ReviewMoves"\]' '        ["Trial"] = new Trial(),\n&'
 replace $machine/State/PlacementDraft.cs 'AllocateShardId() => .*;' \
   'AllocateShardId() => (NextShardId += FeatureLevel >= Upgrades.FeatureLevels.TrialDecision ? 2UL : 1UL) - 1;'
 replace $machine/Workers/Worker.cs '^    public required ulong Id ' \
   '    [Upgrades.SinceLevel(Upgrades.FeatureLevels.TrialMember)]\n    public int Trial { get; init; } = 7;\n\n&'
 # The trial changes the unreleased level, so that level's golden files are skipped.
-check Domain.Tests "GoldenFileTests.Commands_AddedAfterTheFirstRelease|(GoldenFileTests.Write_Snapshot&FullyQualifiedName!~AtLevel$next)"
+check StateMachine.Tests "GoldenFileTests.Commands_AddedAfterTheFirstRelease|(GoldenFileTests.Write_Snapshot&FullyQualifiedName!~AtLevel$next)"
 
 # Reword every message that the state can hold.
 sed -i 's/\(MessageCode\.[A-Za-z]*, "\)/\1so: /' $machine/Messages/EnglishMessages.*.cs

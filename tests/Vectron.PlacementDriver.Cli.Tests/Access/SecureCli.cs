@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Cli.Tests.Certificates;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Access;

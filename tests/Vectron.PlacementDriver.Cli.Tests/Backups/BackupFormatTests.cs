@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Serialization;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Simulator.Serving;

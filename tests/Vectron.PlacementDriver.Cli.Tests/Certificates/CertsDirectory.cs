@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Certificates;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Testing.Fakes;

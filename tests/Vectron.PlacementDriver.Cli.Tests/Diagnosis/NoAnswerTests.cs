@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Cli.Tests.Probing;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Fakes;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Cli.Diagnosis;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Diagnosis;

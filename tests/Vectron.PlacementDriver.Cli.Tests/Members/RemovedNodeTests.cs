@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Testing;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;

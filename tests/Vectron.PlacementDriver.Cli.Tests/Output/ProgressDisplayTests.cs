@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing;
 

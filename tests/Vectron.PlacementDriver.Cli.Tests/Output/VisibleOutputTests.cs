@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.CommandLine;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;

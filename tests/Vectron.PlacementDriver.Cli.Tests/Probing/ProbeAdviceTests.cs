@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Vectron.PlacementDriver.Cli.Probing;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;

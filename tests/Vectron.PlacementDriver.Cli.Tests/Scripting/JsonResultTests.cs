@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scripting;

@@ -2,7 +2,6 @@ using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Planning.Answers;

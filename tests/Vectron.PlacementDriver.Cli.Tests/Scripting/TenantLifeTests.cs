@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Grpc.Net.Client;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Testing.Processes;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 

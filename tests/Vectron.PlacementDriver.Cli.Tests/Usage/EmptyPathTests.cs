@@ -1,5 +1,3 @@
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 
 /// <summary>Tests empty file names, which a script passes when its variable is not set.</summary>

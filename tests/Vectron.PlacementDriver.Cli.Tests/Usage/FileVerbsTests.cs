@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Commands;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;

@@ -1,5 +1,3 @@
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-
 namespace Vectron.PlacementDriver.Cli.Tests.Usage;
 
 /// <summary>Without a terminal, a change that would ask is made only with <c>--yes</c>.</summary>

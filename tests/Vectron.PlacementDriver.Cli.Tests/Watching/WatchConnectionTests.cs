@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Cluster;
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Watching;

@@ -1,5 +1,3 @@
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
-
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 
 /// <summary><c>worker maintenance --wait</c> tells a script when a worker may stop.</summary>

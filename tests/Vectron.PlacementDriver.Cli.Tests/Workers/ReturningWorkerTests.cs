@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.Testing;
 

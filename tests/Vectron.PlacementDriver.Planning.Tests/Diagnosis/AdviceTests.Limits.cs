@@ -1,0 +1,29 @@
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.Planning.Tests.Diagnosis;
+
+/// <content>The advice about limits, and about workers with many replicas.</content>
+public sealed partial class AdviceTests
+{
+    private Advice[] LimitAdvice =>
+    [
+        new("limits", "settings set max_workers=N", () => Set(Running(), "max_workers", 5),
+            fleet => Set(fleet, "max_workers", 10)),
+        new("limits", "delete some", () => Set(Running(), "max_collections", 1),
+            fleet => Apply(fleet, new DeleteCollection("docs"))),
+        new("worker-crowded", "fewer shards", WithCrowdedWorker, RecreateWithFewerShards, [FleetKind.FullSnapshots]),
+    ];
+
+    private Fleet WithCrowdedWorker()
+    {
+        var fleet = Set(Set(Start("a"), "replication_factor", 1), "shards_per_collection", 250);
+        var registration = TestCluster.Registration(1, "a", fleet.Workers.Capabilities);
+        Apply(fleet, registration with { Resources = new WorkerResources(1, 16L << 30, Fleet.DiskBytes) });
+        fleet.Workers.SendHeartbeat(1);
+        return fleet.CreateCollection();
+    }
+
+    private static void RecreateWithFewerShards(Fleet fleet) =>
+        Set(Apply(fleet, new DeleteCollection("docs")), "shards_per_collection", 1).CreateCollection();
+}
