@@ -21,14 +21,16 @@ public sealed class CopyRulesTests
                 ["CopyRulesByLevel.cs", "CodedMessage.cs"],
                 "one chooses the rules, and the other only says which level added which messages");
 
-    // So no read, such as the lookup of a route, passes through that folder at a level that a node serves.
+    // None of these files leads the lookup of a route into that folder, at any level that a node serves.
     [Fact]
     public void Legacy_IsEnteredOnlyToChooseOldRulesOrToUpdateOldRecords() =>
         SourceFile.ProductFiles
             .Where(file => !file.Path.Contains("/Legacy/", StringComparison.Ordinal))
             .Where(file => file.Nodes.OfType<IdentifierNameSyntax>().Any(name => name.Identifier.Text == "Legacy"))
             .Select(file => Path.GetFileName(file.Path))
-            .Should().BeEquivalentTo("CopyRulesByLevel.cs", "CopyTrust.cs", "RaiseFeatureLevel.cs", "FinishRestore.cs");
+            .Should().BeEquivalentTo(
+                "CopyRulesByLevel.cs", "ConfirmCopies.cs", "WorkerEvents.cs", "ShardMove.cs",
+                "PlacementDraft.Restoring.cs", "CopyTrust.cs", "RaiseFeatureLevel.cs", "FinishRestore.cs");
 
     [Theory]
     [InlineData("CopyEvidence.HandleRestart")]

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Planning.Goals;
@@ -16,7 +17,7 @@ internal static class UnfinishedShards
             return GoalStatus.Reached;
         }
 
-        var ids = needingMoves.Select(shard => shard.Id).ToHashSet();
+        var ids = needingMoves.Select(shard => shard.Id).ToImmutableSortedSet();
         var moves = LostMoves.Follow(state, needingMoves, seen.Where(move => ids.Contains(move.ShardId)));
         var status = LostMoves.Judge(state, moves, remaining, cancellationToken)
             ?? StuckShards.Judge(state, remaining, needingMoves, needingCopies);

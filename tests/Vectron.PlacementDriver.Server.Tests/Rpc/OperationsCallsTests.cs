@@ -117,7 +117,10 @@ public sealed class OperationsCallsTests : ServiceFixture
         var planned = plan.Moves[0];
         var move = new GoalMove
         {
-            ShardId = planned.ShardId, Kind = planned.Kind, SourceWorkerId = 1, TargetWorkerId = planned.TargetWorkerId,
+            ShardId = planned.ShardId,
+            Kind = planned.Kind,
+            SourceWorkerId = 1,
+            TargetWorkerId = planned.TargetWorkerId,
         };
 
         var all = await operations.GetProgressAsync(new());
