@@ -22,10 +22,11 @@ public sealed class OtherDiskTests
         outcomes.Should().OnlyContain(outcome => outcome.Reason == RejectionReason.FailedPrecondition);
         outcomes[0].Message.ToString().Should()
             .ContainAll("'new' instead of 'old'", "its volume", "'vectron-pd worker disk-lost 1'");
-        fleet.Cluster.Worker(1).Should().Be(before with { ReturnedWithoutData = true });
         fleet.State.Workers.Should().HaveCount(3);
-        fleet.State.History.Entries.Should()
-            .ContainSingle(entry => entry.Text.Code == MessageCode.RegistrationWithOtherDisk);
+        var refusal = fleet.State.History.Entries.Should()
+            .ContainSingle(entry => entry.Text.Code == MessageCode.RegistrationWithOtherDisk).Subject;
+        fleet.Cluster.Worker(1).Should()
+            .Be(before with { ReturnedWithoutData = true, EventRevision = refusal.Revision });
     }
 
     [Theory]
