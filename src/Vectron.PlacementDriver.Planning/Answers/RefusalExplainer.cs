@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -13,6 +14,7 @@ namespace Vectron.PlacementDriver.Planning.Answers;
 internal static class RefusalExplainer
 {
     private static readonly Phrase AlreadyHoldsShard = new(Singular: "already holds it", Plural: "already hold it");
+    private static readonly Phrase AwaitsGroup = new(Singular: "may be a member", Plural: "may be members");
 
     /// <summary>Explains why a replica is still waiting for a target worker.</summary>
     public static string Explain(PlacementSnapshot snapshot, Wait wait) =>
@@ -38,7 +40,10 @@ internal static class RefusalExplainer
         var counts = phrases.GroupBy(phrase => phrase)
             .OrderByDescending(group => group.Key == AlreadyHoldsShard)
             .Select(group => group.Key.WithCount(group.Count()));
-        return $"No eligible worker: {string.Join(", ", counts)}.";
+        var advice = phrases.Contains(AwaitsGroup)
+            ? " " + Wording.ToSentence(MessageCode.GroupNotVerified.With(wait.Shard.Id))
+            : "";
+        return $"No eligible worker: {string.Join(", ", counts)}.{advice}";
     }
 
     private static CodedMessage? FindRefusal(
@@ -62,6 +67,7 @@ internal static class RefusalExplainer
     private static Phrase Describe(CodedMessage refusal, Worker worker) => refusal.Code switch
     {
         MessageCode.WorkersHavingShard => AlreadyHoldsShard,
+        MessageCode.WorkersAwaitingGroup => AwaitsGroup,
         MessageCode.WorkersFormerMembers => new(
             "is a former member without 'rejoin' (change 16)", "are former members without 'rejoin' (change 16)"),
         // A new replica on this worker might not receive the shard's data.

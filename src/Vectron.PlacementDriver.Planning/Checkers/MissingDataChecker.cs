@@ -19,7 +19,7 @@ internal sealed class MissingDataChecker : WorkerChecker
             return null;
         }
 
-        if (!MissingData.IsRefusedForHasData(context.Snapshot, worker))
+        if (!MissingData.IsRefusedForHasData(worker))
         {
             return CreateViolation(
                 Severity.Error,

@@ -28,6 +28,9 @@ internal sealed class BackupOutline
 
     public ulong NextShardId { get; private set; }
 
+    /// <summary>The highest shard id that was given out, and not merely skipped; 0 for none.</summary>
+    public ulong LastShardId { get; private set; }
+
     public ulong AssignmentsEpoch { get; private set; }
 
     /// <summary>Why the lines could not be read; null if they could. Earlier lines still count.</summary>
@@ -81,6 +84,10 @@ internal sealed class BackupOutline
         ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64();
         NextWorkerId = totals.GetProperty("nextWorkerId").GetUInt64();
         NextShardId = totals.GetProperty("nextShardId").GetUInt64();
+        LastShardId = totals.GetProperty("skippedShardIds").EnumerateArray()
+            .Where(range => range.GetProperty("end").GetUInt64() == NextShardId)
+            .Select(range => range.GetProperty("first").GetUInt64())
+            .FirstOrDefault(NextShardId) - 1;
         AssignmentsEpoch = totals.GetProperty("assignmentsEpoch").GetUInt64();
 
         // This comes last, so that a file with incomplete totals belongs to no cluster.

@@ -63,9 +63,11 @@ internal sealed class NewerBackups
             || backup.NextWorkerId > state.NextWorkerId
             || backup.NextShardId > state.NextShardId;
 
-        // Another node may have given out the backup's shard ids before this node's first review.
-        return hasHigherCounters || state.Collections.Values.Any(collection =>
-            collection.CreatedUnixMs > backup.ClockUnixMs && collection.Routes.ShardIds[0] < backup.NextShardId);
+        // Another node may have skipped or given out the backup's shard ids before this node's first review.
+        return hasHigherCounters
+            || IdRange.Contains(state.SkippedShardIds, backup.LastShardId)
+            || state.Collections.Values.Any(collection =>
+                collection.CreatedUnixMs > backup.ClockUnixMs && collection.Routes.ShardIds[0] < backup.NextShardId);
     }
 
     // Without ".jsonl" in its name, 'vectron-pd backup list' ignores the marker.

@@ -33,12 +33,18 @@ internal static class MoveObstacle
                 ?? RouteGrace.FindObstacle(state, shard, move)
                 ?? FindLeaderObstacle(state, shard)
                 ?? MovesInFlight.FindLimitOnRemoval(state, shard, move)
-                ?? (move.RemovesFirst ? LeaderIndexRule.FindObstacle(state, shard, move.HasTarget) : null),
+                ?? (move.RemovesFirst ? FindObstacleToReplacement(state, shard, move) : null),
 
             // The only phase left is Removing.
             _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
         };
     }
+
+    // A list without the dead source would also make the leader remove every member that the state does not know.
+    private static CodedMessage? FindObstacleToReplacement(IPlacementState state, Shard shard, ShardMove move) =>
+        ReturnRule.MayEraseMember(state, shard, state.FindWorker(move.TargetId))
+            ? MessageCode.GroupNotVerified.With(shard.Id)
+            : LeaderIndexRule.FindObstacle(state, shard, move.HasTarget);
 
     private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
     {

@@ -65,9 +65,7 @@ internal static class ReturnRule
             return MessageCode.DeciderFormerMember.With(target.Id, target.RaftAddress, shard.Id);
         }
 
-        // A dead source may leave meanwhile, because the target gets its node id only after that removal.
-        var isTargetsTurn = move.Phase != MovePhase.RemovalDue;
-        if (isTargetsTurn && MayEraseMember(state, shard, state.FindWorker(move.TargetId)))
+        if (MayEraseMember(state, shard, state.FindWorker(move.TargetId)))
         {
             return MessageCode.GroupNotVerified.With(shard.Id);
         }

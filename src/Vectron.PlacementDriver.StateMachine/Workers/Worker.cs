@@ -254,6 +254,10 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.MissingData)]
     public bool? ReturnedWithoutData { get; init; }
 
+    /// <summary>True if a new <c>data_incarnation</c> last set <see cref="ReturnedWithoutData"/>; else null.</summary>
+    [SinceLevel(FeatureLevels.GuardedIncarnations)]
+    public bool? ReturnedWithOtherDisk { get; init; }
+
     /// <summary>
     /// The shards in <see cref="Indexes"/> for which the last heartbeat had no index, ascending. Null while that is
     /// unknown: before the first heartbeat of the worker's process.

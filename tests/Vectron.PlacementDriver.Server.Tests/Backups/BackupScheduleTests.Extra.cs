@@ -132,6 +132,23 @@ public sealed partial class BackupScheduleTests
         BackupFiles.Should().HaveCount(3).And.Contain(onlyRecord);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task SkipOfShardIds_MarksABackup_OnlyIfThatHasOneOfThem(bool wasReset)
+    {
+        CreateDocs();
+        var id = replication.Current.NextShardId;
+        IdRange[] skipped = wasReset ? [] : [new(id, id + 10)];
+        replication.Restore(replication.Current with { NextShardId = id + 10, SkippedShardIds = [.. skipped] });
+        await TakeBackupsAsync(replication, count: 1);
+
+        replication.Restore(replication.Current with { NextShardId = id + 99, SkippedShardIds = [new(id, id + 99)] });
+        using var restarted = await StartScheduleAsync();
+
+        Directory.GetFiles(BackupDirectory, "*.keep").Should().HaveCount(wasReset ? 1 : 0);
+    }
+
     [Fact]
     public async Task Extra_ForARevocation_IsNotCancelledByARestart()
     {

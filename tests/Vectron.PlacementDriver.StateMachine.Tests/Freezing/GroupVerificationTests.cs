@@ -1,5 +1,7 @@
+using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Tests.Moves;
@@ -83,6 +85,32 @@ public sealed class GroupVerificationTests
         Report(members: [2, 3, nodeOfWorker4], 3, 2);
 
         scenario.Start(from: 1, to: 4).Message.Should().Contain("has not reported the members");
+    }
+
+    [Fact]
+    public void Repair_DoesNotMakeTheLeaderRemoveTheUnknownMember_AndAdvisesAFreeze()
+    {
+        RestoreByForce(scenario.BeforeLeaving);
+        Cluster.MarkDown(1);
+        Report(members: [2, 3, nodeOfWorker4], 3, 2);
+        Cluster.SendHeartbeat(4);
+        Cluster.UnixMs += 5_000;
+
+        MovePlanner.Plan(Cluster.Current).Should().BeEmpty();
+        Cluster.Current.GetFinding("shards-under-replicated")!.Outlook.Should().Contain("'vectron-pd freeze declare'");
+    }
+
+    [Fact]
+    public void DueRemovalOfTheBackup_IsNotSent()
+    {
+        scenario.Workers.DeadWorkers.Add(3);
+        scenario.Workers.RunUntil(() => Shard.Move is { Phase: MovePhase.RemovalDue, TargetId: 1 });
+        RestoreByForce(Cluster.Current);
+
+        Cluster.UnixMs += 5_000;
+        Report(members: null, nodeOfWorker4, 2, nodeOfWorker4, 2);
+
+        MoveObstacle.Find(Cluster.Current, Shard)!.Code.Should().Be(MessageCode.GroupNotVerified);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class OtherDiskTests
         var refusal = fleet.State.History.Entries.Should()
             .ContainSingle(entry => entry.Text.Code == MessageCode.RegistrationWithOtherDisk).Subject;
         fleet.Cluster.Worker(1).Should()
-            .Be(before with { ReturnedWithoutData = true, EventRevision = refusal.Revision });
+            .Be(before with { ReturnedWithoutData = true, ReturnedWithOtherDisk = true, EventRevision = refusal.Revision });
     }
 
     [Theory]
@@ -92,8 +92,19 @@ public sealed class OtherDiskTests
 
         Register(fleet, "new", Full);
 
-        fleet.Cluster.Apply(new DeclareDiskSound(1)).IsAccepted.Should().Be(hasAnnouncedData);
+        fleet.State.GetFinding("worker-data-missing")!.Advice.Should().NotContain("disk-sound");
+        fleet.Cluster.Apply(new DeclareDiskSound(1)).IsAccepted.Should().BeFalse();
         Register(fleet, "new", Full).Message.Code.Should().Be(MessageCode.RegistrationWithOtherDisk);
+    }
+
+    [Fact]
+    public void UsedDisk_WithAnotherIncarnation_IsRefusedWithBothNames()
+    {
+        var fleet = Start(Full);
+
+        var outcome = Register(fleet, "real", Full, WorkerCapability.HasData);
+
+        outcome.Message.ToString().Should().Contain("'real' instead of 'old'");
     }
 
     [Fact]

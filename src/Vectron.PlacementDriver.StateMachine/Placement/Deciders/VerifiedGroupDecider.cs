@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
-using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
@@ -14,18 +13,8 @@ internal sealed class VerifiedGroupDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersAwaitingGroup.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request)
-    {
-        var (state, shard) = (request.Context.State, request.Shard!);
-        if (!ReturnRule.MayEraseMember(state, shard, request.Worker))
-        {
-            return Verdict.Yes;
-        }
-
-        // Such a move gives out the id only after the leader has reported the removal, and then checks again.
-        var removesFirst = request.SourceId != 0 && !state.IsLive(shard, request.SourceId);
-        return removesFirst ? Verdict.Yes : Verdict.No;
-    }
+    public Verdict Evaluate(in PlacementRequest request) =>
+        ReturnRule.MayEraseMember(request.Context.State, request.Shard!, request.Worker) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)

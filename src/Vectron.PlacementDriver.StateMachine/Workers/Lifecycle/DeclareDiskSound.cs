@@ -28,7 +28,7 @@ public sealed record DeclareDiskSound(ulong WorkerId) : Command
 
         // A retired worker can reclaim its id only if the state still names its disk.
         var isGoneForGood = worker is { IsRetired: true, DataIncarnation: "" };
-        if (!MissingData.IsRefusedForHasData(draft, worker) || isGoneForGood)
+        if (!MissingData.IsRefusedForHasData(worker) || isGoneForGood)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition, MessageCode.DiskNotInQuestion.With(WorkerId));

@@ -57,15 +57,15 @@ public sealed record RegisterWorker(
             return RegisterKnownWorker(draft, known);
         }
 
+        if (MissingData.RefuseOtherDiskAndRecord(draft, this) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (draft.FeatureLevel >= FeatureLevels.LostStates && RejectNewIdForUsedDisk() is { } rejection)
         {
             LostStateEvidence.RecordRefusedDisk(draft, RaftAddress);
             return rejection;
-        }
-
-        if (MissingData.RefuseOtherDiskAndRecord(draft, this) is { } refusal)
-        {
-            return refusal;
         }
 
         if (draft.Freeze is { } freeze)
@@ -190,6 +190,7 @@ public sealed record RegisterWorker(
             HungShards = null,
             WasScrubbed = null,
             ReturnedWithoutData = MissingData.UpdateOnRegistration(draft, before, this),
+            ReturnedWithOtherDisk = null,
             ShardLoads = [],
             UnreportedIndexes = null,
 

@@ -21,7 +21,7 @@ internal static class MissingData
     /// <summary>Refuses a known worker's registration, and records that; null if the worker may register.</summary>
     public static CommandOutcome? RefuseAndRecord(PlacementDraft draft, Worker known, RegisterWorker registration)
     {
-        var hasAnnounced = IsRefusedForHasData(draft, known) || known.Capabilities.Contains(WorkerCapability.HasData);
+        var hasAnnounced = IsRefusedForHasData(known) || known.Capabilities.Contains(WorkerCapability.HasData);
         var hasStoppedAnnouncing = hasAnnounced && !registration.Capabilities.Contains(WorkerCapability.HasData);
         if (draft.FeatureLevel < FeatureLevels.GuardedDisks
             || !hasStoppedAnnouncing
@@ -30,7 +30,8 @@ internal static class MissingData
             return null;
         }
 
-        return Refuse(draft, known, MessageCode.RegistrationWithoutData.With(known.Id, known.RaftAddress));
+        var refusal = MessageCode.RegistrationWithoutData.With(known.Id, known.RaftAddress);
+        return Refuse(draft, known, refusal, hasOtherDisk: null);
     }
 
     /// <summary>
@@ -49,20 +50,12 @@ internal static class MissingData
 
         var refusal = MessageCode.RegistrationWithOtherDisk.With(
             owner.Id, owner.RaftAddress, registration.DataIncarnation, owner.DataIncarnation);
-        return Refuse(draft, owner, refusal);
+        return Refuse(draft, owner, refusal, hasOtherDisk: true);
     }
 
-    /// <summary>
-    /// Whether the worker has returned without <see cref="WorkerCapability.HasData"/>. One that names its disk, and has
-    /// not announced that capability, was refused only for another disk.
-    /// </summary>
-    public static bool IsRefusedForHasData(IPlacementState state, Worker worker)
-    {
-        var isGuardedOnlyByIncarnation = state.FeatureLevel >= FeatureLevels.GuardedIncarnations
-            && worker.DataIncarnation.Length > 0
-            && !worker.Capabilities.Contains(WorkerCapability.HasData);
-        return worker.ReturnedWithoutData == true && !isGuardedOnlyByIncarnation;
-    }
+    /// <summary>Whether the worker was refused for lack of <c>has_data</c>, and not for another disk.</summary>
+    public static bool IsRefusedForHasData(Worker worker) =>
+        worker is { ReturnedWithoutData: true, ReturnedWithOtherDisk: null };
 
     /// <summary>Returns the flag after an accepted registration.</summary>
     public static bool? UpdateOnRegistration(IPlacementState state, Worker before, RegisterWorker registration)
@@ -94,11 +87,11 @@ internal static class MissingData
         && shard.IndexOfMember(worker.Id) >= 0
         && CopyProof.GetHighestAppliedIndex(state, shard) != 0);
 
-    private static CommandOutcome Refuse(PlacementDraft draft, Worker worker, CodedMessage refusal)
+    private static CommandOutcome Refuse(PlacementDraft draft, Worker worker, CodedMessage refusal, bool? hasOtherDisk)
     {
-        if (worker.ReturnedWithoutData != true)
+        if (worker.ReturnedWithoutData != true || worker.ReturnedWithOtherDisk != hasOtherDisk)
         {
-            draft.Put(worker with { ReturnedWithoutData = true });
+            draft.Put(worker with { ReturnedWithoutData = true, ReturnedWithOtherDisk = hasOtherDisk });
             draft.AddHistoryEntry(HistorySubject.Worker, refusal, worker.Id);
         }
 
