@@ -36,14 +36,6 @@ public static class MovePlanner
         return [.. planning.Moves];
     }
 
-    /// <summary>
-    /// Makes a forecast: plans the moves that will eventually be needed, regardless of the limits on concurrent moves,
-    /// as far as the <see cref="PlanBudget"/> allows. Paused kinds of moves are left out.
-    /// </summary>
-    /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) =>
-        Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
-
     /// <summary>Adds the fixes and then the balancing moves to a plan, except for the kinds that are paused.</summary>
     /// <returns>All moves of the plan.</returns>
     internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)

@@ -74,7 +74,6 @@ internal sealed partial class OverloadMonitor(
             return;
         }
 
-        // As a part of the measurements, the callers are also shown by older nodes and command lines.
         if (describeHeaviestCallers?.Invoke() is { Count: > 0 } callers)
         {
             shortage.Measurements += $". Its heaviest callers: {string.Join("; ", callers)}";

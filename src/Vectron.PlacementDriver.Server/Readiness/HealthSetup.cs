@@ -18,7 +18,6 @@ internal static class HealthSetup
 
     /// <summary>
     /// The query parameter that makes <c>/healthz</c> fail if stale routes are turned on, but the node has none.
-    /// It is not a path, so that older nodes pass the check.
     /// </summary>
     public const string StaleRoutesParameter = "stale-routes";
 

@@ -7,8 +7,7 @@ namespace Vectron.PlacementDriver.Server.Readiness;
 /// Lets a health check name the node that it means, because another node may have got that node's IP address or port.
 /// </summary>
 /// <remarks>
-/// The name is the advertised gRPC address. Unlike the cluster's random id, it outlasts a restore. It is a query
-/// parameter, which older nodes ignore.
+/// The name is the advertised gRPC address. Unlike the cluster's random id, it outlasts a restore.
 /// </remarks>
 internal static class IntendedNode
 {

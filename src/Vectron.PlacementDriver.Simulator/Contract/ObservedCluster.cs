@@ -39,20 +39,6 @@ internal sealed partial class ObservedCluster
         return isNumber && !text.StartsWith('0');
     }
 
-    /// <summary>Whether a collection of this name was deleted. Workers may run its shards for a while.</summary>
-    public bool HasDeletedShards(string collection)
-    {
-        foreach (var id in DeletedShards.Keys)
-        {
-            if (Shards.TryGetValue(id, out var shard) && shard.Collection == collection)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>The worker that sent a heartbeat, if it is registered.</summary>
     public ObservedWorker? FindSender(HeartbeatRequest heartbeat) =>
         TryParseId(heartbeat.WorkerId, out var id) ? Workers.GetValueOrDefault(id) : null;

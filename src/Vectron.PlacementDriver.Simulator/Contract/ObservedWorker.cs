@@ -5,15 +5,6 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// <summary>A worker as described by its own calls to the driver.</summary>
 internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAddress, bool isSearchOnly)
 {
-    /// <summary>
-    /// After this much silence, the driver must consider a worker dead. The limit covers the driver's 30 s heartbeat
-    /// timeout, another 30 s in case the driver's leader changes, and a 5 s margin.
-    /// </summary>
-    public static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(65);
-
-    /// <summary>The driver must consider a worker alive if its last heartbeat is more recent than this.</summary>
-    public static readonly TimeSpan AliveWithin = TimeSpan.FromSeconds(25);
-
     /// <summary>The id that the driver assigned.</summary>
     public ulong Id { get; } = id;
 

@@ -1,14 +1,8 @@
-using System.Text.Json.Serialization;
-
 namespace Vectron.PlacementDriver.StateMachine.Shards;
 
 // Relates worker ids, which the state uses, to the node ids of the shard's Raft group.
 public sealed partial record Shard
 {
-    /// <summary>Whether a host runs the shard under another id than its worker id.</summary>
-    [JsonIgnore]
-    public bool HasHostWithOwnNodeId => Nodes is not null && Hosts.Any(HasOwnNodeId);
-
     /// <summary>Whether a worker's replica, or its last one, has another id than the worker's.</summary>
     public bool HasOwnNodeId(ulong workerId) => FindNode(workerId) is not null;
 

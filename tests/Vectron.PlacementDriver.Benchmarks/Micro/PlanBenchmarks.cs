@@ -3,6 +3,7 @@ using BenchmarkDotNet.Attributes;
 using Vectron.PlacementDriver.Benchmarks.States;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Benchmarks.Micro;
 

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Benchmarks.Scenarios;
 

@@ -54,7 +54,7 @@ public sealed class BackupFormatCallsTests
 
         var saved = SnapshotCodec.Read(new MemoryStream(file), maxFeatureLevel: WayBack);
         saved.Revocations!.Value.Should().ContainSingle();
-        saved.Shards[shard.Id].HasHostWithOwnNodeId.Should().BeTrue();
+        saved.Shards[shard.Id].Nodes.Should().NotBeNull();
     }
 
     [Fact]

@@ -35,13 +35,8 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         DeclareDiskLostRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var command = validator.EnsureValid(new DeclareDiskLost(validator.ParseWorkerId(request.WorkerId)));
-        if (request.Force)
-        {
-            var snapshot = await reader.ReadAsync(context);
-            command = command.ForcedAt(snapshot.FeatureLevel);
-        }
-
+        var workerId = validator.ParseWorkerId(request.WorkerId);
+        var command = validator.EnsureValid(new DeclareDiskLost(workerId) { Force = request.Force ? true : null });
         await proposer.ProposeOrThrowAsync(command, request, context);
         return new DeclareDiskLostResponse();
     }

@@ -18,10 +18,6 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
     /// <summary>True to retire the worker even if <see cref="DiskLossGuard"/> objects; otherwise null.</summary>
     public bool? Force { get; init; }
 
-    /// <summary>Returns the forced command for a feature level. A level without the guard needs no force.</summary>
-    public DeclareDiskLost ForcedAt(int featureLevel) =>
-        featureLevel >= FeatureLevels.GuardedDisks ? this with { Force = true } : this;
-
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => Force is null ? FeatureLevels.First : FeatureLevels.GuardedDisks;
 
