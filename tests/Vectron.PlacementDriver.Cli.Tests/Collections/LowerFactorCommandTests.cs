@@ -74,7 +74,7 @@ public sealed class LowerFactorCommandTests
 
         (await LowerAsync(fixture)).Output.Should().ContainAll("nothing was compared", "the removal waits in 2 shards");
 
-        (await fixture.RunAsync("doctor")).Output.Should().Contain("--accept-loss");
+        (await fixture.RunAsync("doctor")).Output.Should().Contain("worker confirm 1 --allow-empty");
     }
 
     [Fact]
