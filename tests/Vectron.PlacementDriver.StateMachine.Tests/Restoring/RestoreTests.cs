@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing.Generators;
@@ -44,7 +45,8 @@ public sealed class RestoreTests
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.IncomingBackup.Should().BeNull();
         restored.Shards.Values.Should().NotContain(shard => shard.SearchCopies != null, "search-only workers may have missed writes since the backup");
-        DescribeContent(restored, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
+        var comparable = backup.FeatureLevel < FeatureLevels.DecidingFields ? WithoutFilledFields(restored) : restored;
+        DescribeContent(comparable, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
         return true;
     }, iter: 60);
@@ -274,6 +276,23 @@ public sealed class RestoreTests
         ToJson(state.Pauses),
         string.Join(',', state.MovingShards) + ' ' + string.Join(',', state.MisreplicatedShards) + ' ' + string.Join(',', state.NeverLedShards),
     ];
+
+    // The restore of an older backup fills the fields of level 13.
+    private static PlacementSnapshot WithoutFilledFields(PlacementSnapshot state)
+    {
+        var workers = state.Workers.Values
+            .Select(worker => worker with { EventRevision = null, ConfirmedRevision = null });
+        var shards = state.Shards.Values.Select(shard => shard with
+        {
+            Move = shard.Move is { } move ? move with { Cause = null } : null,
+            IsGroupUnverified = null,
+        });
+        return state with
+        {
+            Workers = state.Workers.SetItems(workers.Select(worker => KeyValuePair.Create(worker.Id, worker))),
+            Shards = state.Shards.SetItems(shards.Select(shard => KeyValuePair.Create(shard.Id, shard))),
+        };
+    }
 
     private static string ToJson<T>(T value) => System.Text.Json.JsonSerializer.Serialize(value);
 }
