@@ -130,4 +130,18 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    /// <summary>Asks the driver to replace damaged copies. The call carries an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<RepairCopiesResponse>> RepairCopiesAsync(
+        RepairCopiesRequest request,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.RepairCopies),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.RepairCopiesAsync(message, options),
+            request,
+            call,
+            cancellationToken);
 }

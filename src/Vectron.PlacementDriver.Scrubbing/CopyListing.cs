@@ -27,6 +27,21 @@ public sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Shar
         return new CopyListing(revision, [.. shards]);
     }
 
+    /// <summary>Reads those of the given shards that exist, with what a repair would do with each copy.</summary>
+    public static async Task<ImmutableArray<ShardCopies>> ReadListedAsync(
+        PlacementDriverAdmin admin, IEnumerable<ulong> shardIds, CancellationToken cancellationToken)
+    {
+        const int MaxIdsPerCall = 1_000;
+        var shards = ImmutableArray.CreateBuilder<ShardCopies>();
+        foreach (var ids in shardIds.Distinct().Order().Chunk(MaxIdsPerCall))
+        {
+            var request = new DescribeCopiesRequest { Listed = new ShardIdList { ShardIds = { ids } } };
+            shards.AddRange((await ReadAsync(admin, request, cancellationToken)).Shards);
+        }
+
+        return shards.ToImmutable();
+    }
+
     /// <summary>Reads the shards of a collection or a worker; none if it no longer exists.</summary>
     internal static async Task<ImmutableArray<ShardCopies>> ReadUnlessGoneAsync(
         PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)

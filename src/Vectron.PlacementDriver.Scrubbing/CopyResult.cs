@@ -93,7 +93,8 @@ public sealed record CopyResult(
     // A vector's id may hold a line break.
     private string Example => $"'{VisibleText.Of(Examples[0])}'";
 
-    private string DescribeStatus() => Status switch
+    /// <summary>Describes the result, as the predicate of a sentence about the copy.</summary>
+    internal string DescribeStatus() => Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as {Example}",
         CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas may have deleted or changed, "

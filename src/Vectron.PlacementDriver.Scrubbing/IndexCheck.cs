@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Scrubbing;
 
 /// <summary>
 /// Checks that a replica's searches find the vectors that it stores. <c>GetVector</c> reads the store, but searches use
-/// an index, which a restart or a refill can leave incomplete.
+/// an index, which a restart can leave incomplete.
 /// </summary>
 /// <remarks>
 /// The check uses each sampled vector as a query, and expects the replica to find that same vector. Hits and misses add

@@ -22,7 +22,6 @@ internal sealed class SampleTally
     private readonly HashSet<string> existingIds = new(StringComparer.Ordinal);
     private readonly Dictionary<(int Other, int Holder), string> exampleIdByPair = [];
     private readonly Dictionary<(int Other, int Holder), int> lackedSampleCountByPair = [];
-    private readonly Dictionary<string, VectorReading> exampleReadingByPattern = new(StringComparer.Ordinal);
 
     /// <summary>Holds a vote on each vector that some replica returned.</summary>
     public SampleTally(IReadOnlyList<Voter> voters, IReadOnlyList<VectorReading> readings)
@@ -61,10 +60,6 @@ internal sealed class SampleTally
     /// <summary>Whether a sampled vector is known to exist: only blamed replicas, if any, lack it.</summary>
     public bool Exists(string id) => existingIds.Contains(id);
 
-    /// <summary>Returns one example, with the shortest id, for each pattern of answers that is not unanimous.</summary>
-    public ImmutableArray<Dispute> GetDisputes(ulong shardId) =>
-        [.. exampleReadingByPattern.Values.Select(reading => Dispute.Of(shardId, voters, reading))];
-
     private void Add(VectorReading reading)
     {
         var outcome = HoldVote(reading);
@@ -72,12 +67,6 @@ internal sealed class SampleTally
         if (isHeldByAllUnblamed)
         {
             existingIds.Add(reading.Id);
-        }
-
-        if (!reading.IsUnanimous)
-        {
-            // A pattern says which replicas agree and which lack the vector. Keep one example of each pattern.
-            exampleReadingByPattern.TryAdd(reading.Pattern, reading);
         }
 
         foreach (var replica in outcome.Answering)

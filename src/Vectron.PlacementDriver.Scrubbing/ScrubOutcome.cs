@@ -37,21 +37,8 @@ public sealed record ScrubOutcome(
     /// <summary>The first of the <see cref="Breaks"/>, which stopped the scrub; null for none.</summary>
     public CopySearch? Break => Breaks.FirstOrDefault();
 
-    /// <summary>The pairs of replicas in which one lacks a vector or value that the other holds.</summary>
-    public ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
-
-    /// <summary>The ways in which the replicas of each shard disagree.</summary>
-    internal ImmutableArray<Dispute> Disputes { get; init; } = [];
-
-    /// <summary>The shards with a dispute, or with a copy that is not ok, as the driver described them.</summary>
+    /// <summary>The shards with a difference, or with a copy that is not ok, as the driver described them.</summary>
     public ImmutableArray<ShardCopies> ShardsWithFindings { get; init; } = [];
-
-    /// <summary>
-    /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
-    /// <see cref="RefillPlan"/>). A command fills this with <see cref="RefillAdvice"/> before it renders the report.
-    /// </summary>
-    internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
-        new Dictionary<ulong, ImmutableArray<ShardCopies>>();
 
     /// <summary>Creates the report of some shards' outcomes, before anything is recorded.</summary>
     internal static ScrubOutcome Of(bool dryRun, IReadOnlyList<ShardOutcome> outcomes) => new(
@@ -62,9 +49,6 @@ public sealed record ScrubOutcome(
         RecordFailure: null,
         [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
     {
-        Differences =
-            [.. outcomes.SelectMany(outcome => outcome.Differences, (outcome, pair) => (outcome.Shard.ShardId, pair))],
-        Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
         ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
     };
 
@@ -79,8 +63,6 @@ public sealed record ScrubOutcome(
     {
         Breaks = [.. reports.SelectMany(report => report.Breaks)],
         SkippedShards = reports.Sum(report => report.SkippedShards),
-        Differences = [.. reports.SelectMany(report => report.Differences)],
-        Disputes = [.. reports.SelectMany(report => report.Disputes)],
         ShardsWithFindings = [.. reports.SelectMany(report => report.ShardsWithFindings)],
     };
 

@@ -74,7 +74,12 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
     private CopyFinding CreateFinding(CopyResult copy)
     {
         // A finding without a verdict leaves the copy's earlier mark in place.
-        var finding = new CopyFinding { WorkerId = copy.WorkerId, HeldPercent = copy.HeldPercent!.Value };
+        var finding = new CopyFinding
+        {
+            WorkerId = copy.WorkerId,
+            HeldPercent = copy.HeldPercent!.Value,
+            OnlyLacks = copy.StaleIds.IsEmpty && copy.DifferingIds.IsEmpty,
+        };
         if (outcome.ShouldMark(copy))
         {
             finding.Verdict = copy.Status == CopyStatus.Stale ? CopyVerdict.Stale : CopyVerdict.Lacking;

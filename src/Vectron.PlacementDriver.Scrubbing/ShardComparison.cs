@@ -39,10 +39,7 @@ internal sealed class ShardComparison(ShardCopies shard, IReadOnlyList<CopyCheck
     public ShardOutcome CreateOutcome(SampleTally tally)
     {
         var differences = tally.ExampleIdByPair.Keys.Select(pair => CreateDifference(tally, pair.Other, pair.Holder));
-        return new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], [.. differences])
-        {
-            Disputes = tally.GetDisputes(shard.ShardId),
-        };
+        return new ShardOutcome(shard, [.. checks.Select(check => check.ToResult())], [.. differences]);
     }
 
     // The tally names replicas by their positions, and the outcome names them by their workers.

@@ -16,11 +16,8 @@ namespace Vectron.PlacementDriver.Scrubbing;
 internal sealed record ShardOutcome(
     ShardCopies Shard, ImmutableArray<CopyResult> Results, ImmutableArray<CopyDifference> Differences)
 {
-    /// <summary>Examples of vectors on which the replicas disagree, for the advice to the operator.</summary>
-    public ImmutableArray<Dispute> Disputes { get; init; } = [];
-
     /// <summary>Whether the replicas disagree, or a copy is not ok.</summary>
-    public bool HasFindings => !Disputes.IsEmpty || Results.Any(result => result.Status != CopyStatus.Ok);
+    public bool HasFindings => !Differences.IsEmpty || Results.Any(result => result.Status != CopyStatus.Ok);
 
     /// <summary>Whether the outcome must be recorded without delay.</summary>
     public bool IsUrgent => MayAllowRemoval || MayChangeRoutes;
@@ -35,9 +32,10 @@ internal sealed record ShardOutcome(
     private IEnumerable<CopyResult> NeededResults =>
         Results.Where((_, position) => !Shard.Copies[position].DispensableSource);
 
-    // The driver removes a surplus replica only after a recent scrub, and it dates a scrub by when it is recorded. So a
-    // delay would make an old scrub look recent. A check that is Done counts too: it may expire before the removal.
-    private bool MayAllowRemoval => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
+    // The driver removes a surplus replica or a damaged copy only after a recent scrub, and it dates a scrub by when it
+    // is recorded. So a delay would make an old scrub look recent. A check that is Done may expire before the removal.
+    private bool MayAllowRemoval =>
+        Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done || Shard.RepairState != RepairState.Unspecified;
 
     private bool MayChangeRoutes =>
         Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();

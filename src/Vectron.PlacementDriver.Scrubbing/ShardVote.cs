@@ -62,7 +62,7 @@ internal sealed class ShardVote(IReadOnlyList<Voter> voters, VectorReading readi
             return true;
         }
 
-        // A replica that is not complete may have joined after the write, or was refilled from one that lost it. And a
+        // A replica that is not complete may have joined after the write, or was filled from one that lost it. And a
         // replica that lacks most of the accused's vectors has probably lost its store.
         return voter.IsComplete && accused.IsSampleMostlyHeldBy(voter);
     }

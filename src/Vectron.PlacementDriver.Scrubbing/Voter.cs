@@ -22,7 +22,6 @@ internal sealed class Voter
         Position = position;
         WorkerId = copy.WorkerId;
         IsComplete = copy.Proven;
-        IsTrusted = copy.Proven && copy.Reason.Length == 0;
         IsNewcomer = copy.Newcomer;
         HasFullSnapshots = copy.FullSnapshots;
         IsEmpty = readings.All(reading => reading.Answers[position] == VectorReading.Absent);
@@ -40,9 +39,6 @@ internal sealed class Voter
 
     /// <summary>Whether the driver has no evidence that the replica lacks vectors.</summary>
     public bool IsComplete { get; }
-
-    /// <summary>Whether the replica is complete, and not even in doubt.</summary>
-    public bool IsTrusted { get; }
 
     /// <summary>Whether the replica joined later and was never proven. Another voter may have filled it.</summary>
     public bool IsNewcomer { get; }

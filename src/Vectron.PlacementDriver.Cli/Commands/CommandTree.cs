@@ -92,6 +92,7 @@ internal static class CommandTree
             DebugCommand.Build(),
             VerifyCommand.Build(),
             ScrubCommand.Build(),
+            RepairCommand.Build(),
             PlacementCommand.Build(),
             SettingsCommand.Build(),
             ImportCommand.Build(),

@@ -8,8 +8,28 @@ internal static class DiscardAdvice
     /// <summary>The risk of deleting a copy without a scrub.</summary>
     public const string Consequence = "the copy that is given up may be the only one with all vectors";
 
-    /// <summary>Says which collections to scrub; null if all the shards are known to be complete.</summary>
-    public static string? FindWarningForIncompleteCopies(IEnumerable<ShardCopies> shards)
+    private const int MinSoundCopies = 2;
+
+    /// <summary>Describes the risk of giving up a worker's replicas of some shards; null if there is none.</summary>
+    public static string? FindWarning(ShardCopies[] shards, ulong sourceId)
+    {
+        var byMark = shards
+            .Where(shard => shard.Copies.Any(copy => copy.WorkerId == sourceId && !copy.SearchOnly))
+            .ToLookup(shard => IsMarkedBesideSoundCopies(shard, sourceId));
+        var disputed = byMark[true]
+            .FirstOrDefault(shard => shard.Copies.Any(copy => copy.WorkerId == sourceId && copy.Disputed));
+        var disputeWarning = disputed is null
+            ? null
+            : $"The marked copy of shard {disputed.ShardId} may hold writes that the other copies lack. "
+                + $"Run 'vectron-pd repair --shard {disputed.ShardId} --dry-run' to see them";
+        return FindWarningForIncompleteCopies(byMark[false]) ?? disputeWarning;
+    }
+
+    private static bool IsMarkedBesideSoundCopies(ShardCopies shard, ulong workerId) =>
+        shard.Copies.Any(copy => copy.WorkerId == workerId && copy.Marked)
+        && shard.Copies.Count(copy => copy is { Proven: true, FullSnapshots: true }) >= MinSoundCopies;
+
+    private static string? FindWarningForIncompleteCopies(IEnumerable<ShardCopies> shards)
     {
         var collections = shards
             .Where(shard => !shard.KnownComplete)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Grpc.Core;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
@@ -63,20 +62,14 @@ internal static class DiscardWarning
         var sourceId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId;
         var request = new DescribeCopiesRequest { WorkerId = sourceId };
         var listing = await CopyListing.ReadAsync(session.Admin, request, cancellationToken);
-        var movedShards = listing.Shards.Where(shard => HasReplicaOn(shard, sourceId));
+        var movedShards = listing.Shards.AsEnumerable();
         if (change.MoveReplica is { } move)
         {
             movedShards = movedShards.Where(shard => shard.ShardId == move.ShardId);
         }
 
-        return DiscardAdvice.FindWarningForIncompleteCopies(movedShards);
-    }
-
-    private static bool HasReplicaOn(ShardCopies shard, string typedWorkerId)
-    {
-        // The operator may have typed leading zeros.
-        var workerId = typedWorkerId.TrimStart('0');
-        return shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId);
+        // The driver has accepted the id, so it is a number.
+        return DiscardAdvice.FindWarning([.. movedShards], ulong.Parse(sourceId, CultureInfo.InvariantCulture));
     }
 
     private static async Task<bool> IsDrainingAsync(

@@ -16,6 +16,7 @@ internal static class VersionGuard
 
     private static readonly Version OldestRelease = new(2, 0, 0);
     private static readonly Version OldestReleaseWithGoals = new(3, 0, 0);
+    private static readonly Version OldestReleaseWithRepairs = new(3, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -62,6 +63,19 @@ internal static class VersionGuard
         if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithGoals)) is { } node)
         {
             throw RefuseWait($"nothing was changed: node {node.NodeId} runs {node.Version}");
+        }
+    }
+
+    /// <summary>Checks that every node knows repairs. An older one would call every copy sound.</summary>
+    /// <exception cref="RefusedException">A member that has answered does not.</exception>
+    public static async Task CheckRepairsAsync(Session session, CancellationToken cancellationToken)
+    {
+        await CheckClusterAsync(session, cancellationToken);
+        var status = await session.FetchNodesAsync(cancellationToken);
+        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithRepairs)) is { } node)
+        {
+            throw Refuse(
+                $"node {node.NodeId} runs {node.Version}, but repairs need {OldestReleaseWithRepairs} or later");
         }
     }
 

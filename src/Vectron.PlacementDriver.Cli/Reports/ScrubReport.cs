@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Scrubbing;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
@@ -41,6 +42,13 @@ internal sealed record ScrubReport : Report
     [JsonIgnore]
     public override ExitCode ExitCode => Clean ? ExitCode.Done : ExitCode.No;
 
+    private ImmutableArray<string> Advice { get; init; } = [];
+
+    /// <summary>Creates a report whose text also says what becomes of the damaged copies.</summary>
+    public static async Task<ScrubReport> CreateAsync(
+        ScrubOutcome outcome, PlacementDriverAdmin admin, CancellationToken cancellationToken) =>
+        new(outcome) { Advice = await DamageAdvice.ReadAsync(outcome, admin, cancellationToken) };
+
     /// <inheritdoc/>
-    public override void Render(IAnsiConsole console) => new ScrubReportText(outcome).Write(console);
+    public override void Render(IAnsiConsole console) => new ScrubReportText(outcome, Advice).Write(console);
 }

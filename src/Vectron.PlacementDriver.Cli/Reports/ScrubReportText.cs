@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>Writes a <see cref="ScrubOutcome"/> as text for people.</summary>
-internal sealed class ScrubReportText(ScrubOutcome report)
+/// <param name="report">The outcome.</param>
+/// <param name="damageAdvice">The lines of the <see cref="DamageAdvice"/>.</param>
+internal sealed class ScrubReportText(ScrubOutcome report, IEnumerable<string> damageAdvice)
 {
     private const int MaxFindingsShown = 10;
 
@@ -157,7 +159,7 @@ internal sealed class ScrubReportText(ScrubOutcome report)
                 + $"is stale (for example, in shard {fullyDamagedShardIds[0]}). Gateways use the fullest ones.";
         }
 
-        foreach (var line in RefillAdvice.Describe(report))
+        foreach (var line in damageAdvice)
         {
             yield return line;
         }
@@ -184,10 +186,13 @@ internal sealed class ScrubReportText(ScrubOutcome report)
                 ? "Other causes are mass deletes and, on a worker without full_snapshots, updates and restarts."
                 : "The other cause is that most vectors of a shard were deleted.";
             var collections = report.DescribeCollections(poorCopies.Select(copy => copy.ShardId));
+            var remedy = poorCopies.Any(IsOnUnchangedWorker)
+                ? "load the vectors into a new collection"
+                : "run 'vectron-pd repair COLLECTION'";
             yield return $"{effect} Its vectors are not lost. "
                 + "First check that the workers run with VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0. "
-                + $"{otherCauses} Repair the index of {collections} as docs/operate/scrub.md describes, "
-                + "then scrub again.";
+                + $"{otherCauses} If the index of {collections} stays poor, {remedy}; "
+                + "see docs/operate/scrub.md.";
         }
     }
 
@@ -242,9 +247,8 @@ internal sealed class ScrubReportText(ScrubOutcome report)
         foreach (var id in markedWorkerIds.Order())
         {
             yield return $"Worker {id} still has a copy that an earlier scrub found incomplete. "
-                + "If it was the target or the donor of a refill, "
-                + "or if later writes have replaced all that it missed, "
-                + $"run 'vectron-pd worker confirm {id}'.";
+                + $"If later writes have replaced all that it missed, run 'vectron-pd worker confirm {id}'. "
+                + "Otherwise 'vectron-pd doctor' says how it is repaired.";
         }
     }
 }

@@ -66,7 +66,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             + $". Until then, no replica can move; {SeeBasicManual}",
         Obstacle.NoFullSnapshots =>
             "first use workers that announce full_snapshots, and only then " + advice
-            + ". Until then, new replicas start empty, and more workers can leave a refill without a donor; "
+            + ". Until then, new replicas start empty; "
             + "see docs/appendices/vectron-workers.md",
         _ => advice,
     };
@@ -142,7 +142,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     {
         Obstacle.BasicWorker => "workers that report only shard leaders get no new replicas; " + SeeBasicManual,
         Obstacle.NoFullSnapshots =>
-            "without full_snapshots, new replicas start empty and need a refill; "
+            "without full_snapshots, new replicas start empty; "
             + "see docs/appendices/vectron-workers.md",
         _ => null,
     };

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -27,7 +28,14 @@ internal static class GroupMajority
     private static (bool WithChangingMember, bool WithoutChangingMember) Evaluate(
         PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> isSelected)
     {
-        var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
+        var changingId = shard.Move switch
+        {
+            { Phase: MovePhase.Adding } move => move.TargetId,
+
+            // A repair that removes first is about to leave the group without a voter to spare.
+            { } move when RepairMoves.OnlyRemoves(move) => move.SourceId,
+            _ => shard.LeavingWorkerId,
+        };
         var hasChangingMember = changingId != 0;
         if (!hasChangingMember)
         {

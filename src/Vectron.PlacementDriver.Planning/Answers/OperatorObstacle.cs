@@ -1,9 +1,11 @@
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -44,6 +46,11 @@ internal static class OperatorObstacle
     // The other phases end by themselves, and so does a move with a member that is not live.
     private static CodedMessage? FindForRunningMove(PlacementSnapshot snapshot, Shard shard, ShardMove move)
     {
+        if (move.Phase == MovePhase.RemovalDue && RepairMoves.IsUnderWay(shard))
+        {
+            return new RepairOutlook(snapshot).FindNeedForOperator(shard);
+        }
+
         var hasOnlyRemovalLeft = move is { Phase: MovePhase.RemovalDue, HasTarget: true, RemovesFirst: false };
         if (!hasOnlyRemovalLeft || snapshot.CountLiveReplicas(shard) < shard.Replicas.Length)
         {
@@ -66,6 +73,7 @@ internal static class OperatorObstacle
     private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch
     {
         WaitReason.NeedsOperator or WaitReason.LeaderIndex => true,
+        WaitReason.Repair => new RepairOutlook(snapshot).FindNeedForOperator(wait.Shard) is not null,
         WaitReason.NoMajority => HasRetiredHalf(snapshot, wait.Shard),
 
         // A surplus replica is kept only until a scrub, which a running scrubber provides.

@@ -185,6 +185,7 @@ internal static class ShardOutlook
     /// <summary>Returns the kind of scheduling whose pause holds a kind of move back.</summary>
     public static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch
     {
+        MoveKind.CopyRepair => SchedulingKind.CopyRepair,
         MoveKind.Drain => SchedulingKind.Drain,
         MoveKind.Rule or MoveKind.Rebalance => SchedulingKind.Rebalance,
         _ => SchedulingKind.Repair,

@@ -163,7 +163,7 @@ internal static class StopForecastDescriber
         {
             var workers = isOneWorker ? "this worker" : "them together";
             var disks = isOneWorker ? "its disk" : "their disks";
-            return $"Do not stop {workers}, except to refill the incomplete replicas, and do not empty {disks}. "
+            return $"Do not stop {workers}, and do not empty {disks}. "
                 + $"{EnglishMessages.EmptyReplicaAdvice}.";
         }
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Advice;
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
@@ -31,8 +32,8 @@ internal static class WaitExplainer
             WaitReason.CutOff => ExplainCutOff(snapshot, workerId),
             WaitReason.GracePeriod => ExplainGracePeriod(snapshot, shard, workerId),
             WaitReason.NotIntact => ExplainNotIntact(shard, workerId),
-            WaitReason.NeedsOperator =>
-                "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
+            WaitReason.NeedsOperator => ExplainRunningReplica(snapshot, shard),
+            WaitReason.Repair => Wording.ToSentence(wait.Obstacle!),
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
             WaitReason.LeaderIndex => Wording.ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
@@ -58,10 +59,17 @@ internal static class WaitExplainer
             return "Nothing moves while the cluster is frozen.";
         }
 
+        // The pause of repairs holds those of copies back too.
+        var pausedKind = snapshot.Pauses.Any(pause => pause.Kind == kind) ? kind : SchedulingKind.Repair;
         return snapshot.MaySchedule(kind)
             ? null
-            : $"No move starts because an operator has paused {SchedulingKindName.Of(kind)}.";
+            : $"No move starts because an operator has paused {SchedulingKindName.Of(pausedKind)}.";
     }
+
+    private static string ExplainRunningReplica(PlacementSnapshot snapshot, Shard shard) =>
+        new RepairOutlook(snapshot).FindNeedForOperator(shard) is { } need
+            ? Wording.ToSentence(need)
+            : "A replica is hung or may lack vectors, and the driver does not replace it unasked.";
 
     private static string ExplainBusy(PlacementSnapshot snapshot, Shard shard)
     {

@@ -41,6 +41,7 @@ internal static class CheckerList
         new AtRiskChecker(),
         new RedundancyChecker(),
         new SurplusChecker(),
+        new CopyRepairChecker(),
         new IdleShardChecker(),
         new UnprovenTargetChecker(),
         new DrainChecker(),

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
@@ -34,10 +35,22 @@ internal sealed class DifferingCopyChecker : ShardChecker
             Severity.Warning,
             $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on "
                 + $"{Wording.FormatWorkers(workerIds)}, and could not tell which are right",
-            "refill nothing yet: a lost insert and a missed delete look the same. Run " + ShellCommand.Of("scrub --all")
-                + ", which says what to do in each case, for example in collection "
-                + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/operate/scrub.md describes, then scrub again"
-                + RefillLosses.Describe(context.Snapshot, workerIds));
+            Advise(context.Snapshot, shards));
+    }
+
+    private static AdviceText Advise(PlacementSnapshot snapshot, Shard[] shards)
+    {
+        var shard = shards[0];
+        var newCollection = $"load the vectors of {QuotedText.Of(shard.Collection)} into a new collection";
+        var check = "a lost insert and a missed delete look the same. Run " + ShellCommand.Of("scrub", shard.Collection)
+            + ", and check the ids against your source. ";
+        if (!RepairAdvice.MayBePossible(snapshot, [shard]))
+        {
+            return check + $"If a copy is wrong, {newCollection}";
+        }
+
+        var repair = InvariantText.Of($"'vectron-pd repair --shard {shard.Id} --worker ID'");
+        return check + $"If one copy is wrong, run {repair}. Otherwise {newCollection}";
     }
 
     // Returns both sides of each difference: the worker that lacks something, and the worker that holds it.

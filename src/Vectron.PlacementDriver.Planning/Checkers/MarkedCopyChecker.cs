@@ -1,5 +1,5 @@
 using Vectron.PlacementDriver.Health;
-using Vectron.PlacementDriver.Planning.Copies;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Answers;
@@ -10,26 +10,10 @@ using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
-/// <summary>
-/// Reports copies that a scrub has marked as lacking or stale, including those on search-only workers. The usual
-/// repair is a <em>refill</em>, which overwrites a worker's data with that of another worker, the <em>donor</em>.
-/// </summary>
+/// <summary>Reports copies that a scrub has marked as lacking or stale, also on search-only workers.</summary>
 internal sealed class MarkedCopyChecker : ShardChecker
 {
     private const int MaxListedCollections = 5;
-
-    private const string NoDonorAdvice = "where all copies are incomplete, each may hold vectors that a refill "
-        + "would remove, so load the vectors from their source into a new collection";
-
-    private static readonly AdviceText RefillAdvice = "run " + ShellCommand.Of("scrub --all")
-        + " to find a donor. If it names one, "
-        + "refill the worker as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
-
-    private static readonly AdviceText NoRefillYetAdvice =
-        "refill nothing yet: an incomplete copy may hold vectors that others have "
-        + "lost. Run " + ShellCommand.Of("scrub --all")
-        + ", which says what to do if they should exist, and if they were deleted. "
-        + "Repair as docs/operate/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
     public override CheckDefinition Definition => Checks.CopiesMarked;
 
@@ -69,11 +53,10 @@ internal sealed class MarkedCopyChecker : ShardChecker
         }
 
         var searchOnlyIds = workerIds.Where(snapshot.SearchOnlyWorkerIds.Contains).ToArray();
-        var replicaIds = workerIds.Except(searchOnlyIds).ToArray();
         var advice = new List<AdviceText>();
-        if (replicaIds.Length > 0)
+        if (searchOnlyIds.Length < workerIds.Count)
         {
-            advice.Add(AdviseRepair(snapshot, replicaIds, hasStaleCopy, lacksDonor: fullyMarkedShardIds.Length > 0));
+            advice.Add(RepairAdvice.ForMarkedShards(context, shards));
         }
 
         if (searchOnlyIds.Length > 0)
@@ -83,18 +66,6 @@ internal sealed class MarkedCopyChecker : ShardChecker
         }
 
         return new Violation(Severity.Error, problem, AdviceText.Join("; ", advice));
-    }
-
-    private static AdviceText AdviseRepair(
-        PlacementSnapshot snapshot, ulong[] workerIds, bool hasStaleCopy, bool lacksDonor)
-    {
-        // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
-        // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
-        var lossWarning = RefillLosses.Describe(snapshot, workerIds);
-        var isLossKnown = lossWarning.Text.Length > 0;
-        var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
-        var advice = (mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice) + lossWarning;
-        return lacksDonor ? $"{NoDonorAdvice}. Otherwise " + advice : advice;
     }
 
     private static string FormatCollections(Shard[] shards)

@@ -37,13 +37,18 @@ internal sealed class PauseChecker : ClusterChecker
             {
                 GroupProblem = $"{string.Join(", ", kinds[..^1])} and {kinds[^1]} have been paused since {since}"
                     + reasonSuffix,
-                GroupStep = AdviseResuming(kinds.Length),
+                GroupStep = AdviseResuming(alike, pauses.Length),
             };
         }
     }
 
     // 'resume all' would also end the pauses that have another reason.
-    private static string AdviseResuming(int kindCount) => kindCount == SchedulingKindName.All.Length
-        ? "when the reason no longer applies, run 'vectron-pd scheduling resume all'"
-        : "when the reason no longer applies, run 'vectron-pd scheduling resume KIND' for each";
+    private static string AdviseResuming(SchedulingPause[] alike, int pauseCount)
+    {
+        // 'pause all' needs no pause of copy repairs, because that of repairs covers them.
+        var kindCount = alike.Count(pause => pause.Kind != SchedulingKind.CopyRepair) + 1;
+        return kindCount == SchedulingKindName.All.Length && alike.Length == pauseCount
+            ? "when the reason no longer applies, run 'vectron-pd scheduling resume all'"
+            : "when the reason no longer applies, run 'vectron-pd scheduling resume KIND' for each";
+    }
 }

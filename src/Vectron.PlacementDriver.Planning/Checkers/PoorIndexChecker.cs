@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Answers;
@@ -21,15 +22,18 @@ internal sealed class PoorIndexChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var shards = shardIds.Select(id => context.Snapshot.Shards[id]);
+        var shards = shardIds.Select(id => context.Snapshot.Shards[id]).ToArray();
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => shard.GetPoorIndexWorkerIds()));
         var nextStep = GetNextStep(context.Snapshot, workerIds);
+        var repair = RepairAdvice.MayBePossible(context.Snapshot, shards)
+            ? "run " + RepairAdvice.GetCommand(shards)
+            : "load the vectors into a new collection";
         return new Violation(
             Severity.Error,
             $"a scrub found that {Wording.FormatShards(shardIds, "has", "have")} a poor index on "
                 + $"{Wording.FormatWorkers(workerIds)}, where searches miss stored vectors",
             $"{nextStep}. Without that setting, searches skip older vectors. Keep the scrubber running, "
-                + "because only it notices that. If the index stays poor, repair it, then scrub again")
+                + "because only it notices that. If the index stays poor, " + repair)
         {
             NextStep = nextStep,
         };

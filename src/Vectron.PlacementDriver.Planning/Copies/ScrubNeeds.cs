@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -60,7 +61,7 @@ public static class ScrubNeeds
 
     /// <summary>
     /// Returns the revision at which the shard's latest need for a scrub arose. A scrub that began earlier cannot meet
-    /// that need. Null if neither a distrusted copy nor a removal is waiting for a scrub.
+    /// that need. Null if no distrusted copy, removal or repair is waiting for a scrub.
     /// </summary>
     /// <remarks>
     /// <see cref="ScrubTiming"/> lets a shard go first if its need is newer than its last visit. So the expiry of a
@@ -68,13 +69,24 @@ public static class ScrubNeeds
     /// </remarks>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
-        var forRemoval = FindRevisionForRemoval(state, shard);
-        var forCopies = FindRevisionForDistrustedCopies(state, shard);
+        // One scrub must serve all needs, so the latest revision wins.
+        var forRemovals = GetLater(FindRevisionForRemoval(state, shard), FindRevisionForRepair(state, shard));
+        return GetLater(forRemovals, FindRevisionForDistrustedCopies(state, shard));
+    }
 
-        // One scrub must serve both needs, so the later revision wins.
-        return forRemoval.HasValue && forCopies.HasValue
-            ? Math.Max(forRemoval.Value, forCopies.Value)
-            : forRemoval ?? forCopies;
+    private static long? GetLater(long? one, long? other) => one is null || other > one ? other : one;
+
+    // A repair that has yet to start may lack a worker for days, so only a running one goes ahead of other shards.
+    private static long? FindRevisionForRepair(IPlacementState state, Shard shard)
+    {
+        if (!RepairOutlook.AwaitsScrub(state, shard))
+        {
+            return null;
+        }
+
+        var goesFirst = RepairMoves.OnlyRemoves(shard.Move)
+            && RemainingCopies.FindNeedForScrub(state, shard) is not null;
+        return goesFirst ? (shard.Scrub?.ComparedRevision ?? 0) + 1 : FirstRevision;
     }
 
     private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -33,6 +34,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     /// <summary>Adapts advice for operators to the capabilities of the cluster's workers.</summary>
     public ReplicaAdvice Advice => field ??= new ReplicaAdvice(snapshot);
+
+    /// <summary>Says what becomes of damaged copies.</summary>
+    public RepairOutlook Repairs => field ??= new RepairOutlook(snapshot, placement);
 
     /// <summary>The groups of workers whose silence probably has a common cause.</summary>
     public SilentGroups SilentGroups => field ??= new SilentGroups(snapshot);

@@ -29,7 +29,7 @@ internal static class NewCopies
         return mayBeProven
             ? null
             : $"The new copy on worker {newcomers[0].WorkerId} may be empty. "
-                + "Run 'vectron-pd doctor' to see how to check and refill it.";
+                + "Run 'vectron-pd doctor' to see how to check it.";
     }
 
     private static bool IsUnprovenNewcomer(Replica replica) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -139,5 +140,6 @@ public static class LeaderPlanner
         !HasCopyFitToLead(snapshot.GetReplica(shard, workerId))
         && snapshot.GetReplicas(shard).Any(HasCopyFitToLead);
 
-    private static bool HasCopyFitToLead(Replica replica) => replica.Copy.Allows(Permission.Lead);
+    private static bool HasCopyFitToLead(Replica replica) =>
+        replica.Copy.Allows(Permission.Lead) && RepairConsent.FindDamagedId(replica.Shard) != replica.WorkerId;
 }

@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Scheduling;
@@ -18,12 +20,26 @@ internal sealed partial class MovePlanning
     public bool CanPlanMove(Shard shard) => !IsPlanned(shard) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>
-    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed. Nor may it use
-    /// the shard's last spare worker if that worker has just joined, because a coming drain may need it as its target.
+    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, or a copy that
+    /// may hold writes that the others have lost. Nor may it use the shard's last spare worker if that worker has just
+    /// joined, because a coming drain may need it as its target.
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
+        && !MayHoldLostWrites(shard, sourceId)
         && !NewWorkerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
+
+    private bool MayHoldLostWrites(Shard shard, ulong workerId)
+    {
+        // Testing the shard first saves looking up the worker, which balancing would do very often.
+        if (shard is { CopyRecords: null, Scrub: null or { Differences: null } })
+        {
+            return false;
+        }
+
+        var replica = Snapshot.GetReplica(shard, workerId);
+        return CopyDamage.IsDamaged(replica) && CopyDamage.IsDisputed(replica);
+    }
 
     private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
 

@@ -59,8 +59,8 @@ internal sealed partial class MovePlanning
 
     private Wait? FindWaitToStart(Shard shard, MoveKind kind, ulong sourceId, bool hasTarget)
     {
-        // The source replica must stay if its replacement might be empty.
-        if (!Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        // The source replica must stay if its replacement might be empty. A copy repair has stricter checks of its own.
+        if (kind != MoveKind.CopyRepair && !Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
         {
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
         }

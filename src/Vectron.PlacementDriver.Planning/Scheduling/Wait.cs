@@ -18,4 +18,7 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
     /// For <see cref="WaitReason.NoTarget"/>: after the move, the replica must have fewer neighbours than this limit.
     /// </summary>
     public Neighbours? NeighbourLimit { get; init; }
+
+    /// <summary>For <see cref="WaitReason.Repair"/>: what the repair waits for.</summary>
+    public string? Obstacle { get; init; }
 }

@@ -27,8 +27,11 @@ internal enum WaitReason
     /// <summary>The shard has a dead replica or the wrong number of replicas, which must be fixed first.</summary>
     NotIntact,
 
-    /// <summary>The replica is running, but hangs or may lack vectors. Such replicas are not replaced automatically.</summary>
+    /// <summary>The replica is running, but hangs, or may lack vectors and has no repair coming.</summary>
     NeedsOperator,
+
+    /// <summary>The repair of a damaged copy cannot start yet, see <see cref="Wait.Obstacle"/>.</summary>
+    Repair,
 
     /// <summary>The existing copy is kept because its replacement might be empty (<see cref="CopyRules"/>).</summary>
     CopyKept,

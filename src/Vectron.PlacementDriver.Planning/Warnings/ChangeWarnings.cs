@@ -142,7 +142,7 @@ public static class ChangeWarnings
         yield return Wording.ToSentence(
             $"{Wording.FormatShards(shardIds)} will get new replicas, but not all workers announce full_snapshots. "
             + "If the collection holds vectors, those replicas might be empty, "
-            + "and add no redundancy until you refill them; see docs/appendices/vectron-workers.md");
+            + "and add no redundancy; see docs/appendices/vectron-workers.md");
     }
 
     private static List<Finding> FindShardProblemsAfterMoves(MovePlanning planning, Collection collection)

@@ -78,6 +78,7 @@ internal static class AccessPolicy
                 ("MarkCopies", new(Scrubbers, IsAudited: true)),
                 ("RecordScrub", new(Scrubbers, IsAudited: true)),
                 ("ConfirmCopies", new(Role.Operator, IsAudited: true)),
+                ("RepairCopies", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.CollectionService",

@@ -48,6 +48,7 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(MarkCopies), "markCopies")]
 [JsonDerivedType(typeof(ConfirmCopies), "confirmCopies")]
 [JsonDerivedType(typeof(RecordScrub), "recordScrub")]
+[JsonDerivedType(typeof(Repairs.RequestRepairs), "requestRepairs")]
 [JsonDerivedType(typeof(RegisterReranker), "registerReranker")]
 [JsonDerivedType(typeof(RecordRerankerHeartbeat), "recordRerankerHeartbeat")]
 [JsonDerivedType(typeof(MarkRerankersSilent), "markRerankersSilent")]

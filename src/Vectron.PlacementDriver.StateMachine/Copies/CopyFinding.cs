@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
@@ -10,4 +11,12 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// <param name="HeldPercent">The share of the sample that the copy had right, from 0 to 100, rounded down.</param>
 /// <param name="VectorId">A vector that the verdict rests on; null for none.</param>
 [method: JsonConstructor]
-public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, int HeldPercent, string? VectorId = null);
+public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, int HeldPercent, string? VectorId = null)
+{
+    /// <summary>True if the copy had the right value of every sampled vector that it held; otherwise null.</summary>
+    public bool? OnlyLacks { get; init; }
+
+    /// <summary>Returns the finding with <see cref="OnlyLacks"/>, if the feature level knows it.</summary>
+    public CopyFinding WithOnlyLacks(bool onlyLacks, int featureLevel) =>
+        onlyLacks && featureLevel >= FeatureLevels.CopyRepairs ? this with { OnlyLacks = true } : this;
+}

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Vectron.PlacementDriver.StateMachine.Repairs;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
@@ -16,4 +18,9 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// For a copy that a scrub has marked: whether at least 90 % of the vectors in the last sample were correct.
 /// </param>
 [method: JsonConstructor]
-public readonly record struct CopyRecord(ulong WorkerId, CopyReason Reason, long Revision, bool HeldMost = false);
+public readonly record struct CopyRecord(ulong WorkerId, CopyReason Reason, long Revision, bool HeldMost = false)
+{
+    /// <summary>When a scrub first marked the copy; null for any other reason, and if that is not known.</summary>
+    [SinceLevel(FeatureLevels.CopyRepairs)]
+    public MarkOrigin? Origin { get; init; }
+}

@@ -1,7 +1,9 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
@@ -12,7 +14,9 @@ internal partial class CopyRules
     public virtual CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId)
     {
         var replica = state.GetReplica(shard, workerId);
-        var obstacle = FindMarkObstacle(state, shard, workerId) ?? SurplusRule.FindObstacle(replica);
+        var obstacle = RepairMoves.FindObstacleToRemoval(replica, Replacement.None)
+            ?? FindMarkObstacle(state, shard, workerId)
+            ?? SurplusRule.FindObstacle(replica);
         if (obstacle is not null)
         {
             return obstacle;
@@ -24,7 +28,11 @@ internal partial class CopyRules
             return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
         }
 
-        return MessageCode.CopyUnproven.With(shard.Id);
+        var isLedByMarkedCopy = state.GetReplica(shard, shard.LeaderId).IsMarked
+            && CopyProof.HaveAllFullSnapshots(state, shard);
+        return isLedByMarkedCopy && state.FeatureLevel >= FeatureLevels.CopyRepairs
+            ? MessageCode.MarkedLeaderWouldSend.With(shard.LeaderId, shard.Id, shard.Collection)
+            : MessageCode.CopyUnproven.With(shard.Id);
     }
 
     /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
@@ -40,10 +48,7 @@ internal partial class CopyRules
             : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
     }
 
-    /// <summary>
-    /// Whether scrubs have marked every replica whose disk is not lost. Refilling one replica from another would then
-    /// overwrite vectors that only the refilled replica holds.
-    /// </summary>
+    /// <summary>Whether scrubs have marked every replica whose disk is not lost.</summary>
     public static bool AreAllMarked(IPlacementState state, Shard shard)
     {
         var hasMarkedReplica = shard.FindMarkedReplica() != 0;

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Legacy;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
@@ -53,12 +54,27 @@ internal static class CopyTrust
 
         // The latest verdict always counts. So unlike in WithReason, Stale replaces the stronger reason Lacking.
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
-        var marked = draft.CopyRules.WithMark(shard, new CopyRecord(workerId, reason, draft.NextRevision, heldMost));
+        var mark = new CopyRecord(workerId, reason, draft.NextRevision, heldMost)
+        {
+            Origin = FindOrigin(draft, shard, finding),
+        };
+        var marked = draft.CopyRules.WithMark(shard, mark);
 
         // A scrub finds damage only afterwards, so any replica may have led and sent the damaged copy in the meantime.
         var mayHaveBeenSender = shard.Replicas.Contains(workerId);
         var updated = mayHaveBeenSender ? marked.WithoutProofByMove() : marked;
         return updated.WithMissingVector(workerId, finding.VectorId);
+    }
+
+    // A repeated verdict does not make a mark younger. Only a finding of level 13 can say that a copy only lacks.
+    private static MarkOrigin? FindOrigin(PlacementDraft draft, Shard shard, CopyFinding finding)
+    {
+        if (shard.FindReasonRecord(finding.WorkerId) is { } earlier && CopyRecords.IsMark(earlier.Reason))
+        {
+            return earlier.Origin;
+        }
+
+        return finding.OnlyLacks == true ? new MarkOrigin(shard.Epoch, draft.ClockUnixMs) : null;
     }
 
     /// <summary>Returns the shard with a move that no longer proves its target.</summary>
@@ -67,7 +83,7 @@ internal static class CopyTrust
 
     /// <inheritdoc cref="CopyRules.WithProof"/>
     public static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) =>
-        state.CopyRules.WithProof(state, shard, workerId);
+        state.CopyRules.WithProof(state, shard, workerId).WithoutUnneededRepair(state);
 
     /// <summary>
     /// Returns the shard without a copy's reason, even if it is a mark, and without the vector that the copy lacked.
@@ -83,6 +99,7 @@ internal static class CopyTrust
             .WithoutLegacyEntries(workerId)
             .WithPoorIndex(workerId, isPoor: false)
             .WithoutNewcomer(workerId)
+            .WithoutRepairRecords(workerId)
             .WithoutMemberLackingWrites(workerId);
 
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>

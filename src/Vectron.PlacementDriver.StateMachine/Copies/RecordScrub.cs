@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -47,6 +48,11 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             return FeatureLevels.MissedIds;
         }
 
+        if (!Shards.IsDefault && Shards.Any(SaysOnlyLacks))
+        {
+            return FeatureLevels.CopyRepairs;
+        }
+
         var hasResults = !Shards.IsDefault && Shards.Any(shard => shard?.Result is not null);
         if (!hasResults)
         {
@@ -77,6 +83,10 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
     private static bool HasMissedIds(ScrubbedShard? shard) =>
         shard is { MissedVectors: not null } or { SettledVectors: not null };
+
+    private static bool SaysOnlyLacks(ScrubbedShard? shard) =>
+        shard?.Result is { Findings.IsDefault: false } result
+        && result.Findings.Any(finding => finding.OnlyLacks is not null);
 
     private static bool HasShares(ScrubbedShard? shard) =>
         shard?.Result is { Differences.IsDefault: false } result
@@ -138,8 +148,10 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             updated = ApplyFindings(draft, updated, result, events);
             updated = new ScrubVisit(draft, updated, scrubbed, result).Record(isComparison);
+            updated = CopyDamage.AfterScrub(draft, updated, result);
         }
 
+        updated = updated.WithoutUnneededRepair(draft);
         if (!ReferenceEquals(updated, shard))
         {
             draft.Put(updated);

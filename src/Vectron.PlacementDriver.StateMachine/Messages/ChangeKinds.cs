@@ -28,6 +28,8 @@ internal static class ChangeKinds
         MessageCode.WorkerRetired => "worker-retired",
         MessageCode.DiskDeclaredSound => "disk-declared-sound",
         MessageCode.WorkerRemoved => "worker-removed",
+        MessageCode.RepairRequested or MessageCode.RepairRequestedWithLoss => "repair-requested",
+        MessageCode.RepairWithdrawn => "repair-cancelled",
         MessageCode.CopiesConfirmed => "copies-confirmed",
         MessageCode.SchedulingPaused or MessageCode.SchedulingPausedBecause => "scheduling-paused",
         MessageCode.SchedulingResumed => "scheduling-resumed",

@@ -67,7 +67,7 @@ internal static partial class EnglishMessages
             + "worker with that raft address and disk. If the driver has lost its state, or was restored from too "
             + "old a backup, find the nodes' old data directories or restore the newest backup. If the disk belongs "
             + "to another cluster, correct the worker's driver address. If its raft address has changed, change it "
-            + "back. After 'disk-lost', the old disk cannot return, and a new one must register before its refill. "
+            + "back. After 'disk-lost', the old disk cannot return. "
             + "As a last resort, empty the worker's data directory. That destroys every vector that has no other copy"),
 
         // The end of a freeze.

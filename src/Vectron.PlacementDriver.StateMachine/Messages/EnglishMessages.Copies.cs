@@ -30,9 +30,9 @@ internal static partial class EnglishMessages
             + "Check it with 'vectron-pd scrub', then run 'vectron-pd worker confirm {0}'"),
         (MessageCode.ShardHasMarkedReplica, "a scrub found that worker {0} is missing vectors from shard {1}, "
             + "so the shard's other replicas must not be removed. "
-            + "Repair it as 'vectron-pd doctor' advises, then run 'vectron-pd worker confirm {0}'"),
+            + "Repair it as 'vectron-pd doctor' advises"),
         (MessageCode.AllReplicasMarked, "every copy of shard {0} is incomplete, and each may hold vectors "
-            + "that the others lack. Do not refill them: load the vectors into a new collection"),
+            + "that the others lack. Load the vectors into a new collection"),
         // {0} counts the members that have reported, {1} counts all that would remain, and {2} is the move's source.
         (MessageCode.MembersNotHeardSinceMove, "only {0} of the {1} members that would remain have reported "
             + "since the removal became due; a majority must, before the replica on worker {2} is removed"),

@@ -12,6 +12,6 @@ internal static partial class EnglishMessages
         QuotedText.Of,
         [
             .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. PlacementFixes,
-            .. Planning, .. Revocations,
+            .. Planning, .. Revocations, .. Repairs,
         ]);
 }

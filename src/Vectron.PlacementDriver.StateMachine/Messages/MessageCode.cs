@@ -237,4 +237,10 @@ internal enum MessageCode
     ConfirmedAfterEvent, RemovalAwaitsConfirmation,
     RegistrationWithOtherDisk, DiskStillWorks,
     RestartIdsSkipped, NoMajorityPresent,
+    MoveKindCopyRepair, PlanDamagedCopy, RepairRequested, RepairRequestedWithLoss, RepairWithdrawn,
+    RepairMayLoseWrites, RepairNeedsRequest, RepairOfOldMark, RepairOfRelapse, RepairNeedsSpare,
+    RepairAwaitsMember, RepairAwaitsProof, RepairAwaitsHandOver, RepairAwaitsMaintenance, RepairAwaitsWrite,
+    MarkedLeaderWouldSend, TooManyRemovalsFirst, RepairOfSoundCopy, RepairNeedsFullSnapshots, RepairWithoutWorker,
+    RepairAwaitsScrub, RepairWithoutFillUp, RepairWithoutSoundCopies, RepairNeedsThreeReplicas, RepairNeedsLevel,
+    RepairRequestEnded,
 }

@@ -1,4 +1,6 @@
+using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -8,7 +10,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <summary>
 /// Cancels a shard's move at an operator's request. If the shard's Raft group has not changed yet, the move ends at
 /// once. If the target worker has already joined the group, it is removed again. In that case the command
-/// returns the target's id.
+/// returns the target's id. A request for a repair is withdrawn with its move, or before it has one.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with
@@ -34,9 +36,20 @@ public sealed record CancelMove(ulong ShardId) : Command
             return freeze.Reject(MessageCode.MovesNotReviewed.With());
         }
 
+        if (!shard.IsMoving && RepairConsent.IsRequested(shard))
+        {
+            draft.Put(WithdrawRepair(draft, shard));
+            return CommandOutcome.Accepted();
+        }
+
         if (FindRefusal(draft, shard) is { } refusal)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
+        }
+
+        if (RepairMoves.IsUnderWay(shard) && RepairConsent.IsRequested(shard))
+        {
+            shard = WithdrawRepair(draft, shard);
         }
 
         var targetId = shard.Move!.TargetId;
@@ -49,6 +62,15 @@ public sealed record CancelMove(ulong ShardId) : Command
         // The target is barred for a while, so that the same move is not planned again at once.
         MoveSteps.Cancel(draft, shard, MessageCode.CancelledByOperator.With(), barsTarget: true);
         return CommandOutcome.Accepted();
+    }
+
+    // The record stays without the request, because it also keeps a trim from removing the copy.
+    private static Shard WithdrawRepair(PlacementDraft draft, Shard shard)
+    {
+        var workerId = shard.Repair!.WorkerId;
+        var message = MessageCode.RepairWithdrawn.With(workerId, shard.Id);
+        draft.AddHistoryEntry(HistorySubject.Move, message, shardId: shard.Id, collection: shard.Collection);
+        return shard with { Repair = new CopyRepair(workerId) };
     }
 
     private static CodedMessage? FindRefusal(PlacementDraft draft, Shard shard)

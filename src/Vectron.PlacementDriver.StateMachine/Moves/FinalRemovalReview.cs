@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -18,6 +19,11 @@ internal static class FinalRemovalReview
         {
             var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
             return new MoveVerdict(MoveAction.GiveUp, reason);
+        }
+
+        if (RepairMoves.OnlyRemoves(move) && !RepairConsent.IsRequested(shard))
+        {
+            return new MoveVerdict(MoveAction.GiveUp, MessageCode.RepairRequestEnded.With(move.SourceId, shard.Id));
         }
 
         foreach (var replicaId in shard.Replicas)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -145,9 +146,11 @@ internal static class GroupReadiness
         replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.IsReportedRunningBy(replica.WorkerId);
 
     // The shard must keep as many live replicas as it had when the move began, up to its replication factor.
+    // Only the repair that removes first may go one below that.
     private static CodedMessage? FindRedundancyObstacle(Shard shard, ShardMove move, int otherLiveCount)
     {
-        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
+        var keptCount = RepairMoves.OnlyRemoves(move) ? shard.Replicas.Length - 1 : shard.ReplicationFactor;
+        var requiredLiveCount = Math.Min(move.LiveAtStart, keptCount);
         return otherLiveCount >= requiredLiveCount
             ? null
             : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);

@@ -14,8 +14,8 @@ internal sealed class MoveCounts(IPlacementState state)
 
     public int Total { get; private set; }
 
-    /// <summary>Whether a move is only for balance or placement rules.</summary>
-    public static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
+    /// <summary>Whether a move can wait for those that replace dead replicas or drain a worker.</summary>
+    public static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule or MoveKind.CopyRepair;
 
     public WorkerCounts GetWorkerCounts(ulong workerId) => countsByWorker.GetValueOrDefault(workerId);
 

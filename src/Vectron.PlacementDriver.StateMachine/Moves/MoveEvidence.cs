@@ -46,6 +46,12 @@ internal static class MoveEvidence
                 clearedMove = clearedMove with { ServedLeaderId = 0 };
             }
 
+            if (TargetCatchUp.HasGoalForMembers(draft, move))
+            {
+                // The group may have gone on since the goal was set.
+                clearedMove = clearedMove with { CatchUpGoal = 0 };
+            }
+
             draft.Put(shard with { Move = clearedMove });
         }
     }
@@ -68,7 +74,9 @@ internal static class MoveEvidence
             return move;
         }
 
-        return move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
+        // A repair's copy need not have a reason against it: it may only differ from the others.
+        var isDamaged = shard.Repair?.WorkerId == newLeaderId;
+        return move with { SentVectors = !isDamaged && CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
     }
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
@@ -86,6 +94,7 @@ internal static class MoveEvidence
         if (report.IsRunning)
         {
             TargetCatchUp.Track(draft, shard.Id, worker.Id);
+            TargetCatchUp.SetGoalForMembers(draft, shard.Id);
         }
 
         TakeDueStep(draft, shard.Id, worker.Id, isLeader);

@@ -12,6 +12,9 @@ public enum MoveKind
     /// <summary>A shard with too few replicas gets another replica.</summary>
     FillUp,
 
+    /// <summary>A damaged copy is replaced. Without a target it is only removed, and a fill-up follows.</summary>
+    CopyRepair,
+
     /// <summary>A replica leaves a draining worker.</summary>
     Drain,
 

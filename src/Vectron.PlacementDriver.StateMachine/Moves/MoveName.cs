@@ -38,6 +38,7 @@ public static class MoveName
     {
         MoveKind.Repair => MessageCode.MoveKindRepair.With(),
         MoveKind.FillUp => MessageCode.MoveKindFillUp.With(),
+        MoveKind.CopyRepair => MessageCode.MoveKindCopyRepair.With(),
         MoveKind.Drain => MessageCode.MoveKindDrain.With(),
         MoveKind.Rule => MessageCode.MoveKindRule.With(),
         MoveKind.Trim => MessageCode.MoveKindTrim.With(),

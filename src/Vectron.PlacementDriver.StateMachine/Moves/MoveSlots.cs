@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <param name="state">The state, which has a setting for each limit.</param>
 /// <param name="running">The moves in progress.</param>
 /// <param name="stalledToBypass">The stalled moves that the new move may bypass; null if there are none.</param>
-/// <param name="isOptional">Whether the new move is only for balance or placement rules.</param>
+/// <param name="isOptional">Whether the new move is optional, see <see cref="MovesInFlight"/>.</param>
 /// <param name="reservesRepairSlots">
 /// Whether optional moves may use only three quarters of a limit. A leader's limit with extra slots is exempt.
 /// </param>

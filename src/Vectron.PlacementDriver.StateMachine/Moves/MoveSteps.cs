@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -40,6 +41,11 @@ internal static class MoveSteps
             DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
         };
         var updated = phase == MovePhase.Starting ? AssignToTarget(draft, shard, start.TargetId) : shard;
+        if (start.Kind == MoveKind.CopyRepair && !RepairConsent.IsRequested(shard))
+        {
+            updated = updated with { Repair = new CopyRepair(start.SourceId) };
+        }
+
         draft.Put(updated with { Move = move });
         AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
     }
@@ -108,6 +114,11 @@ internal static class MoveSteps
         // The source keeps its view until ReleaseSource. If B leaves [A, B, C], the views are those of [A, C, B].
         var updated = ShardLeadership.MoveViewToEnd(shard, sourceId);
         updated = updated.WithoutCopy(sourceId);
+        if (RepairMoves.IsUnderWay(shard))
+        {
+            updated = updated with { RepairedUnixMs = draft.ClockUnixMs };
+        }
+
         ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
@@ -242,6 +253,12 @@ internal static class MoveSteps
         if (hasTargetFailed && shard.HasOwnNodeId(move.TargetId) && draft.FindWorker(move.TargetId) is { } target)
         {
             draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
+        }
+
+        // A repair that makes another damaged copy must not be repeated unasked.
+        if (RepairMoves.IsUnderWay(shard) && draft.GetReplica(shard, move.TargetId).IsMarked)
+        {
+            shard = shard with { RepairedUnixMs = draft.ClockUnixMs };
         }
 
         // The move turns into a plain removal, whose source is the former target.

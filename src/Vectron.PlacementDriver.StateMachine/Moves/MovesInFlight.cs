@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -10,8 +11,8 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// The moves in progress: what they mean for each worker, and whether they leave room for another. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A move is <em>optional</em> if it is only for balance or placement rules. A move holds no slots during its
-/// <see cref="RouteGrace"/>. Afterwards it claims them again, so that its removal goes ahead of new moves.
+/// A move is <em>optional</em> if it is only for balance, placement rules or a damaged copy. A move holds no slots
+/// during its <see cref="RouteGrace"/>. Afterwards it claims them again, so that its removal goes ahead of new moves.
 /// </remarks>
 internal sealed class MovesInFlight
 {
@@ -37,6 +38,9 @@ internal sealed class MovesInFlight
 
     /// <summary>The number of moves that hold or claim slots.</summary>
     internal int UsedSlots => withSlots.Total;
+
+    /// <summary>The shards that lack a voter because of a repair, or are about to.</summary>
+    internal List<Shard> WeakenedShards => field ??= RemovalFirst.FindWeakenedShards(state);
 
     /// <summary>Counts the moves in progress in a state.</summary>
     /// <param name="state">The state.</param>
@@ -135,6 +139,10 @@ internal sealed class MovesInFlight
     {
         all.Add(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
         withSlots.Add(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
+        if (kind == MoveKind.CopyRepair && targetId == 0 && WeakenedShards.All(other => other.Id != shard.Id))
+        {
+            WeakenedShards.Add(shard);
+        }
     }
 
     // Stalled moves must not block repairs, so a repair may exceed a limit that they have used up.

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -20,7 +21,9 @@ internal static class RemovalTable
         { IsDiskLost: true } => RemovalVerdict.AllowedForLostDisk,
         _ when IsDiscardableInRollBack(replica) => RemovalVerdict.AllowedForRollBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.AllowedByAcceptedLoss,
+        _ when RepairMoves.FindObstacleToRemoval(replica, replacement) is not null => RemovalVerdict.KeptForRepair,
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
+        _ when IsRemovedFirstForRepair(replica) => RemovalVerdict.AllowedForRepair,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.AllowedByTrust,
         _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
 
@@ -39,7 +42,8 @@ internal static class RemovalTable
     /// <summary>Whether the replica may be removed.</summary>
     public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict switch
     {
-        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptForLackOfProof => false,
+        RemovalVerdict.KeptForRepair or RemovalVerdict.KeptForMark => false,
+        RemovalVerdict.KeptForScrub or RemovalVerdict.KeptForLackOfProof => false,
         _ => true,
     };
 
@@ -59,6 +63,12 @@ internal static class RemovalTable
         var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
         return isBeingRolledBack && replica.State.CopyRules.MayRollBack(replica);
     }
+
+    // The row for a kept repair has checked everything. It passes over a dead replica, which the later rows judge.
+    private static bool IsRemovedFirstForRepair(in Replica replica) =>
+        RepairMoves.OnlyRemoves(replica.Shard.Move)
+        && replica.Shard.Repair?.WorkerId == replica.WorkerId
+        && !replica.IsDead;
 
     private static bool IsKeptForMark(in Replica replica)
     {

@@ -15,10 +15,16 @@ internal enum RemovalVerdict
     /// <summary>The replica may go: it is surplus, and an operator has accepted that vectors may be lost.</summary>
     AllowedByAcceptedLoss,
 
+    /// <summary>The replica stays: it is damaged, but its repair lacks a consent, or sound other copies.</summary>
+    KeptForRepair,
+
     /// <summary>
     /// The replica stays: a scrub found a faulty copy of the shard, so any replica may hold vectors that others lack.
     /// </summary>
     KeptForMark,
+
+    /// <summary>The replica may go: it is damaged, an operator has asked, and the shard can be filled up.</summary>
+    AllowedForRepair,
 
     /// <summary>The replica may go: an operator has set <c>trust_replicas</c>.</summary>
     AllowedByTrust,

@@ -44,7 +44,7 @@ public sealed record ShardMove
 
     /// <summary>
     /// The number of live replicas when the move began. The move never leaves the shard with fewer live replicas than
-    /// this, unless it removes a surplus replica.
+    /// this, unless it removes a surplus replica or a damaged copy.
     /// </summary>
     public int LiveAtStart { get; init; }
 
@@ -63,7 +63,7 @@ public sealed record ShardMove
     /// <summary>
     /// The log index that the target must reach: the other members' highest index at the target's previous heartbeat.
     /// If they were at 100 then, a report of 100 is enough, even if they are at 120 now. The goal is 0 while no member
-    /// has reported an index.
+    /// has reported an index. In a move without a target, it is the index that a restarted member must reach.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 

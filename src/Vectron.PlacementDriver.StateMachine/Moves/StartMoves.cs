@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
@@ -52,6 +54,11 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
+        if (!Moves.IsDefault && Moves.Any(start => start is { Kind: MoveKind.CopyRepair }))
+        {
+            return FeatureLevels.CopyRepairs;
+        }
+
         if (!Moves.IsDefault && Moves.Any(start => start is { Cause: not null }))
         {
             return FeatureLevels.DecidingFields;
@@ -113,7 +120,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.ShardGone.With(start.ShardId);
         }
 
-        if (FindShardRefusal(draft, shard, start) is { } refusal)
+        if ((FindShardRefusal(draft, shard, start) ?? FindRepairRefusal(context, shard, start)) is { } refusal)
         {
             return refusal;
         }
@@ -151,12 +158,33 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         return LeaderIndexRule.FindObstacle(draft, shard, hasTarget);
     }
 
+    private static CodedMessage? FindRepairRefusal(PlacementContext context, Shard shard, MoveStart start)
+    {
+        if (start.Kind != MoveKind.CopyRepair)
+        {
+            return null;
+        }
+
+        if (start.SourceId == 0 || start.SourceId != RepairConsent.FindDamagedId(shard))
+        {
+            return MessageCode.RepairOfSoundCopy.With(start.SourceId, shard.Id);
+        }
+
+        var damaged = context.State.GetReplica(shard, start.SourceId);
+        return RepairMoves.FindObstacleToStart(context, damaged, hasTarget: start.TargetId != 0);
+    }
+
     // The deciders need a target. So for a removal, the limits on moves and the safety of copies are checked here.
     private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start)
     {
         if (context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId) is { } limit)
         {
             return limit;
+        }
+
+        if (start.Kind == MoveKind.CopyRepair)
+        {
+            return RemovalFirst.FindReachedLimit(shard, context.InFlight.WeakenedShards);
         }
 
         return context.State.CopyRules.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
@@ -37,6 +38,21 @@ internal static class TargetCatchUp
         else
         {
             draft.Put(updated);
+        }
+    }
+
+    /// <summary>Whether the move has no target, so that its goal only shows who has caught up after a restart.</summary>
+    public static bool HasGoalForMembers(IPlacementState state, ShardMove move) =>
+        move is { HasTarget: false, Phase: MovePhase.RemovalDue } && state.FeatureLevel >= FeatureLevels.RemovalGoals;
+
+    /// <summary>Sets the goal of a move without a target to the highest index that its members have reported.</summary>
+    /// <remarks>The goal then stays, because under writes no follower ever reports the leader's newest index.</remarks>
+    public static void SetGoalForMembers(PlacementDraft draft, ulong shardId)
+    {
+        if (draft.FindShard(shardId) is { Move: { CatchUpGoal: 0 } move } shard && HasGoalForMembers(draft, move))
+        {
+            var goal = Math.Max(move.GetHighestMemberIndex(), CopyProof.GetHighestAppliedIndex(draft, shard));
+            draft.Put(shard with { Move = move with { CatchUpGoal = goal } });
         }
     }
 

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.StateMachine.Scheduling;
@@ -10,6 +11,10 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
     /// <inheritdoc/>
     public override string? Validate() =>
         Enum.IsDefined(Kind) ? TextRule.Validate("pause reason", Reason) : "kind of scheduling is unknown";
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() =>
+        Kind == SchedulingKind.CopyRepair ? FeatureLevels.CopyRepairs : FeatureLevels.First;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Scheduling;
 
@@ -8,6 +9,10 @@ public sealed record ResumeScheduling(SchedulingKind Kind) : Command
 {
     /// <inheritdoc/>
     public override string? Validate() => Enum.IsDefined(Kind) ? null : "kind of scheduling is unknown";
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() =>
+        Kind == SchedulingKind.CopyRepair ? FeatureLevels.CopyRepairs : FeatureLevels.First;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -22,4 +22,7 @@ public enum SchedulingKind
 
     /// <summary>Merging neighbouring shards that are too small.</summary>
     Merge,
+
+    /// <summary>Replacing damaged copies. A pause of <see cref="Repair"/> holds these moves back too.</summary>
+    CopyRepair,
 }

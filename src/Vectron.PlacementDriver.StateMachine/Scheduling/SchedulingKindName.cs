@@ -23,6 +23,7 @@ public static class SchedulingKindName
         SchedulingKind.Rebalance => "rebalance",
         SchedulingKind.LeaderBalance => "leader-balance",
         SchedulingKind.Split => "split",
-        _ => "merge",
+        SchedulingKind.Merge => "merge",
+        _ => "copy-repair",
     };
 }

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Settings;
@@ -33,6 +34,7 @@ internal sealed class SnapshotBuilder
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
     private readonly List<ulong> neverLedShardIds = [];
+    private readonly List<ulong> damagedShardIds = [];
     private readonly FormerHostAddresses formerHostAddresses = new();
     private long formerHostCount;
     private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
@@ -150,6 +152,7 @@ internal sealed class SnapshotBuilder
             MovingShards = ImmutableSortedSet.CreateRange(movingShardIds),
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicatedShardIds),
             NeverLedShards = ImmutableSortedSet.CreateRange(neverLedShardIds),
+            DamagedShards = ImmutableSortedSet.CreateRange(damagedShardIds),
             FormerHostCount = formerHostCount,
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
@@ -198,6 +201,11 @@ internal sealed class SnapshotBuilder
         if (HostIndex.HasNeverHadLeader(shard))
         {
             neverLedShardIds.Add(shard.Id);
+        }
+
+        if (CopyDamage.MayNeedRepair(shard))
+        {
+            damagedShardIds.Add(shard.Id);
         }
     }
 

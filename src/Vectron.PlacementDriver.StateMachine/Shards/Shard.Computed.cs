@@ -30,20 +30,16 @@ public sealed partial record Shard
     /// shows this, because each of these events raises it by a large increment.
     /// </summary>
     [JsonIgnore]
-    public bool NeedsScrub
-    {
-        get
-        {
-            var scrubbedEpoch = ScrubbedEpoch ?? 0;
-            return Epoch >= scrubbedEpoch + Restoring.EpochBump.Increment;
-        }
-    }
+    public bool NeedsScrub => WasRestoredSince(ScrubbedEpoch ?? 0);
 
     /// <summary>
     /// Whether a restore, an import or the end of a freeze has raised the epoch by its large increment. The epoch does
     /// not show which of them it was.
     /// </summary>
-    internal bool WasRestoredOrImported => Epoch >= Restoring.EpochBump.Increment;
+    internal bool WasRestoredOrImported => WasRestoredSince(epoch: 0);
+
+    /// <summary>Whether a restore, an import or the end of a freeze has followed an epoch.</summary>
+    internal bool WasRestoredSince(ulong epoch) => Epoch >= epoch + Restoring.EpochBump.Increment;
 
     /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]

@@ -81,5 +81,11 @@ public sealed partial record Shard
         public bool? IsGroupUnverified { get; init; }
 
         public bool? IsSurplusFromMove { get; init; }
+
+        public Repairs.CopyRepair? Repair { get; init; }
+
+        public long? RepairedUnixMs { get; init; }
+
+        public ImmutableArray<ulong>? DisputedCopies { get; init; }
     }
 }

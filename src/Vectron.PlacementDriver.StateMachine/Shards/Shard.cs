@@ -338,4 +338,24 @@ public sealed partial record Shard
         get => Rare.IsSurplusFromMove;
         init => Rare = Rare with { IsSurplusFromMove = value };
     }
+
+    /// <summary>The repair of a damaged copy that was requested or has begun; null for none.</summary>
+    [SinceLevel(FeatureLevels.CopyRepairs)]
+    public Repairs.CopyRepair? Repair { get => Rare.Repair; init => Rare = Rare with { Repair = value }; }
+
+    /// <summary>
+    /// When a repair last removed a damaged copy, or made another damaged one, by the cluster clock; null for never.
+    /// </summary>
+    [SinceLevel(FeatureLevels.CopyRepairs)]
+    public long? RepairedUnixMs { get => Rare.RepairedUnixMs; init => Rare = Rare with { RepairedUnixMs = value }; }
+
+    /// <summary>
+    /// The replicas that a scrub has seen hold something that may be on no sound copy, ascending; null for none.
+    /// </summary>
+    [SinceLevel(FeatureLevels.CopyRepairs)]
+    public ImmutableArray<ulong>? DisputedCopies
+    {
+        get => Rare.DisputedCopies;
+        init => Rare = Rare with { DisputedCopies = value };
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -21,6 +22,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     /// <summary>Active shards that have never had a leader.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards { get; private set; } = initialState.NeverLedShards;
 
+    /// <summary>Active shards that have a marked replica or a repair on record.</summary>
+    public ImmutableSortedSet<ulong> DamagedShards { get; private set; } = initialState.DamagedShards;
+
     /// <summary>The number of former hosts in all shards.</summary>
     public long FormerHostCount { get; private set; } = initialState.FormerHostCount;
 
@@ -38,6 +42,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     public void Update(ulong shardId, Shard? before, Shard? after)
     {
         FormerHostCount += (after?.FormerHosts.Length ?? 0) - (before?.FormerHosts.Length ?? 0);
+        DamagedShards = AddOrRemove(DamagedShards, shardId, CopyDamage.MayNeedRepair(after));
         if (before is not null && after is not null && HasSameIndexedFields(before, after))
         {
             return;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
@@ -39,6 +40,12 @@ public interface IPlacementState
 
     /// <summary>Ids of the shards with a move in progress, ascending.</summary>
     ImmutableSortedSet<ulong> MovingShards { get; }
+
+    /// <summary>Ids of the active shards whose replica count differs from their factor, ascending.</summary>
+    ImmutableSortedSet<ulong> MisreplicatedShards { get; }
+
+    /// <summary>The kinds of scheduling that are paused.</summary>
+    ImmutableArray<SchedulingPause> Pauses { get; }
 
     /// <summary>Splits and merges in progress, by id.</summary>
     ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; }

@@ -77,6 +77,7 @@ internal sealed partial class PlacementDraft
         MovingShards = hostIndex.MovingShards,
         MisreplicatedShards = hostIndex.MisreplicatedShards,
         NeverLedShards = hostIndex.NeverLedShards,
+        DamagedShards = hostIndex.DamagedShards,
         FormerHostCount = hostIndex.FormerHostCount,
         ListSizes = ListSizes,
         NextWorkerId = NextWorkerId,

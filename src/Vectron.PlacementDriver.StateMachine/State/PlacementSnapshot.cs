@@ -143,6 +143,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Ids of the active shards that have never had a leader, ascending.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards { get; init; } = [];
 
+    /// <summary>Ids of the active shards that have a marked replica or a repair on record, ascending.</summary>
+    public ImmutableSortedSet<ulong> DamagedShards { get; init; } = [];
+
     /// <summary>The number of former hosts in all shards. It follows from the shards, and is not stored.</summary>
     public long FormerHostCount { get; init; }
 
@@ -180,7 +183,7 @@ public sealed record PlacementSnapshot : IPlacementState
 
         foreach (var pause in Pauses)
         {
-            if (pause.Kind == kind)
+            if (pause.Kind == kind || (pause.Kind, kind) is (SchedulingKind.Repair, SchedulingKind.CopyRepair))
             {
                 return false;
             }

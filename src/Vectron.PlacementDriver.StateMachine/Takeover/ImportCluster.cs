@@ -232,9 +232,15 @@ public sealed record ImportCluster(
         var pauses = ImmutableArray.CreateBuilder<SchedulingPause>();
         foreach (var kind in Enum.GetValues<SchedulingKind>())
         {
-            var pause = draft.Pauses.FirstOrDefault(existing => existing.Kind == kind);
-            pause ??= new SchedulingPause(kind, draft.ClockUnixMs, reason);
-            pauses.Add(pause);
+            if (draft.Pauses.FirstOrDefault(existing => existing.Kind == kind) is { } pause)
+            {
+                pauses.Add(pause);
+            }
+            else if (kind != SchedulingKind.CopyRepair)
+            {
+                // The pause of repairs covers those of copies.
+                pauses.Add(new SchedulingPause(kind, draft.ClockUnixMs, reason));
+            }
         }
 
         draft.SetPauses(pauses.ToImmutable());

@@ -336,6 +336,12 @@ public static class FeatureLevels
     /// <summary>The disk of a worker that works with a written shard is declared lost only by force.</summary>
     internal const int WorkingDisks = 13;
 
+    /// <summary>A damaged copy is replaced by a move, or is removed so that its shard is filled up again.</summary>
+    internal const int CopyRepairs = 13;
+
+    /// <summary>A move without a target has a goal too, by which a restarted member counts as caught up.</summary>
+    internal const int RemovalGoals = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 12;
 

@@ -44,7 +44,7 @@ internal static class CapabilitiesRecipe
 
     private static async Task CheckPlaceOfIncarnationAsync(LabWorker worker, string incarnation, Judge judge)
     {
-        // A refill replaces the store, and another -node-id has another folder. The disk stays the same.
+        // An operator may replace the store, and another -node-id has another folder. The disk stays the same.
         await worker.KillAsync();
         worker.Home.Remove("shared-pebble", "node-1");
         await worker.StartAsync();

@@ -63,12 +63,7 @@ internal static class ScrubCommand
 
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var report = await ScrubOnceAsync(session, collection, options, cancellationToken);
-        if (!session.IsJsonOutput)
-        {
-            report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
-        }
-
-        var shown = new ScrubReport(report);
+        var shown = await ScrubReport.CreateAsync(report, session.Admin, cancellationToken);
         CommandOutput.Show(shown, session.IsJsonOutput);
         return shown.ExitCode;
     }

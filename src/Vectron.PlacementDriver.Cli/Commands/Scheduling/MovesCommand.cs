@@ -83,7 +83,7 @@ internal static class MovesCommand
             CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) },
         };
         var command = new Command(
-            "cancel", "Cancels the move of a shard; refused once the removal of the old replica has started")
+            "cancel", "Cancels the move or the requested repair of a shard, until the old replica's removal starts")
         {
             shard,
         };

@@ -9,10 +9,11 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 internal static class SchedulingCommand
 {
     private const string AllKinds = "all";
+    private const string CopyRepairKind = "copy-repair";
 
     /// <summary>The kinds of scheduling that can be paused.</summary>
     public static IReadOnlyList<string> Kinds { get; } =
-        ["repair", "drain", "rebalance", "leader-balance", "split", "merge"];
+        ["repair", "drain", "rebalance", "leader-balance", "split", "merge", CopyRepairKind];
 
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build() => new Command("scheduling", "Shows, pauses or resumes automatic scheduling")
@@ -49,7 +50,8 @@ internal static class SchedulingCommand
         }.AttachTo(command);
     }
 
-    private static IReadOnlyList<string> Expand(string kind) => kind == AllKinds ? Kinds : [kind];
+    // The pause of repairs covers those of copies, which clusters below feature level 13 do not know.
+    private static string[] Expand(string kind) => kind == AllKinds ? [.. Kinds.Except([CopyRepairKind])] : [kind];
 
     private static async Task<string?> DescribeReplacedReasonsAsync(
         Session session, string kind, string reason, CancellationToken cancellationToken)

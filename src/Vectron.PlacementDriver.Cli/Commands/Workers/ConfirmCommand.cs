@@ -72,15 +72,11 @@ internal static class ConfirmCommand
     private static async Task<ExitCode> ShowRefusalAsync(
         Session session, ScrubOutcome report, string refusal, CancellationToken cancellationToken)
     {
-        if (!session.IsJsonOutput)
-        {
-            report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
-        }
-
         // After a break, this command exits with the same code as 'scrub': No, which means "a check found a problem".
         var mayHaveCrashedWorker = report.Break is not null;
         var exitCode = mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
-        CommandOutput.Show(new ScrubReport(report) { GivenCode = FailureCodes.Of(exitCode) }, session.IsJsonOutput);
+        var shown = await ScrubReport.CreateAsync(report, session.Admin, cancellationToken);
+        CommandOutput.Show(shown with { GivenCode = FailureCodes.Of(exitCode) }, session.IsJsonOutput);
         CommandOutput.WriteError(refusal);
         return exitCode;
     }

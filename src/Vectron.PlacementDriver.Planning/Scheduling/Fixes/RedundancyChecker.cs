@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -65,10 +66,12 @@ internal sealed class RedundancyChecker : ShardChecker
             return ShardRepair.Plan(planning, shard, liveCount);
         }
 
-        // All replicas are live. If there are enough, one of them hangs or may lack vectors, and no move fixes that.
+        // All replicas are live. If there are enough, one of them hangs or may lack vectors.
         if (liveCount >= shard.ReplicationFactor)
         {
-            return new Wait(WaitReason.NeedsOperator, shard);
+            return planning.Health.Repairs.IsRepairDue(shard)
+                ? new Wait(WaitReason.Repair, shard) { Obstacle = DescribeRepair(shard) }
+                : new Wait(WaitReason.NeedsOperator, shard);
         }
 
         if (LacksWorkerOnlyForThirdReplica(planning, shard))
@@ -90,6 +93,9 @@ internal sealed class RedundancyChecker : ShardChecker
             .OrderBy(shard => shard.Replicas.Length);
         return RepairableShards.FindByUrgency(planning).Concat(shardsToFillUp);
     }
+
+    private static string DescribeRepair(Shard shard) =>
+        InvariantText.Of($"the driver replaces the damaged copy on worker {RepairConsent.FindDamagedId(shard)}");
 
     // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two fails
     // when either member fails, and the survivor cannot remove the failed member.

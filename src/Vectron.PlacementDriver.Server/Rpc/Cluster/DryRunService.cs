@@ -66,6 +66,7 @@ internal sealed class DryRunService(
         Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
         Change.DeclareDiskSound => workers.DeclareDiskSound(request.DeclareDiskSound, context),
         Change.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
+        Change.RepairCopies => workers.RepairCopies(request.RepairCopies, context),
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         Change.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
         Change.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),

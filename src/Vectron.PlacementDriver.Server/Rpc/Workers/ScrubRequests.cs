@@ -13,7 +13,7 @@ internal static class ScrubRequests
 
     private static ScrubbedShard ToShard(Wire.ScrubbedShard shard, int featureLevel)
     {
-        var result = shard.Result is null ? null : ToResult(shard.Result);
+        var result = shard.Result is null ? null : ToResult(shard.Result, featureLevel);
         var scrubbed = new ScrubbedShard(
             shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], result);
         return scrubbed.WithMisses(ToStorable(shard.MissedVectors), ToStorable(shard.SettledVectors), featureLevel);
@@ -26,13 +26,13 @@ internal static class ScrubRequests
             .Select(vector => new MissedVector(vector.WorkerId, vector.VectorId)),
     ];
 
-    private static ScrubResult ToResult(Wire.ScrubResult message)
+    private static ScrubResult ToResult(Wire.ScrubResult message, int featureLevel)
     {
         var start = message.Start ?? new Wire.ScrubStart();
         var result = new ScrubResult(
             start.Revision,
             start.AppliedIndex,
-            [.. message.Findings.Select(ToFinding)],
+            [.. message.Findings.Select(finding => ToFinding(finding).WithOnlyLacks(finding.OnlyLacks, featureLevel))],
             [.. message.Differences.Select(ToDifference)]);
         return message.Empty ? result with { IsEmpty = true } : result;
     }

@@ -117,6 +117,19 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
     }
 
+    /// <inheritdoc/>
+    public override async Task<RepairCopiesResponse> RepairCopies(
+        RepairCopiesRequest request, ServerCallContext context)
+    {
+        var copies = request.Copies.Select(copy =>
+            new StateMachine.Repairs.CopyToRepair(copy.ShardId, copy.WorkerId, copy.Epoch, copy.AcceptLoss));
+        var command = new RequestValidator().EnsureValid(new StateMachine.Repairs.RequestRepairs([.. copies]));
+        var committed = await proposer.ProposeOrThrowAsync(command, request, context);
+
+        // For this command, Outcome.Id is the number of copies that will be replaced.
+        return new RepairCopiesResponse { Accepted = (int)committed.Outcome.Id };
+    }
+
     // Both commands have the same shards in the same order. They differ only in the workers that each shard lists.
     private static IEnumerable<ulong> FindDroppedWorkerIds(
         StateMachine.Copies.RecordScrub reported, StateMachine.Copies.RecordScrub current)

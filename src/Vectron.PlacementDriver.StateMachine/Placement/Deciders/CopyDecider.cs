@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
@@ -27,7 +28,7 @@ internal sealed class CopyDecider : IDecider
 
         var state = request.Context.State;
         var mayReplace = state.CopyRules.MayReplace(state, request.Shard!, kind, request.SourceId, request.Worker);
-        return mayReplace && !MayEraseNeededCopy(request) ? Verdict.Yes : Verdict.No;
+        return mayReplace && !MayEraseNeededCopy(request) && !WouldSpoilRepair(request) ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
@@ -40,10 +41,20 @@ internal sealed class CopyDecider : IDecider
             return MessageCode.DeciderCopy.With(request.Worker.Id, shard.Id);
         }
 
+        if (WouldSpoilRepair(request))
+        {
+            return MessageCode.CopyUnproven.With(shard.Id);
+        }
+
         return MayEraseNeededCopy(request)
             ? MessageCode.ReturnNeedsProof.With(request.Worker.Id, shard.Id)
             : state.CopyRules.ExplainWhyKept(state, shard, request.SourceId);
     }
+
+    // A repair must not end with an empty copy, whatever trust_replicas says.
+    private static bool WouldSpoilRepair(in PlacementRequest request) =>
+        !request.Worker.HasFullSnapshots
+        && (request.Kind == MoveKind.CopyRepair || RemovalFirst.AwaitsFillUp(request.Context.State, request.Shard!));
 
     private static bool MayEraseNeededCopy(in PlacementRequest request) =>
         request.Worker.SupportsRejoin

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
 /// <summary>
-/// Rejects a balancing move that would leave a shard's replicas less spread out across zones, racks or hosts than they
-/// are now. Other kinds of moves are not restricted.
+/// Rejects a balancing move or a copy repair that would leave a shard's replicas less spread out across zones, racks or
+/// hosts than they are now. Other kinds of moves are not restricted.
 /// </summary>
 internal sealed class SpreadDecider : IDecider
 {
@@ -19,7 +19,7 @@ internal sealed class SpreadDecider : IDecider
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
-        if (request.Kind != MoveKind.Rebalance)
+        if (request.Kind is not (MoveKind.Rebalance or MoveKind.CopyRepair))
         {
             return Verdict.Yes;
         }

@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.TextFormats;
+
+namespace Vectron.PlacementDriver.Scrubbing;
+
+/// <summary>What <c>repair</c> would do with one shard.</summary>
+/// <param name="ShardId">The shard.</param>
+/// <param name="Collection">The shard's collection.</param>
+public sealed record PlannedRepair(ulong ShardId, string Collection)
+{
+    /// <summary>The worker whose copy is given up; null if none was chosen.</summary>
+    public ulong? WorkerId { get; init; }
+
+    /// <summary>Why the shard is not repaired; null if it is.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>What the driver does for the shard, if it needs no request; otherwise null.</summary>
+    public string? Progress { get; init; }
+
+    /// <summary>Whether the copy is removed before the shard gets a new one.</summary>
+    public bool RemovesFirst { get; init; }
+
+    /// <summary>What is wrong with the copy, such as "lacks 3 of 200 sampled vectors".</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>The sampled vectors that only this copy holds, or that have another value there.</summary>
+    public ImmutableArray<string> IdsAtRisk { get; init; } = [];
+
+    /// <summary>Whether this or an earlier scrub has seen the copy hold something that the others do not.</summary>
+    public bool MayLoseWrites { get; init; }
+
+    /// <summary>The request for the driver; null if there is a refusal, or the repair is under way.</summary>
+    internal CopyToRepair? Request { get; init; }
+
+    /// <summary>Describes the repair, and what it would lose.</summary>
+    public string Describe()
+    {
+        if (Refusal is not null)
+        {
+            return $"Shard {ShardId} is not repaired: {Refusal}.";
+        }
+
+        var way = RemovesFirst ? "is removed first, and the shard is then filled up" : "is replaced by a move";
+        return Progress
+            ?? $"Shard {ShardId} of '{VisibleText.Of(Collection)}': the copy on worker {WorkerId} {Damage}. "
+            + $"It {way}. {DescribeLoss()}";
+    }
+
+    private string DescribeLoss() => this switch
+    {
+        { IdsAtRisk: [var id, ..] } => $"That LOSES its version of {Plural.Of(IdsAtRisk.Length, "sampled vector")}, "
+            + $"such as '{VisibleText.Of(id)}'. If the other copies have lost these writes, they are gone.",
+        { MayLoseWrites: true } => "An earlier scrub saw it hold writes that the others lack. Those would be LOST.",
+        _ => "The sample shows nothing that only this copy holds.",
+    };
+}

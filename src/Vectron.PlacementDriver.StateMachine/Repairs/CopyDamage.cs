@@ -1,0 +1,85 @@
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.Repairs;
+
+/// <summary>Says which copies are damaged, and which of them may hold writes that the others have lost.</summary>
+/// <remarks>
+/// A mark can be wrong: if two copies lose the same inserts, the vote calls the only complete one stale. Later scrubs
+/// sample other vectors, and can replace that verdict. So a copy stays <em>disputed</em> until its replica leaves.
+/// </remarks>
+public static class CopyDamage
+{
+    /// <summary>Whether a replica is marked or unverified, has a poor index, or differs from an unmarked one.</summary>
+    public static bool IsDamaged(Replica replica) =>
+        replica.Reason > CopyReason.Doubt
+        || replica.HasPoorIndex
+        || (replica.Shard.Scrub?.Differences ?? []).Any(difference => CountsAgainst(difference, replica));
+
+    /// <summary>Whether a scrub has ever seen the replica hold something that may be on no sound copy.</summary>
+    public static bool IsDisputed(Replica replica) =>
+        replica.Shard.DisputedCopies?.Contains(replica.WorkerId) == true
+        || replica.Reason == CopyReason.Stale
+        || (replica.Shard.Scrub?.Differences ?? []).Any(difference => DisputesHolder(difference, replica));
+
+    /// <summary>Whether a shard has a marked replica, or a repair on record.</summary>
+    internal static bool MayNeedRepair(Shard? shard) =>
+        shard is { Retiring: false } && (shard.Repair is not null || shard.FindMarkedReplica() != 0);
+
+    /// <summary>Returns the shard with what follows from a scrub, whose marks and differences it already has.</summary>
+    internal static Shard AfterScrub(IPlacementState state, Shard shard, ScrubResult result)
+    {
+        var hasFindings = !result.Findings.IsEmpty || !result.Differences.IsEmpty;
+        if (state.FeatureLevel < FeatureLevels.CopyRepairs || !hasFindings)
+        {
+            return shard;
+        }
+
+        var disputedIds = state.GetReplicas(shard)
+            .Where(replica => IsDisputed(replica) || MayHoldMore(result, replica.WorkerId))
+            .Select(replica => replica.WorkerId);
+        return shard with { DisputedCopies = CopyRecords.NullIfEmpty<ulong>([.. disputedIds.Order()]) };
+    }
+
+    /// <summary>Returns the shard without its repair if the copy is sound now, so that no consent lingers.</summary>
+    internal static Shard WithoutUnneededRepair(this Shard shard, IPlacementState state)
+    {
+        if (shard.Repair is not { } repair || IsDamaged(state.GetReplica(shard, repair.WorkerId)))
+        {
+            return shard;
+        }
+
+        // While the copy may still be removed, a new finding must be able to stop that.
+        var mayStillLeave = shard.IsMoving || shard.Replicas.Length > shard.ReplicationFactor;
+        return shard with { Repair = mayStillLeave ? new CopyRepair(repair.WorkerId) : null };
+    }
+
+    /// <summary>Returns the shard without the repair of a worker's copy, and without the dispute about it.</summary>
+    internal static Shard WithoutRepairRecords(this Shard shard, ulong workerId) => shard with
+    {
+        Repair = shard.Repair?.WorkerId == workerId ? null : shard.Repair,
+        DisputedCopies = CopyRecords.NullIfEmpty((shard.DisputedCopies ?? []).Remove(workerId)),
+    };
+
+    // A copy that lacks vectors can be stale too. Only a scrubber that says otherwise rules that out.
+    private static bool MayHoldMore(ScrubResult result, ulong workerId) =>
+        result.Findings.Any(finding => finding.WorkerId == workerId && finding.OnlyLacks != true);
+
+    private static bool CountsAgainst(CopyDifference difference, Replica replica)
+    {
+        if (difference.WorkerId != replica.WorkerId && difference.HolderId != replica.WorkerId)
+        {
+            return false;
+        }
+
+        var otherId = difference.WorkerId == replica.WorkerId ? difference.HolderId : difference.WorkerId;
+        return !replica.State.GetReplica(replica.Shard, otherId).IsMarked;
+    }
+
+    // It is only to be expected that an unmarked copy holds what a marked one lacks.
+    private static bool DisputesHolder(CopyDifference difference, Replica holder) =>
+        difference.HolderId == holder.WorkerId
+        && (holder.IsMarked || !holder.State.GetReplica(holder.Shard, difference.WorkerId).IsMarked);
+}

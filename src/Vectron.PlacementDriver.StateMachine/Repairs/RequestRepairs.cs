@@ -1,0 +1,143 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Validation;
+
+namespace Vectron.PlacementDriver.StateMachine.Repairs;
+
+/// <summary>
+/// Records that an operator wants damaged copies replaced. The planner starts the moves as the limits allow. Skips the
+/// copies that cannot be repaired, and returns the number of the others.
+/// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if all copies are skipped, or the cluster is frozen.
+/// </remarks>
+/// <param name="Copies">At most one copy of each shard.</param>
+public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Command
+{
+    /// <summary>The most copies in one command. Each takes a search for a target on every node.</summary>
+    public const int MaxCopies = 1_000;
+
+    /// <inheritdoc/>
+    public override string? Validate()
+    {
+        if (Copies.IsDefaultOrEmpty || Copies.Length > MaxCopies)
+        {
+            return InvariantText.Of($"copies must have 1 to {MaxCopies} entries");
+        }
+
+        var hasRepeatedShard = Copies.DistinctBy(copy => copy.ShardId).Count() < Copies.Length;
+        return hasRepeatedShard ? "copies must not name a shard twice" : null;
+    }
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() => FeatureLevels.CopyRepairs;
+
+    /// <inheritdoc/>
+    public override int EstimateBytes()
+    {
+        const int BytesPerCopy = 128;
+        return base.EstimateBytes() + (BytesPerCopy * Copies.Length);
+    }
+
+    /// <summary>Explains why no repair could replace a copy, even if it is damaged; null if one could.</summary>
+    internal static CodedMessage? FindRefusal(PlacementContext context, Replica copy)
+    {
+        var (state, shard) = (copy.State, copy.Shard);
+        if (state.FeatureLevel < FeatureLevels.CopyRepairs)
+        {
+            return MessageCode.RepairNeedsLevel.With(FeatureLevels.CopyRepairs);
+        }
+
+        // A request can follow a repair that has begun unasked, and has since come to need one.
+        if (RepairMoves.IsUnderWay(shard) && shard.Move!.SourceId == copy.WorkerId)
+        {
+            return RemainingCopies.FindLastingObstacle(copy);
+        }
+
+        return RemainingCopies.FindLastingObstacle(copy)
+            ?? MoveStartRule.FindObstacle(state, shard)
+            ?? RemainingCopies.FindObstacle(copy)
+            ?? (RepairMoves.MustRemoveFirst(context, copy) ? RemovalFirst.FindLastingObstacle(context, copy) : null);
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        if (draft.Freeze is { } freeze)
+        {
+            return freeze.Reject(MessageCode.NothingMoved.With());
+        }
+
+        ulong acceptedCount = 0;
+        CodedMessage? firstRefusal = null;
+        var context = new PlacementContext(draft, enforcesMoveLimits: false);
+        foreach (var copy in Copies)
+        {
+            if (FindRefusal(context, copy) is { } refusal)
+            {
+                firstRefusal ??= refusal;
+                continue;
+            }
+
+            Record(draft, draft.FindShard(copy.ShardId)!, copy);
+            acceptedCount++;
+        }
+
+        return acceptedCount == 0
+            ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, firstRefusal!)
+            : CommandOutcome.Accepted(acceptedCount);
+    }
+
+    private static CodedMessage? FindRefusal(PlacementContext context, CopyToRepair copy)
+    {
+        if (context.State.FindShard(copy.ShardId) is not { } shard)
+        {
+            return MessageCode.ShardNotFound.With(copy.ShardId);
+        }
+
+        if (!shard.Replicas.Contains(copy.WorkerId))
+        {
+            return MessageCode.NoReplicaToMove.With(copy.WorkerId, shard.Id);
+        }
+
+        // A replica becomes a member at a later epoch than the one in its node id.
+        var isNewerReplica = shard.FindNode(copy.WorkerId) is { } node && NodeId.GetEpoch(node.Id) >= copy.Epoch;
+        if (isNewerReplica || copy.Epoch > shard.Epoch || shard.WasRestoredSince(copy.Epoch))
+        {
+            return MessageCode.PlanOutdated.With(shard.Id, shard.Epoch, copy.Epoch);
+        }
+
+        var replica = context.State.GetReplica(shard, copy.WorkerId);
+        if (!CopyDamage.IsDamaged(replica))
+        {
+            return MessageCode.RepairOfSoundCopy.With(copy.WorkerId, shard.Id);
+        }
+
+        return CopyDamage.IsDisputed(replica) && !copy.AcceptsLoss
+            ? MessageCode.RepairMayLoseWrites.With(copy.WorkerId, shard.Id, shard.Collection)
+            : FindRefusal(context, replica);
+    }
+
+    private static void Record(PlacementDraft draft, Shard shard, CopyToRepair copy)
+    {
+        var repair = new CopyRepair(copy.WorkerId)
+        {
+            RequestEpoch = RepairConsent.IsRequested(shard) ? shard.Repair!.RequestEpoch : shard.Epoch,
+            AcceptsLoss = copy.AcceptsLoss ? true : null,
+        };
+        if (repair == shard.Repair)
+        {
+            return;
+        }
+
+        draft.Put(shard with { Repair = repair });
+        var code = copy.AcceptsLoss ? MessageCode.RepairRequestedWithLoss : MessageCode.RepairRequested;
+        draft.AddHistoryEntry(
+            HistorySubject.Move, code.With(copy.WorkerId, shard.Id), shardId: shard.Id, collection: shard.Collection);
+    }
+}
