@@ -344,7 +344,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
               summary: "7 shards have had reduced redundancy for 15 minutes"
-              description: "Replicas are missing, stopped or incomplete. vectron-pd doctor says why they are not repaired."
+              description: "Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
               runbook_url: docs/reference/alerts.md#vectronshardsreduced
 
   - name: shards without a leader
@@ -415,7 +415,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, check: copies-marked}
             exp_annotations:
               summary: "The check copies-marked has reported errors for 15 minutes, now 2"
-              description: "vectron-pd doctor names the shards, workers or nodes, and says why the driver has not repaired them."
+              description: "vectron-pd doctor names the shards, workers or nodes, and the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
               runbook_url: docs/reference/alerts.md#vectronhealtherror
 
   - name: a lasting warning, but none for a cluster of three workers
@@ -431,6 +431,21 @@ tests:
           - exp_labels: {severity: info, job: vectron-pd, check: no-spare}
             exp_annotations:
               summary: "The check no-spare has reported warnings for an hour, now 5"
+              description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
+              runbook_url: docs/reference/alerts.md#vectronhealthwarning
+
+  - name: a repair of copies that is stuck, but not one that ends in time
+    interval: 1m
+    input_series:
+      - {series: 'vectron_pd_violations{job="stuck",instance="pd1:8001",check="copies-repairing",severity="warning"}', values: '1x70'}
+      - {series: 'vectron_pd_violations{job="quick",instance="pd1:8001",check="copies-repairing",severity="warning"}', values: '1x5 0x65'}
+    alert_rule_test:
+      - eval_time: 61m
+        alertname: VectronHealthWarning
+        exp_alerts:
+          - exp_labels: {severity: info, job: stuck, check: copies-repairing}
+            exp_annotations:
+              summary: "The check copies-repairing has reported warnings for an hour, now 1"
               description: "vectron-pd doctor names the shards, workers or nodes, and says what to do."
               runbook_url: docs/reference/alerts.md#vectronhealthwarning
 
