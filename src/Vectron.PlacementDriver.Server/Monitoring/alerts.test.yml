@@ -344,7 +344,9 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
               summary: "7 shards have had reduced redundancy for 15 minutes"
-              description: "Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
+              description: >-
+                Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why
+                there is none. A damaged copy may need vectron-pd repair.
               runbook_url: docs/reference/alerts.md#vectronshardsreduced
 
   - name: shards without a leader
@@ -415,7 +417,9 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd, check: copies-marked}
             exp_annotations:
               summary: "The check copies-marked has reported errors for 15 minutes, now 2"
-              description: "vectron-pd doctor names the shards, workers or nodes, and the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
+              description: >-
+                vectron-pd doctor names the shards, workers or nodes, and the running repair, or says why there is none.
+                A damaged copy may need vectron-pd repair.
               runbook_url: docs/reference/alerts.md#vectronhealtherror
 
   - name: a lasting warning, but none for a cluster of three workers
@@ -437,8 +441,10 @@ tests:
   - name: a repair of copies that is stuck, but not one that ends in time
     interval: 1m
     input_series:
-      - {series: 'vectron_pd_violations{job="stuck",instance="pd1:8001",check="copies-repairing",severity="warning"}', values: '1x70'}
-      - {series: 'vectron_pd_violations{job="quick",instance="pd1:8001",check="copies-repairing",severity="warning"}', values: '1x5 0x65'}
+      - series: 'vectron_pd_violations{job="stuck",instance="pd1:8001",check="copies-repairing",severity="warning"}'
+        values: '1x70'
+      - series: 'vectron_pd_violations{job="quick",instance="pd1:8001",check="copies-repairing",severity="warning"}'
+        values: '1x5 0x65'
     alert_rule_test:
       - eval_time: 61m
         alertname: VectronHealthWarning

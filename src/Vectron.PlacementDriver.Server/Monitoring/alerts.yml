@@ -153,7 +153,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} shards have had reduced redundancy for 15 minutes"
-          description: "Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
+          description: >-
+            Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there
+            is none. A damaged copy may need vectron-pd repair.
           runbook_url: docs/reference/alerts.md#vectronshardsreduced
 
       # Unlike vectron_pd_shards_without_leader, this check leaves out new shards that are still starting.
@@ -190,7 +192,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The check {{ $labels.check }} has reported errors for 15 minutes, now {{ $value }}"
-          description: "vectron-pd doctor names the shards, workers or nodes, and the running repair, or says why there is none. A damaged copy may need vectron-pd repair."
+          description: >-
+            vectron-pd doctor names the shards, workers or nodes, and the running repair, or says why there is none. A
+            damaged copy may need vectron-pd repair.
           runbook_url: docs/reference/alerts.md#vectronhealtherror
 
       # Two warnings describe a choice, not a fault: three workers with three replicas ("room"), and a single node.
