@@ -41,31 +41,6 @@ internal sealed partial class ShardGroup
     public bool IsInitialMemberWithoutCopy(ulong nodeId) =>
         InitialMembers.ContainsKey(nodeId) && replicas.GetValueOrDefault(nodeId) is { HasFirstCopy: false };
 
-    /// <summary>
-    /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
-    /// has no replica of this shard.
-    /// </summary>
-    public void CopyStoreFromDonor(ulong nodeId, ulong donorId)
-    {
-        var replica = GetOrAddReplica(nodeId);
-        var donor = replicas.GetValueOrDefault(donorId) ?? new GroupReplica();
-        replica.ReplaceStore(donor.Gaps);
-        if (donor.AppliedWritesAtStop < replica.AppliedWritesAtStop)
-        {
-            // Say the donor has applied 5 writes and the replica 8. The replica loses the last 3 for good, because its
-            // Raft state still marks them as applied.
-            var lostWrites = new WriteRange(From: donor.AppliedWritesAtStop, To: replica.AppliedWritesAtStop);
-            replica.Gaps = replica.Gaps.Add(lostWrites);
-        }
-        else if (donor.AppliedWritesAtStop > replica.AppliedWritesAtStop)
-        {
-            // The donor's store acts as a snapshot, so the replica continues from there with an empty Raft log.
-            replica.AppliedWritesAtStop = donor.AppliedWritesAtStop;
-            replica.RaftLogStart = donor.RaftLogEndAtStop;
-            replica.RaftLogEndAtStop = donor.RaftLogEndAtStop;
-        }
-    }
-
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
     public void LoseVector(ulong nodeId, ulong key)
     {

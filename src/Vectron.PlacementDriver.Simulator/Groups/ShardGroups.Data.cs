@@ -85,11 +85,6 @@ internal sealed partial class ShardGroups
     public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.FindVector(nodeId, key));
 
-    /// <inheritdoc cref="ShardGroup.CopyStoreFromDonor"/>
-    public void CopyStoreFromDonor(ulong shardId, ulong workerId, ulong donorId) =>
-        WithReplica(
-            shardId, workerId, (group, nodeId, _) => group.CopyStoreFromDonor(nodeId, group.GetNodeId(donorId)));
-
     /// <inheritdoc cref="ShardGroup.LoseVector"/>
     public void LoseVector(ulong shardId, ulong workerId, ulong key) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.LoseVector(nodeId, key));

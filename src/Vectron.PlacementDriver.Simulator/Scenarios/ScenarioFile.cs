@@ -157,7 +157,6 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: upgrade is not allowed with specification_only");
         }
 
-        ValidateDonor(scenario, step);
         var affectsWholeCluster = changesWrites || step.Do
             is StepKind.Rebalance or StepKind.Set or StepKind.Driver or StepKind.PauseWrites or StepKind.PowerCut;
         var needsWorkers = !needsCollection && !affectsWholeCluster;
@@ -165,25 +164,6 @@ internal static class ScenarioFile
         {
             // This call throws if the selection is invalid.
             scenario.SelectWorkers(step.Workers);
-        }
-    }
-
-    private static void ValidateDonor(Scenario scenario, ScenarioStep step)
-    {
-        if (step.Do != StepKind.Refill)
-        {
-            if (step.Donor != 0)
-            {
-                throw new FormatException($"{step}: donor is allowed only for refill steps");
-            }
-
-            return;
-        }
-
-        EnsureInRange($"{step}: donor", step.Donor, 1, scenario.Workers + scenario.Spare);
-        if (scenario.SelectWorkers(step.Workers).Contains(step.Donor))
-        {
-            throw new FormatException($"{step}: the donor must not be among the workers");
         }
     }
 

@@ -24,6 +24,11 @@ internal static class ScenarioSchema
             throw new FormatException($"{path} is {shown}, must be {DescribeExpectedValue(expected)}");
         }
 
+        if (type == typeof(ScenarioStep))
+        {
+            RefuseRemovedStep(value, path);
+        }
+
         if (expected.Kind == JsonTypeInfoKind.Object)
         {
             var settableFields = expected.Properties.Where(field => field.Set is not null).ToArray();
@@ -36,6 +41,16 @@ internal static class ScenarioSchema
             {
                 CheckValue(item, expected.ElementType!, $"{path}[{index}]");
             }
+        }
+    }
+
+    // Files for version 2 may have this step. Its field "donor" would otherwise be reported first, as unknown.
+    private static void RefuseRemovedStep(JsonElement step, string path)
+    {
+        if (step.TryGetProperty("do", out var kind) && kind.ToString() == "refill")
+        {
+            throw new FormatException($"{path}.do is \"refill\", which was removed in version 3.0.0. "
+                + "To replace a damaged copy, use the step \"repair\"");
         }
     }
 

@@ -21,9 +21,6 @@ internal sealed record ScenarioStep
     /// </summary>
     public string Workers { get; init; } = "";
 
-    /// <summary>The number of the worker whose store a <c>refill</c> step copies.</summary>
-    public int Donor { get; init; }
-
     /// <summary>The collection to create, delete or change.</summary>
     public string Collection { get; init; } = "";
 
@@ -66,7 +63,6 @@ internal sealed record ScenarioStep
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
             StepKind.UpdateVectors or StepKind.DeleteVectors => FormattableString.Invariant($"{Do} ({Value} %)"),
-            StepKind.Refill => FormattableString.Invariant($"Refill (donor {Donor})"),
             _ => Do.ToString(),
         };
         var target = this switch

@@ -96,7 +96,4 @@ internal enum StepKind
 
     /// <summary>Gives workers the recommended changes. Those that run are down for the step's duration.</summary>
     Upgrade,
-
-    /// <summary>Gives workers a donor's store. They and the donor are down for the step's duration.</summary>
-    Refill,
 }

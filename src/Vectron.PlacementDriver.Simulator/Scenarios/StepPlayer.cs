@@ -58,9 +58,6 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.DeleteVectors:
                 ApplyForDuration(step, isActive => cluster.Gateway.DeletePercent = isActive ? (int)step.Value : 0);
                 break;
-            case StepKind.Refill:
-                Refill(step);
-                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -224,26 +221,6 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         }
 
         process.Worker.Profile = process.Worker.Profile with { Kind = WorkerKind.FullSnapshots };
-    }
-
-    private void Refill(ScenarioStep step)
-    {
-        var donor = cluster.GetProcess(step.Donor);
-        if (donor.Id == 0 || donor.HasLostDisk)
-        {
-            cluster.Log($"skipped: worker {step.Donor} has no store to copy");
-            return;
-        }
-
-        Restart(donor, step.For);
-        foreach (var target in cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess))
-        {
-            Restart(target, step.For);
-            foreach (var shardId in target.Worker.Disk.Directories.Keys)
-            {
-                cluster.Groups.CopyStoreFromDonor(shardId, target.Id, donor.Id);
-            }
-        }
     }
 
     private void InjectDriverFault(ScenarioStep step)

@@ -3,23 +3,9 @@ using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
-/// <content>Simulates faults and repairs of the worker's store, its connections and its searches.</content>
+/// <content>Simulates faults of the worker's store, its connections and its searches.</content>
 public sealed partial class LiveWorker
 {
-    /// <summary>
-    /// Replaces this worker's store with a copy of the source worker's store. Shards that the source lacks become
-    /// empty. Both workers must be stopped.
-    /// </summary>
-    public void CopyStoreFrom(LiveWorker source)
-    {
-        var areBothStopped = !IsRunning && !source.IsRunning;
-        Require(areBothStopped, $"cannot copy the store of worker {source.Id} until both workers are stopped");
-        foreach (var shardId in worker.Disk.Directories.Keys)
-        {
-            groups.CopyStoreFromDonor(shardId, Id, source.Id);
-        }
-    }
-
     /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
     public void LoseVector(string vectorId)
     {

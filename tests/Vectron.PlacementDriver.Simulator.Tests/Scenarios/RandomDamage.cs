@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>
 /// Generates a scenario in which copies on unchanged workers miss inserts, updates or deletes. The workers may then get
-/// the recommended changes, and a drain or a careless refill may spread the damage. An operator has to repair it.
+/// the recommended changes, and a drain may spread the damage. An operator has to repair it.
 /// </summary>
 internal sealed class RandomDamage
 {
@@ -62,10 +62,6 @@ internal sealed class RandomDamage
         if (isUpgraded && random.Next(5) > 0)
         {
             Drain();
-        }
-        else if (random.Next(2) == 0)
-        {
-            RefillCarelessly();
         }
 
         if (random.Next(3) > 0)
@@ -133,20 +129,6 @@ internal sealed class RandomDamage
         var fault = random.GetItems<StepKind>([StepKind.Kill, StepKind.Destroy, StepKind.Pause], 1)[0];
         Add(fault, source);
         Wait(30, 240);
-    }
-
-    // Without a scrub, the donor may be a damaged worker. Only in a cluster of three does it have all the shards.
-    private void RefillCarelessly()
-    {
-        if (workerCount > 3)
-        {
-            return;
-        }
-
-        var donor = random.Next(1, 4);
-        var target = Format((donor % 3) + 1);
-        Add(new() { At = now, Do = StepKind.Refill, Workers = target, Donor = donor, For = PickSeconds(1, 10) });
-        Wait(30, 60);
     }
 
     private void AddShareOfWrites(StepKind kind, int percent, TimeSpan duration)

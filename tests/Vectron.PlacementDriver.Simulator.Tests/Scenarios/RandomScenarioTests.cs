@@ -114,7 +114,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [InlineData(21)]
     [InlineData(348)]
     [Trait("Category", "Long")]
-    public void Play_MarkedCopyThatNeedsNoRefill_IsConfirmedAsAdvised(int seed) =>
+    public void Play_MarkedCopyThatNeedsNoRepair_IsConfirmedAsAdvised(int seed) =>
         PlayWithRepairs(RandomDamage.Of(seed)).Failures.Should().BeEmpty();
 
     [Fact]
@@ -203,7 +203,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         int firstSeed, int lastSeed, Func<int, Scenario> createScenario, Func<Scenario, ScenarioVerdict>? play = null)
     {
         var failureMessages = new List<string>();
-        var verdicts = new List<(IReadOnlySet<Exemption> Exemptions, int RefillCount, int Returns)>();
+        var verdicts = new List<(IReadOnlySet<Exemption> Exemptions, int Returns)>();
         for (var seed = firstSeed; seed <= lastSeed; seed++)
         {
             var scenario = createScenario(seed);
@@ -213,7 +213,6 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
             }
         }
 
-        output.WriteLine($"refills: {verdicts.Sum(verdict => verdict.RefillCount)}");
         output.WriteLine($"returns: {string.Join(", ", verdicts.Select(verdict => verdict.Returns))}");
         failureMessages.Should().BeEmpty("{0}", string.Join('\n', failureMessages));
         return [.. verdicts.Select(verdict => verdict.Exemptions)];
@@ -221,7 +220,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         ScenarioVerdict PlayAndCount(Scenario scenario)
         {
             var verdict = (play ?? Play)(scenario);
-            verdicts.Add((verdict.Exemptions, verdict.RefillCount, verdict.Report.Tally.Returns));
+            verdicts.Add((verdict.Exemptions, verdict.Report.Tally.Returns));
             return verdict;
         }
     }

@@ -98,16 +98,13 @@ public sealed class ScenarioFileTests
 
         var parsed = scenarios.Select(scenario => ScenarioFile.Parse(ScenarioFile.Serialize(scenario), "again"));
 
-        parsed.SelectMany(scenario => scenario.Steps).Should().Equal(scenarios.SelectMany(scenario => scenario.Steps))
-            .And.Contain(step => step.Donor > 0);
+        parsed.SelectMany(scenario => scenario.Steps).Should().Equal(scenarios.SelectMany(scenario => scenario.Steps));
     }
 
     [Theory]
     [InlineData(""" "do": "update_vectors" """, "value is 0, must be a percentage from 1 to 100")]
     [InlineData(""" "do": "delete_vectors", "value": 101 """, "value is 101, must be a percentage")]
-    [InlineData(""" "do": "refill", "workers": "1" """, "donor is 0, must be 1 to 3")]
-    [InlineData(""" "do": "refill", "workers": "1-2", "donor": 2 """, "the donor must not be among the workers")]
-    [InlineData(""" "do": "kill", "workers": "1", "donor": 2 """, "donor is allowed only for refill steps")]
+    [InlineData(""" "donor": 2, "do": "refill", "workers": "1" """, "removed in version 3.0.0*the step \"repair\"")]
     public void Parse_InvalidStep_SaysWhatIsWrong(string fields, string expected)
     {
         var parse = () => ScenarioFile.Parse($$"""{ "workers": 3, "steps": [ { "at": "1s", {{fields}} } ] }""", "file");

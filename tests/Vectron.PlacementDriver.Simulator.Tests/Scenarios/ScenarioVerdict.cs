@@ -25,9 +25,6 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     /// <summary>The exemptions that the run needed.</summary>
     public IReadOnlySet<Exemption> Exemptions { get; init; } = new HashSet<Exemption>();
 
-    /// <summary>How many refills the operator made.</summary>
-    public int RefillCount { get; init; }
-
     /// <summary>
     /// Whether the run failed only because some shards have no spare worker, and the driver reports that no move can
     /// start. A shard has no spare worker if every usable worker is a current or former member.
@@ -118,11 +115,7 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         }
 
         string[] allFailures = [.. failures, .. CheckSearches(run, report, exemptionForSearches)];
-        return new(report, allFailures, run.Driver.Current)
-        {
-            Exemptions = run.Exemptions,
-            RefillCount = run.RefillCount,
-        };
+        return new(report, allFailures, run.Driver.Current) { Exemptions = run.Exemptions };
     }
 
     private static string[] CheckSearches(VirtualScenario run, ScenarioReport report, Exemption? exemption)

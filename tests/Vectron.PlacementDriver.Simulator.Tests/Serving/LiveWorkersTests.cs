@@ -130,10 +130,10 @@ public sealed class LiveWorkersTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Start_AfterLogCompaction_WorkerStaysStaleUntilItGetsACopyOfAnotherWorkersStore()
+    public async Task Start_AfterLogCompaction_WorkerStaysStale()
     {
         await using var fixture = await StartAsync();
-        var (source, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
+        var staleWorker = fixture.Workers[2];
         var deletedId = fixture.Collection.Write(10)[0];
 
         await staleWorker.StopAsync();
@@ -143,35 +143,6 @@ public sealed class LiveWorkersTests
 
         (await GetStatusCodeAsync(fixture.GetVectorAsync(staleWorker, missedId))).Should().Be(StatusCode.NotFound);
         (await fixture.GetVectorAsync(staleWorker, deletedId)).Id.Should().Be(deletedId);
-        staleWorker.Invoking(worker => worker.CopyStoreFrom(source)).Should().Throw<InvalidOperationException>();
-
-        await staleWorker.StopAsync();
-        await source.StopAsync();
-        staleWorker.CopyStoreFrom(source);
-        await staleWorker.StartAsync();
-        await source.StartAsync();
-        fixture.Collection.Write(10);
-
-        fixture.Workers.All.Should().AllSatisfy(worker => worker.GetVectorIds("docs").Order().Should().Equal(fixture.Collection.VectorIds.Order()));
-    }
-
-    [Fact]
-    public async Task CopyStoreFrom_IncompleteSource_TargetLacksTheSameVectors()
-    {
-        await using var fixture = await StartAsync(workerCount: 4);
-        var (source, target) = (fixture.Workers[0], fixture.Workers[1]);
-        fixture.Collection.Write(500);
-        var sharedIds = source.GetVectorIds("docs").Intersect(target.GetVectorIds("docs")).ToArray();
-        target.GetVectorIds("docs").Length.Should().BeGreaterThan(sharedIds.Length);
-
-        await target.StopAsync();
-        await source.StopAsync();
-        source.LoseVector(sharedIds[0]);
-        target.CopyStoreFrom(source);
-        await target.StartAsync();
-        await source.StartAsync();
-
-        target.GetVectorIds("docs").Order().Should().Equal(sharedIds.Skip(1).Order());
     }
 
     [Fact]

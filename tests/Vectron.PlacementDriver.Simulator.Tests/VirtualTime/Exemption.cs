@@ -12,7 +12,7 @@ internal enum Exemption
     /// </summary>
     GapAfterRestore,
 
-    /// <summary>No donor is right in all shards of a damaged worker, so the collection is loaded anew.</summary>
+    /// <summary>No repair can make all copies right, so the collection is loaded anew.</summary>
     MarkedCopy,
 
     /// <summary>The freeze could end only by force.</summary>
@@ -53,9 +53,6 @@ internal enum Exemption
 
     /// <summary>A copy got its store from one that had missed a write, and the driver cannot tell that.</summary>
     OutvotedByUnknownClone,
-
-    /// <summary>The likely donor was complete, and no scrub could prove that it had missed writes.</summary>
-    LikelyDonorWithUnnoticedLoss,
 
     /// <summary>A copy that missed a delete stayed unmarked, because the others might have lost the insert.</summary>
     UnmarkedMissedDelete,

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Scrubbing;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Fails a run in which a scrub, a confirmation or an advised refill does harm. Each id is judged by its latest value
+/// Fails a run in which a scrub or a confirmation does harm. Each id is judged by its latest value
 /// or deletion. The exemptions are the cases under "Where the vote fails" in <c>docs/operate/scrub.md</c>.
 /// </summary>
 internal sealed class RepairCheck(VirtualScenario run)
@@ -47,46 +47,6 @@ internal sealed class RepairCheck(VirtualScenario run)
             }
         }
     }
-
-    /// <summary>
-    /// Checks that a refill takes no right value from its target. That is stricter than keeping the last right copy.
-    /// </summary>
-    /// <returns>False if the refill would do harm, even if the advice is exempt.</returns>
-    public bool CheckRefill(ulong targetId, ulong donorId, IEnumerable<ShardCopies> shardsOfTarget)
-    {
-        var isHarmless = true;
-        foreach (var shard in shardsOfTarget)
-        {
-            var truth = run.GetTruth(shard.ShardId);
-            var keys = FindEndangeredKeys(truth, targetId, donorId);
-            var harm = $"the advice to refill worker {targetId} from worker {donorId} destroys writes "
-                + $"of shard {shard.ShardId}";
-            FailUnlessExempt(shard, truth, keys, harm);
-            isHarmless &= keys.Length == 0;
-        }
-
-        return isHarmless;
-    }
-
-    /// <summary>Checks that a likely donor takes no right value from its target, unless it may be right.</summary>
-    public void CheckLikelyDonor(ulong targetId, ulong donorId, IEnumerable<ShardCopies> shardsOfTarget)
-    {
-        foreach (var shard in shardsOfTarget)
-        {
-            var seemsComplete = shard.Copies.Any(copy => copy.WorkerId == donorId && copy.Proven);
-            if (!seemsComplete || new WrongCopyCheck(run, shard).IsProvablyWrong(donorId))
-            {
-                CheckRefill(targetId, donorId, [shard]);
-            }
-            else if (FindEndangeredKeys(run.GetTruth(shard.ShardId), targetId, donorId).Length > 0)
-            {
-                run.Exemptions.Add(Exemption.LikelyDonorWithUnnoticedLoss);
-            }
-        }
-    }
-
-    private static ulong[] FindEndangeredKeys(ShardTruth truth, ulong targetId, ulong donorId) =>
-        [.. truth.FindWrongKeys(donorId).Where(key => truth.IsRight(targetId, key))];
 
     private void FailUnlessExempt(ShardCopies shard, ShardTruth truth, IEnumerable<ulong> keys, string harm)
     {

@@ -31,6 +31,13 @@ internal sealed class ShardTruth(ShardGroups groups, ulong shardId)
     public IEnumerable<ulong> FindWrongKeys(ulong workerId) =>
         latestValues.Keys.Union(GetKeys(workerId)).Where(key => !IsRight(workerId, key));
 
+    /// <summary>The keys whose latest value or deletion only one of a shard's copies has.</summary>
+    public IEnumerable<ulong> FindKeysRightOnlyOn(ulong workerId, IEnumerable<ulong> replicaIds)
+    {
+        ulong[] otherIds = [.. replicaIds.Where(id => id != workerId)];
+        return FindWrongKeys(otherIds[0]).Where(key => IsRight(workerId, key) && !otherIds.Any(id => IsRight(id, key)));
+    }
+
     /// <summary>Names the latest write of a key, for a copy that lacks it.</summary>
     public Loss GetLoss(ulong workerId, ulong key) => new(shardId, workerId, key, Find(latestValues, key));
 

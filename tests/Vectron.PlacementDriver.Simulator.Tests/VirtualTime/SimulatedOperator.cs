@@ -32,7 +32,6 @@ internal sealed partial class SimulatedOperator
     private readonly VirtualScenario run;
     private readonly OperatorHabit habit;
     private readonly SimulatedScrubber scrubber;
-    private readonly SimulatedRefill refill;
     private readonly SimulatedRepair repair;
     private readonly Dictionary<WorkerProcess, int> roundsOff = [];
     private Dictionary<string, int> roundsFollowed = [];
@@ -43,8 +42,7 @@ internal sealed partial class SimulatedOperator
         this.run = run;
         this.habit = habit;
         scrubber = new SimulatedScrubber(run);
-        refill = new SimulatedRefill(run, scrubber);
-        repair = new SimulatedRepair(run, scrubber, refill);
+        repair = new SimulatedRepair(run, scrubber);
         isFinalScrubDue = habit != OperatorHabit.FollowsFindings;
     }
 
@@ -71,12 +69,6 @@ internal sealed partial class SimulatedOperator
         var isAway = habit == OperatorHabit.ComesLate && !run.AreStepsOver;
         if (isAway || !run.Driver.IsServing)
         {
-            return;
-        }
-
-        if (refill.IsUnderWay)
-        {
-            refill.Continue();
             return;
         }
 
@@ -151,7 +143,9 @@ internal sealed partial class SimulatedOperator
 
         // The advice may ask for a scrub only after a freeze, or once all workers have been changed.
         var isScrubForLater = State.Freeze is not null || advice.Contains("once all do", StringComparison.Ordinal);
-        var asksForScrub = advice.Contains("'vectron-pd scrub", StringComparison.Ordinal) && !isScrubForLater;
+        var needsScrub = advice.Contains("'vectron-pd scrub", StringComparison.Ordinal)
+            || finding.CheckName is "copies-marked" or "copies-repairing";
+        var asksForScrub = needsScrub && !isScrubForLater;
         if (asksForScrub)
         {
             ScrubAndRepair(finding);
@@ -179,9 +173,7 @@ internal sealed partial class SimulatedOperator
         foreach (var request in requests)
         {
             var report = scrubber.Scrub(request);
-
-            // A refill restarts workers, so it would undo the scenario's later steps.
-            if (run.AreStepsOver && !refill.IsUnderWay)
+            if (run.AreStepsOver)
             {
                 repair.Follow(report);
             }

@@ -1,70 +1,49 @@
+using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Scenarios;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Does what the text of a scrub's advice says. The operator consults the truth only where the text has a condition,
-/// such as "if they were deleted" or "a donor must match your source".
+/// Does what the text of a scrub's advice says, which may be to run <c>vectron-pd repair</c>. The operator consults the
+/// truth only where the text says to check the source.
 /// </summary>
-internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScrubber scrubber, SimulatedRefill refill)
+internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScrubber scrubber)
 {
-    private const string IfExisting = "If they should exist, as always with inserts only, ";
-    private const string IfDeleted = "If they were deleted, ";
-
-    private readonly RepairCheck check = new(run);
     private int reloadCount;
 
-    /// <summary>Begins the first repair that the advice names, if any.</summary>
+    /// <summary>Follows the advice of a scrub.</summary>
     public void Follow(ScrubOutcome report)
     {
-        string[] lines = [.. new ScrubReportText(report).DescribeFindings()];
-        CheckLikelyDonors(report, lines);
-        foreach (var id in FindWorkersToConfirm(report, lines))
+        foreach (var id in FindWorkersToConfirm(report))
         {
             scrubber.Confirm(id);
         }
 
-        if (ChooseSteps(report, lines) is not { } steps)
+        foreach (var shards in List(report.Copies.Select(copy => copy.ShardId)).GroupBy(shard => shard.Collection))
         {
-            RepairBySource(report);
-            return;
-        }
-
-        if (steps.Select(step => RefillStep().Match(step)).FirstOrDefault(match => match.Success) is { } named)
-        {
-            RefillAsAdvised(report, named);
-        }
-        else if (steps.Select(step => ReloadStep().Match(step)).FirstOrDefault(match => match.Success) is { } reload)
-        {
-            Reload(reload.Groups["name"].Captures.Select(name => name.Value));
-        }
-        else if (!steps.Any(WaitStep().IsMatch) && HasLine(lines, "In a tie"))
-        {
-            RepairBySource(report);
-        }
-    }
-
-    // The operator does not rely on this hint, because the advice says to check the source.
-    private void CheckLikelyDonors(ScrubOutcome report, string[] lines)
-    {
-        foreach (var hint in lines.Select(line => LikelyDonor().Match(line)))
-        {
-            foreach (var id in SimulatedOperator.ParseIds(hint))
+            var findings = report.ShardsWithFindings.RemoveAll(shard => shard.Collection != shards.Key);
+            var lines = DamageAdvice.Describe(report with { ShardsWithFindings = findings }, [.. shards]);
+            var advice = string.Join(' ', lines);
+            if (!TryFollowRefusal(shards.Key, advice) && Says(advice, "'vectron-pd repair"))
             {
-                var donorId = SimulatedOperator.ParseIds(hint, "donor").Single();
-                check.CheckLikelyDonor(id, donorId, report.ShardsByWorker[id]);
+                Repair(shards.Key);
             }
         }
     }
 
-    private IEnumerable<ulong> FindWorkersToConfirm(ScrubOutcome report, string[] lines)
+    private static bool Says(string text, string words) => text.Contains(words, StringComparison.Ordinal);
+
+    private IEnumerable<ulong> FindWorkersToConfirm(ScrubOutcome report)
     {
         // A marked worker is named only if the sample shows nothing wrong, so it has been repaired in some way.
+        string[] lines = [.. new ScrubReportText(report, damageAdvice: []).DescribeFindings()];
         var markedIds = lines.SelectMany(line => SimulatedOperator.ParseIds(StillMarked().Match(line)));
-        if (!HasLine(lines, "Where a copy may have missed writes, an empty shard"))
+        if (!lines.Any(line => Says(line, "Where a copy may have missed writes, an empty shard")))
         {
             return markedIds;
         }
@@ -74,102 +53,97 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         return markedIds.Union(distrusted.Select(copy => copy.WorkerId));
     }
 
-    // Returns the lines whose conditions hold, without the conditions; null if only the source can choose a donor.
-    private string[]? ChooseSteps(ScrubOutcome report, string[] lines)
+    private void Repair(string collection)
     {
-        var idsOfEmptyCopies = report.Disputes.Where(dispute => dispute.MayShardBeEmptied).SelectMany(LookUp);
-        if (HasLine(lines, "Before a refill from") && idsOfEmptyCopies.Any(exists => !exists))
+        var shards = scrubber.List(new DescribeCopiesRequest { Collection = collection }).Shards;
+        var report = scrubber.Scrub(shards);
+        foreach (var shard in List(shards.Select(shard => shard.ShardId)))
         {
-            return null;
-        }
+            var repair = Plan(shard, report, workerId: null);
+            if (Says(repair?.Refusal ?? "", "--worker ID"))
+            {
+                var truth = run.GetTruth(shard.ShardId);
+                if (shard.Copies.Where(copy => !truth.IsRight(copy.WorkerId)).ToArray() is not [var wrongCopy])
+                {
+                    Reload(collection);
+                    return;
+                }
 
-        if (!HasLine(lines, IfDeleted))
-        {
-            return lines;
-        }
+                repair = Plan(shard, report, wrongCopy.WorkerId);
+            }
 
-        var answers = report.Disputes.Where(dispute => dispute.IsExistenceUndecided).SelectMany(LookUp).Distinct();
-        if (answers.ToArray() is not [var doExist])
-        {
-            return null;
+            if (repair is not null)
+            {
+                run.Cluster.Log($"the operator runs 'repair': {repair.Describe()}");
+                Answer(shard, repair);
+            }
         }
-
-        var condition = doExist ? IfExisting : IfDeleted;
-        var chosen = lines.Where(line => line.StartsWith(condition, StringComparison.Ordinal));
-        return [.. chosen.Select(line => line[condition.Length..])];
     }
 
-    private static bool HasLine(string[] lines, string start) =>
-        lines.Any(line => line.StartsWith(start, StringComparison.Ordinal));
+    private static PlannedRepair? Plan(ShardCopies shard, ScrubOutcome report, ulong? workerId) =>
+        new RepairChoice(shard, [.. report.Copies.Where(copy => copy.ShardId == shard.ShardId)], shard.Epoch)
+            .Plan(workerId);
 
-    // Looks up in the source whether the ids should exist that the dispute's holders have, and the others lack.
-    private IEnumerable<bool> LookUp(Dispute dispute)
+    private void Answer(ShardCopies shard, PlannedRepair repair)
     {
-        var truth = run.GetTruth(dispute.ShardId);
-        return truth.GetKeys(dispute.HolderWorkerIds[0])
-            .Where(key => dispute.HolderWorkerIds.All(id => truth.FindValue(id, key) is not null))
-            .Where(key => dispute.LackingWorkerIds.All(id => truth.FindValue(id, key) is null))
-            .Select(truth.Exists);
-    }
-
-    private void RefillAsAdvised(ScrubOutcome report, Match step)
-    {
-        ulong[] targetIds = [.. SimulatedOperator.ParseIds(step)];
-        var donorId = SimulatedOperator.ParseIds(step, "donor").Single();
-        if (targetIds.All(id => check.CheckRefill(id, donorId, report.ShardsByWorker[id])))
+        if (repair.Request is not { } request)
         {
-            refill.Begin(targetIds, donorId);
+            TryFollowRefusal(shard.Collection, repair.Refusal ?? "");
             return;
         }
 
-        // Either the run has failed, or this is a case in which the manual says that the vote fails.
-        RepairBySource(report);
+        var truth = run.GetTruth(shard.ShardId);
+        ulong[] lostKeys = [.. truth.FindKeysRightOnlyOn(request.WorkerId, shard.Copies.Select(copy => copy.WorkerId))];
+        if (lostKeys.Length == 0)
+        {
+            scrubber.FindRefusal(new RepairCopiesRequest { Copies = { request } }).Should().BeNull();
+        }
+        else if (repair.MayLoseWrites)
+        {
+            // The source shows that the mark is wrong, so the operator says no.
+            Reload(shard.Collection);
+        }
+        else
+        {
+            run.Fail($"'repair' does not warn of a loss: {repair.Describe()} {truth.Describe(shard, lostKeys[0])}");
+        }
     }
 
-    private void RepairBySource(ScrubOutcome report)
+    // Returns whether the text asks for a worker or a new collection.
+    private bool TryFollowRefusal(string collection, string text)
     {
-        var readCopies = report.Copies.Where(copy => copy.Failure is null).ToArray();
-        if (readCopies.FirstOrDefault(copy => !IsRight(copy.ShardId, copy.WorkerId)) is not { } wrongCopy)
+        var asksForWorker = Says(text, "Add one with full_snapshots");
+        if (asksForWorker && run.Cluster.Processes.LastOrDefault(each => each is { Id: 0, IsUp: false }) is { } spare)
+        {
+            var number = spare.Number.ToString(CultureInfo.InvariantCulture);
+            run.Play(new ScenarioStep { At = default, Do = StepKind.Start, Workers = number });
+            return true;
+        }
+
+        if (asksForWorker || Says(text, "into a new collection") || Says(text, "under a new name"))
+        {
+            Reload(collection);
+            return true;
+        }
+
+        return false;
+    }
+
+    private void Reload(string collection)
+    {
+        if (!run.Cluster.Collections.Contains(collection))
         {
             return;
         }
 
-        var shards = scrubber.ListShardsOf(wrongCopy.WorkerId).Shards;
-        var donorId = readCopies.Select(copy => copy.WorkerId).Distinct().FirstOrDefault(id => shards.All(shard =>
-            shard.Copies.Any(copy => copy.WorkerId == id) && IsRight(shard.ShardId, id)));
-        if (donorId == 0)
-        {
-            Reload([run.Driver.Current.Shards[wrongCopy.ShardId].Collection]);
-            return;
-        }
-
-        refill.Begin([wrongCopy.WorkerId], donorId);
-    }
-
-    private bool IsRight(ulong shardId, ulong workerId) => run.GetTruth(shardId).IsRight(workerId);
-
-    private void Reload(IEnumerable<string> collections)
-    {
         run.Exemptions.Add(Exemption.MarkedCopy);
-        foreach (var name in collections.Intersect(run.Cluster.Collections).ToArray())
-        {
-            var shortName = name[run.Cluster.GetFullName("").Length..];
-            run.Play(new ScenarioStep { At = default, Do = StepKind.Create, Collection = $"reloaded-{++reloadCount}" });
-            run.Play(new ScenarioStep { At = default, Do = StepKind.Delete, Collection = shortName });
-        }
+        var shortName = collection[run.Cluster.GetFullName("").Length..];
+        run.Play(new ScenarioStep { At = default, Do = StepKind.Create, Collection = $"reloaded-{++reloadCount}" });
+        run.Play(new ScenarioStep { At = default, Do = StepKind.Delete, Collection = shortName });
     }
 
-    [GeneratedRegex(@"^[Rr]efill workers? (?<id>\d+)(?:(?:, | and )(?<id>\d+))* from worker (?<donor>\d+)\.$")]
-    private static partial Regex RefillStep();
-
-    [GeneratedRegex("^[Ll]oad a new collection in place of collections? '(?<name>[^']+)'(?:, '(?<name>[^']+)')*")]
-    private static partial Regex ReloadStep();
-
-    [GeneratedRegex(@"^Worker (?<donor>\d+) is the likely donor for workers? (?<id>\d+)(?:(?:, | and )(?<id>\d+))*")]
-    private static partial Regex LikelyDonor();
-
-    [GeneratedRegex("^[Ff]ind a donor")]
-    private static partial Regex WaitStep();
+    private ImmutableArray<ShardCopies> List(IEnumerable<ulong> shardIds) =>
+        scrubber.List(new DescribeCopiesRequest { Listed = new() { ShardIds = { shardIds.Distinct() } } }).Shards;
 
     [GeneratedRegex(@"^Worker (?<id>\d+) still has a copy that an earlier scrub")]
     private static partial Regex StillMarked();

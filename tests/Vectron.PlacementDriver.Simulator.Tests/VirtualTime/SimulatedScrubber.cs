@@ -16,18 +16,13 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
 {
     private readonly RepairCheck check = new(run);
 
-    /// <summary>Scrubs the shards that the request lists, and returns a report that can give advice.</summary>
-    public ScrubOutcome Scrub(DescribeCopiesRequest request)
-    {
-        var report = Scrub(List(request).Shards);
-        var targetIds = RefillPlan.FindPossibleTargetIds(report);
-        return report with { ShardsByWorker = targetIds.ToDictionary(id => id, id => ListShardsOf(id).Shards) };
-    }
+    /// <summary>Scrubs the shards that the request lists.</summary>
+    public ScrubOutcome Scrub(DescribeCopiesRequest request) => Scrub(List(request).Shards);
 
     /// <summary>Confirms a worker's copies, unless the command or the driver refuses.</summary>
     public void Confirm(ulong workerId)
     {
-        var listing = ListShardsOf(workerId);
+        var listing = List(new DescribeCopiesRequest { WorkerId = Format(workerId) });
         if (listing.Shards.IsEmpty)
         {
             return;
@@ -46,13 +41,11 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
         }
     }
 
-    public CopyListing ListShardsOf(ulong workerId) => List(new DescribeCopiesRequest { WorkerId = Format(workerId) });
-
     public static ulong ParseKey(string vectorId) => ulong.Parse(vectorId, CultureInfo.InvariantCulture);
 
     private static string Format(ulong number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private ScrubOutcome Scrub(ImmutableArray<ShardCopies> shards)
+    public ScrubOutcome Scrub(ImmutableArray<ShardCopies> shards)
     {
         ShardOutcome[] outcomes = [.. shards.Select(Compare)];
         if (outcomes.Length > 0)
@@ -104,7 +97,7 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
         }
     }
 
-    private CopyListing List(DescribeCopiesRequest request)
+    public CopyListing List(DescribeCopiesRequest request)
     {
         var (response, status, detail) = run.Driver.Call(request);
         status.Should().Be(StatusCode.OK, detail);
@@ -113,6 +106,6 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
         return new CopyListing(page.Revision, [.. page.Shards]);
     }
 
-    private string? FindRefusal(IMessage request) =>
+    public string? FindRefusal(IMessage request) =>
         run.Driver.Call(request) is { Status: not StatusCode.OK } failure ? failure.Detail : null;
 }

@@ -59,9 +59,6 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <summary>The losses for which a scrub has read both the wrong copy and a right one.</summary>
     public HashSet<Loss> SeenLosses { get; } = [];
 
-    /// <summary>How many refills the operator has made.</summary>
-    public int RefillCount { get; set; }
-
     /// <summary>Plays a scenario to its end.</summary>
     /// <param name="scenario">The scenario.</param>
     /// <param name="onStateChanged">Called with the time and the state after each command.</param>

@@ -35,10 +35,6 @@ internal sealed class WrongCopyCheck(VirtualScenario run, ShardCopies shard)
         }
     }
 
-    /// <summary>Whether a scrub can prove that a copy is wrong about some vector.</summary>
-    public bool IsProvablyWrong(ulong workerId) =>
-        truth.FindWrongKeys(workerId).Any(key => HasRightMajority(key) && FindDoubt(key, workerId) is null);
-
     private void CheckUnmarked(ulong workerId, IEnumerable<ulong> keys)
     {
         foreach (var key in keys)

@@ -239,6 +239,7 @@ public sealed class VirtualDriver : IDisposable
             DescribeCopiesRequest copies => GetCompletedResult(CreateWorkerService().DescribeCopies(copies, context)),
             RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),
             ConfirmCopiesRequest confirm => GetCompletedResult(CreateWorkerService().ConfirmCopies(confirm, context)),
+            RepairCopiesRequest repair => GetCompletedResult(CreateWorkerService().RepairCopies(repair, context)),
 
             // The service computes forecasts on another thread.
             CanStopRequest canStop => OperationsResponses.Of(
