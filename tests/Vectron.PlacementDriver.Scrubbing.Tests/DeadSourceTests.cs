@@ -37,7 +37,7 @@ public sealed class DeadSourceTests
     }
 
     [Fact]
-    public async Task Confirm_OfATargetThatRepeatsAnOlderCopy_IsRefused_AndTheCompleteCopyIsTrusted()
+    public async Task Confirm_OfATargetThatRepeatsAnOlderCopy_IsRefused()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: WorkerKind.FullSnapshots);
         var id = fixture.Docs.Write(20).First(id => fixture.Docs.GetShardId(id) == ShardId);
@@ -50,8 +50,7 @@ public sealed class DeadSourceTests
 
         confirmed.ExitCode.Should().Be(5, "{0}", confirmed);
         confirmed.Errors.Should().Contain("on worker 4 differs from another replica");
-        confirmed.Output.Should().Contain("reason to trust worker 2")
-            .And.Contain("Worker 2 is the likely donor for worker 4.");
+        confirmed.Output.Should().Contain("A scrub cannot tell a lost insert from a missed delete");
         (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
         fixture.Replication.Current.Shards[ShardId].Replicas.Should().Contain(1UL);
     }

@@ -8,7 +8,7 @@ public sealed class ScrubVerdictTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndSaysWhatARefillWouldRemove()
+    public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndAdvisesANewCollection()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
@@ -20,10 +20,8 @@ public sealed class ScrubVerdictTests
         (await fixture.ScrubAsync()).Should().Be((7, "1:differs 2:differs 3:differs"));
         var refused = await ConfirmAsync(fixture, "3");
         refused.ExitCode.Should().Be(5);
-        refused.Output.Should().Contain("with inserts only, refill workers 2 and 3 from worker 1.");
-        var loss = $"Refilling worker 1 from worker 2 would remove vectors of shard {fixture.Docs.GetShardId(id)}";
-        (await fixture.RunAsync("scrub", "docs")).Output.Should().ContainAll(loss, id);
-        (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().ContainAll(loss, id);
+        refused.Output.Should().ContainAll("into a new collection", id);
+        (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().Contain("into a new collection");
     }
 
     [Fact]

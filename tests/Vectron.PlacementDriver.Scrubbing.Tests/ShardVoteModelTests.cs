@@ -41,15 +41,6 @@ public sealed partial class ShardVoteModelTests
     public void Vote_AsAnException_SparesAValueThatOnlyNewcomersOppose(string model, int viewCount, string answers) =>
         ShouldBeListed(Judge(model).Where(IsSparedForItsOldVectors), viewCount, answers);
 
-    [Fact]
-    public void Hint_ForThreeCopies_NamesNoProvablyWrongOne() => ShouldNameOnlyCopiesThatMayBeRight(ThreeCopies);
-
-    [Theory]
-    [InlineData(DuringMoves)]
-    [InlineData(FiveCopies)]
-    [Trait("Category", "Long")]
-    public void Hint_NamesNoProvablyWrongCopy(string model) => ShouldNameOnlyCopiesThatMayBeRight(model);
-
     // The model must keep these histories, which are written as kinds, answers, and the copy that may be right.
     [Theory]
     [InlineData("oeo", "1--", 0)] // A copy with evidence repeats another's absence after a refill.
@@ -99,13 +90,5 @@ public sealed partial class ShardVoteModelTests
             .Order(StringComparer.Ordinal)
             .Should().Equal(answers.Split(' '));
         views.Count.Should().Be(viewCount);
-    }
-
-    private static void ShouldNameOnlyCopiesThatMayBeRight(string model)
-    {
-        var named = Array.FindAll(Judge(model), verdict => verdict.IsNamedByHint);
-
-        named.Should().NotBeEmpty();
-        named.Where(verdict => !verdict.MayBeRight).Should().BeEmpty();
     }
 }

@@ -33,6 +33,7 @@ internal static partial class EnglishMessages
 
         // Why a repair waits.
         (MessageCode.RepairAwaitsMember, "the repair of shard {1} needs worker {0} to run it and keep up"),
+        (MessageCode.RepairAwaitsHeartbeat, "shard {1} gives up a voter only after another heartbeat of worker {0}"),
         (MessageCode.RepairAwaitsProof, "the repair of shard {1} needs the copy on worker {0} to be proven. "
             + "Run {2:vectron-pd scrub NAME}"),
         (MessageCode.RepairAwaitsHandOver, "worker {0} leads shard {1}, and would send its own damaged copy, "
@@ -50,7 +51,7 @@ internal static partial class EnglishMessages
         (MessageCode.RepairNeedsFullSnapshots, "worker {0} does not announce full_snapshots, so it cannot fill a new "
             + "copy of shard {1}. Load the vectors of {2:q} into a new collection"),
         (MessageCode.RepairWithoutWorker, "no worker would get a new copy of shard {1}. Add one with full_snapshots. "
-            + "Worker {0} can return only if it announces rejoin; see 'vectron-pd explain {1}'"),
+            + "Worker {0} can return only if it announces rejoin; see 'vectron-pd explain SHARD'"),
 
         // In these, {0} is the shard, and {1} its collection.
         (MessageCode.RepairAwaitsScrub, "the repair of shard {0} needs a new scrub that compares all its copies. "

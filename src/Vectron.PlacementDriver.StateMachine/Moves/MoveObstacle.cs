@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -31,6 +32,7 @@ internal static class MoveObstacle
             MovePhase.CatchingUp => DescribeCatchUp(move),
             MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
+                ?? RemovalFirst.FindUnheardMember(state, shard, move)
                 ?? FindLeaderObstacle(state, shard)
                 ?? MovesInFlight.FindLimitOnRemoval(state, shard, move)
                 ?? (move.RemovesFirst ? FindObstacleToReplacement(state, shard, move) : null),

@@ -60,6 +60,22 @@ internal static class RemovalFirst
         static bool MaySendWithoutIndex(Replica other) => IgnoredSnapshots.MaySendWithoutIndex(other);
     }
 
+    /// <summary>Names a member that has sent no heartbeat since the route grace ended; null if all have.</summary>
+    /// <remarks>A crash during the grace is not noticed yet, and the smaller group needs every member.</remarks>
+    public static CodedMessage? FindUnheardMember(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!RepairMoves.OnlyRemoves(move) || move.UnroutedSinceUnixMs is not { } unroutedUnixMs)
+        {
+            return null;
+        }
+
+        var graceEndUnixMs = unroutedUnixMs + RouteGrace.GetDurationMs(state);
+        return RemainingCopies.FindFirst(
+            RemainingCopies.List(state.GetReplica(shard, move.SourceId)),
+            MessageCode.RepairAwaitsHeartbeat,
+            other => other.Worker?.LastHeartbeatUnixMs < graceEndUnixMs);
+    }
+
     /// <summary>The shards that lack a voter because of a repair, or are about to.</summary>
     public static List<Shard> FindWeakenedShards(IPlacementState state) =>
     [

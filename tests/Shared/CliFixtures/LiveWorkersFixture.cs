@@ -58,7 +58,12 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     /// <summary>Starts the node in the test process, without Raft. That takes a fraction of the time.</summary>
     public static async Task<LiveWorkersFixture> StartInProcessAsync(
-        int featureLevel = FeatureLevels.Newest, string distance = "cosine", int dimension = 4, WorkerKind kind = WorkerKind.Today, TimeProvider? time = null)
+        int featureLevel = FeatureLevels.Newest,
+        string distance = "cosine",
+        int dimension = 4,
+        WorkerKind kind = WorkerKind.Today,
+        TimeProvider? time = null,
+        bool supportsRejoin = false)
     {
         time ??= TimeProvider.System;
         var replication = new InMemoryReplicationHost(time, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
@@ -67,6 +72,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)])).IsAccepted.Should().BeTrue();
         var fixture = new LiveWorkersFixture(server, server.Grpc.Authority, time) { Replication = replication };
         fixture.Workers.AnnounceDot = distance == "dot";
+        fixture.Workers.SupportRejoin = supportsRejoin;
         await fixture.Workers.AddAsync(3, kind);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;

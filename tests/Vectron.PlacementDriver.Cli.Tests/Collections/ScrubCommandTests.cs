@@ -16,7 +16,7 @@ public sealed class ScrubCommandTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task ScrubThenRefillThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
+    public async Task ScrubThenCopyAStoreThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var (donor, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
@@ -132,7 +132,7 @@ public sealed class ScrubCommandTests
         (await fixture.ScrubAsync()).Should().Be((7, "3:stale"));
 
         (await fixture.RunAsync("scrub", "docs")).Output.Should()
-            .Contain("If they were deleted, refill worker 3 from worker 1.");
+            .Contain("A scrub cannot tell a lost insert from a missed delete");
         var route = (await fixture.RunAsync("route", "docs", id)).Output;
         fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal))
             .Select(worker => worker.Id).Should().BeSubsetOf([1UL, 2UL]);
@@ -141,7 +141,7 @@ public sealed class ScrubCommandTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Confirm_OfAMarkedCopyThatWasNotRefilled_RechecksTheMissingVectorAndFails()
+    public async Task Confirm_OfAMarkedCopyThatStillLacksAVector_RechecksTheMissingVectorAndFails()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var lostId = fixture.Docs.Write(20)[0];

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
@@ -14,13 +15,20 @@ public sealed partial class AdviceTests
 {
     private const long DayMs = 86_400_000;
 
+    private static readonly FleetKind[] WithoutFullSnapshots = [FleetKind.Trusted, FleetKind.Today, FleetKind.Basic];
+
     private Advice[] CopyAdvice =>
     [
-        new("copies-marked", "worker confirm", () => Apply(Written(), new MarkCopies(3, [1])), fleet => Confirm(fleet, 3)),
-        new("index-poor", "then scrub again", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
+        new("copies-marked", "into a new collection", () => Apply(Written(), new MarkCopies(3, [1])),
+            DeleteDocs, WithoutFullSnapshots),
+        new("copies-marked", "vectron-pd repair docs", WithMarkedFollower, Repair, [FleetKind.FullSnapshots]),
+        new("copies-repairing", "vectron-pd moves", () => Request(WithMarkedFollower()),
+            ScrubAndRun, [FleetKind.FullSnapshots]),
+        new("index-poor", "restart them in turn", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
         new("shards-empty", "worker confirm 1 --allow-empty", () => FindNothing(Written()), ConfirmAsEmpty),
         new("shards-empty", "vectron-pd scrub --all", () => FindNothing(Written()), fleet => Scrub(fleet)),
-        new("copies-differ", "then scrub again", () => Scrub(Written(), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
+        new("copies-differ", "into a new collection", () => Scrub(Written(), differences: [new(1, 2, "a")]),
+            DeleteDocs),
         new("copies", "workers that announce full_snapshots", Written,
             fleet => Scrub(AnnounceFullSnapshots(fleet)), [FleetKind.Today, FleetKind.Basic]),
         new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3), Extended),
@@ -56,6 +64,26 @@ public sealed partial class AdviceTests
         new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true) { AcceptsLoss = true });
 
     private Fleet Written() => Run(Distrust(Start("a a a")).CreateCollection(), 1);
+
+    private Fleet WithMarkedFollower()
+    {
+        var fleet = Run(Distrust(Start("a a a a")).CreateCollection(), 1);
+        var shard = fleet.Shards.First();
+        return Apply(fleet, new MarkCopies(shard.Replicas.First(id => id != shard.LeaderId), [shard.Id]));
+    }
+
+    private static Fleet Request(Fleet fleet)
+    {
+        var shard = fleet.Shards.First();
+        var copy = new CopyToRepair(shard.Id, shard.FindMarkedReplica(), shard.Epoch, AcceptsLoss: false);
+        return Apply(fleet, new RequestRepairs([copy]));
+    }
+
+    private static void Repair(Fleet fleet) => ScrubAndRun(Request(fleet));
+
+    private static void ScrubAndRun(Fleet fleet) => Scrub(fleet).Workers.RunFor(15_000);
+
+    private static void DeleteDocs(Fleet fleet) => Apply(fleet, new DeleteCollection("docs"));
 
     private Fleet WithReason(CopyReason reason)
     {

@@ -127,7 +127,7 @@ public sealed class ChangeWarningsTests
         fleet.Workers.Capabilities = targets == FleetKind.FullSnapshots ? [WorkerCapability.FullSnapshots] : [];
         fleet.AddWorkers("a a a");
 
-        SetFactor(fleet, 5).Should().ContainSingle().Which.Should().Match("8 shards * might be empty*refill*");
+        SetFactor(fleet, 5).Should().ContainSingle().Which.Should().Match("8 shards * might be empty*no redundancy*");
     }
 
     [Fact]

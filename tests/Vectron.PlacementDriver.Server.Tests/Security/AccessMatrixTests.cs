@@ -68,6 +68,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/MarkCopies"] = "so",
         [AdminPrefix + "WorkerService/RecordScrub"] = "so",
         [AdminPrefix + "WorkerService/ConfirmCopies"] = "o",
+        [AdminPrefix + "WorkerService/RepairCopies"] = "o",
         [AdminPrefix + "CollectionService/CreateCustomCollection"] = "to",
         [AdminPrefix + "CollectionService/SetDeleteProtection"] = "to",
         [AdminPrefix + "OperationsService/MoveReplica"] = "o",

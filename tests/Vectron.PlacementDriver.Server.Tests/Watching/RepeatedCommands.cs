@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
@@ -54,7 +55,7 @@ internal static class RepeatedCommands
         new(HangReplicas, typeof(MarkHungReplicas)),
         new(DropWorkers, typeof(RemoveWorker), typeof(DeclareDiskLost), typeof(ForgetWorkers)),
         new(ServiceWorker, typeof(DrainWorker), typeof(UndrainWorker), typeof(SetWorkerMaintenance)),
-        new(Scrub, typeof(MarkCopies), typeof(ConfirmCopies), typeof(RecordScrub)),
+        new(Scrub, typeof(MarkCopies), typeof(RequestRepairs), typeof(ConfirmCopies), typeof(RecordScrub)),
         new(ReplaceReranker, typeof(RegisterReranker), typeof(RecordRerankerHeartbeat), typeof(MarkRerankersSilent)),
         new(Freeze, typeof(DeclareRestore), typeof(LeaveFreeze)),
         new(Pause, typeof(PauseScheduling), typeof(ResumeScheduling)),
@@ -181,6 +182,8 @@ internal static class RepeatedCommands
     {
         ImmutableArray<Shard> shards = [.. cluster.State.Workers[1].Shards.Select(id => cluster.State.Shards[id])];
         cluster.Apply(new MarkCopies(1, [.. shards.Select(shard => shard.Id)], CreateTexts(cluster, shards.Length)));
+        cluster.Apply(new RequestRepairs(
+            [.. shards.Select(shard => new CopyToRepair(shard.Id, 1, shard.Epoch, AcceptsLoss: true))]));
         cluster.Apply(new ConfirmCopies(
             1, cluster.State.Revision, [.. shards.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));
         cluster.Apply(new RecordScrub([.. shards.Select(shard => new ScrubbedShard(

@@ -22,7 +22,10 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
 
     // These change only together with a counted record, whose size includes them.
     private static readonly string[] CountedIndexes =
-        ["SearchOnlyWorkerIds", "MovingShards", "MisreplicatedShards", "NeverLedShards", "Reshapes", "ListSizes"];
+    [
+        "SearchOnlyWorkerIds", "MovingShards", "MisreplicatedShards", "NeverLedShards", "DamagedShards", "Reshapes",
+        "ListSizes",
+    ];
 
     // RetainedMemory.EstimateRest counts these.
     private static readonly string[] CountedRest =

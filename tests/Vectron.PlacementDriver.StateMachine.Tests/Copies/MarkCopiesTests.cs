@@ -124,7 +124,8 @@ public sealed class MarkCopiesTests
         var fixture = new SingleShardFixture(trustsReplicas: true);
         fixture.MarkIncomplete(3);
 
-        fixture.Cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("worker 3 is missing vectors from shard 1").And.Contain("worker confirm 3'");
+        fixture.Cluster.Apply(new DrainWorker(1)).Message.ToString().Should()
+            .ContainAll("worker 3 is missing vectors from shard 1", "'vectron-pd doctor'");
     }
 
     [Fact]

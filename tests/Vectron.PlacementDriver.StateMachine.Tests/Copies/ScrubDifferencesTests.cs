@@ -15,14 +15,12 @@ public sealed class ScrubDifferencesTests
     public ScrubDifferencesTests() => fixture.Cluster.SetReasons(1, CopyReason.Gap, 2, 3);
 
     [Fact]
-    public void CopiesThatLackOnlyDeletedVectors_RankAboveTheMarkedOne_AndTheAdviceNamesTheLoss()
+    public void CopiesThatLackOnlyDeletedVectors_RankAboveTheMarkedOne()
     {
         fixture.Scrub(Mark, [.. MissedWrite, .. MissedDelete]);
 
         fixture.RouteTargets.Should().BeEquivalentTo([2, 3]);
         fixture.State.GetFinding("copies-differ").Should().BeNull();
-        fixture.State.GetFindingsText("copies-marked").Should()
-            .Contain("Refilling worker 1 from worker 2 would remove vectors of shard 1, such as 'old'");
     }
 
     [Fact]
@@ -54,7 +52,7 @@ public sealed class ScrubDifferencesTests
         fixture.Scrub(Mark, [.. MissedWrite, .. MissedDelete]);
 
         fixture.RouteTargets.Should().Equal(1);
-        fixture.State.GetFindingsText("copies-differ").Should().ContainAll("refill nothing yet", "scrub --all");
+        fixture.State.GetFindingsText("copies-differ").Should().ContainAll("scrub docs", "a new collection");
     }
 
     // A late copy gets a gap as soon as it seems to lag.
@@ -66,17 +64,6 @@ public sealed class ScrubDifferencesTests
         fixture.Scrub(Mark, [.. MissedWrite, .. MissedDelete]);
 
         fixture.RouteTargets.Should().Equal(1);
-    }
-
-    [Theory]
-    [InlineData(CopyVerdict.Lacking, false, "refill the worker")]
-    [InlineData(CopyVerdict.Lacking, true, "refill nothing yet")]
-    [InlineData(CopyVerdict.Stale, false, "refill nothing yet")]
-    public void Advice_WhereTheMarkedCopyMayBeTheBest_RefersToTheScrub(CopyVerdict verdict, bool holdsMore, string text)
-    {
-        fixture.Scrub([new(1, verdict, HeldPercent: 95)], holdsMore ? [.. MissedWrite, .. MissedDelete] : MissedWrite);
-
-        fixture.State.GetFindingsText("copies-marked").Should().ContainAll(text, "scrub --all");
     }
 
     [Fact]

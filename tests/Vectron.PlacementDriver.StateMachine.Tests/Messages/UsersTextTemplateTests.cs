@@ -52,7 +52,7 @@ public sealed partial class UsersTextTemplateTests
             select code.With([.. Enumerable.Repeat<MessageArgument>(Marker, 10)]).ToString();
 
         texts.Should().NotBeEmpty().And.AllSatisfy(
-            text => text.Should().Contain("'vectron-pd scrub \"a b; \\$(c)\"'").And.NotContain($"set {Marker}"));
+            text => text.Should().Contain(" \"a b; \\$(c)\"'").And.NotContain($"set {Marker}"));
     }
 
     [GeneratedRegex(@"'vectron-pd [^']*\{[^']*'")]

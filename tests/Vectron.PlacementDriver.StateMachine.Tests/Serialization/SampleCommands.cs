@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
@@ -90,6 +91,7 @@ internal static class SampleCommands
             [new ImportedCollection("docs", 128, Distance.Dot, 3, [new ImportedShard(5, new KeyRange(6, 18_446_744_073_709_551_615), 7, [8, 9], 9)])]),
         ["MarkCopies"] = new MarkCopies(3, [8, 9], ["a", ""]),
         ["ConfirmCopies"] = new ConfirmCopies(3, 1_000, [new CheckedShard(8, 2), new CheckedShard(9, 18_446_744_073_709_551_615)]),
+        ["RequestRepairs"] = new RequestRepairs([new CopyToRepair(8, 3, 2, AcceptsLoss: true)]),
         ["RecordScrub"] = new RecordScrub([new ScrubbedShard(8, 2, [1, 3], [3])]),
         ["RecordScrubResult"] = new RecordScrub(
             [new ScrubbedShard(8, 2, [1, 3], [], new ScrubResult(40, 900, [new CopyFinding(3, CopyVerdict.Stale, 95, "a")], [new CopyDifference(3, 1, "b"), new CopyDifference(1, 3)]))]),

@@ -57,8 +57,9 @@ public sealed class StoredPropertyTests
         {
             FeatureLevel = FeatureLevels.Newest,
             Collections = state.Collections.SetItem("docs", collection),
-            Shards = state.Shards.SetItem(9, state.Shards[9] with { Bootstrapped = false }),
+            Shards = state.Shards.SetItem(9, state.Shards[9] with { Bootstrapped = false, Repair = new(1) }),
             NeverLedShards = [9],
+            DamagedShards = [9],
             ReservedWorkerIds = [40],
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
             FirstShardId = 1,

@@ -35,7 +35,7 @@ internal sealed class CopyRepairChecker : ShardChecker
         var problem = $"the driver is replacing the damaged {(shards.Length == 1 ? "copy" : "copies")} "
             + $"of {Wording.FormatShards(shardIds)} on {Wording.FormatWorkers(workerIds)}";
         var advice = "run " + ShellCommand.Of("moves") + " to follow that. To start no further repair, "
-            + "run 'vectron-pd scheduling pause copy-repair'";
+            + "run " + ShellCommand.Of("scheduling pause copy-repair");
         return new Violation(Severity.Warning, problem, advice);
     }
 

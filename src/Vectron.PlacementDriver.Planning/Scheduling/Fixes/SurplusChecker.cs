@@ -135,7 +135,7 @@ internal sealed class SurplusChecker : ShardChecker
         var collection = QuotedText.Of(shard.Collection);
         var remedy = CopyRules.AreAllMarked(snapshot, shard)
             ? $"load a new collection in place of collection {collection}"
-            : $"use 'vectron-pd repair' on the copies that should keep collection {collection}";
+            : $"repair the copies that should keep collection {collection}";
         return $"{remedy}, or repeat 'vectron-pd placement set' with --accept-loss";
     }
 

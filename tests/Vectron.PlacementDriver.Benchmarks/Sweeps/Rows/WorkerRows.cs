@@ -27,8 +27,10 @@ internal static class WorkerRows
         [
             mark.After(Heartbeats).Then(findRevision, confirm.Run).Once(),
             confirm.After(Heartbeats, mark.Run, findRevision).Once(),
+            Rpc(CreateRepair).After(Heartbeats, mark.Run).Then(findRevision, confirm.Run).Once(),
             Rpc(CreateScrub),
             Command("scrub small --searches 1", maySayNo: true).Once(),
+            Command("repair small --searches 1 --dry-run", maySayNo: true).Once(),
         ];
     }
 
@@ -116,6 +118,12 @@ internal static class WorkerRows
         var used = site.Facts.GetNumber("SHARD");
         site.Facts["SHARD"] = $"{site.ShardsOfFirstWorker.Select(shard => shard.ShardId).Where(id => id > used).Min()}";
         return Task.CompletedTask;
+    }
+
+    private static RepairCopiesRequest CreateRepair(ISweepSite site)
+    {
+        var shard = site.ShardsOfFirstWorker.Single(each => each.ShardId == site.Facts.GetNumber("SHARD"));
+        return new() { Copies = { new CopyToRepair { ShardId = shard.ShardId, WorkerId = 1, Epoch = shard.Epoch } } };
     }
 
     private static RecordScrubRequest CreateScrub(ISweepSite site)
