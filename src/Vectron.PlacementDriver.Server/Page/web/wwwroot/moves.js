@@ -22,11 +22,11 @@ export function Moves() {
   const columns = useIsNarrowScreen() ? [
     { key: "id", title: "Shard", width: "6.25rem", showOnNarrowScreen: true,
       sortValue: shard => shard.id, cell: shard => shard.id },
-    { key: "kind", title: "Move", width: "minmax(4.75rem, .8fr)", showOnNarrowScreen: true,
+    { key: "kind", title: "Move", width: "minmax(5.5rem, .8fr)", showOnNarrowScreen: true,
       sortValue: shard => shard.m.kind,
       cell: shard => html`<span class="pair">${shard.m.kind}
         <small class="muted">${shard.m.from || "–"} → ${shard.m.to || "–"}</small></span>` },
-    { key: "phase", title: "Phase and reason", width: "minmax(7.5rem, 2fr)", showOnNarrowScreen: true,
+    { key: "phase", title: "Phase and reason", width: "minmax(6.75rem, 2fr)", showOnNarrowScreen: true,
       sortValue: shard => shard.m.phase,
       cell: shard => html`<span class="pair">${shard.m.phase}
         <small class="muted clip" title=${shard.m.reason}>${shard.m.reason}</small></span>` },
