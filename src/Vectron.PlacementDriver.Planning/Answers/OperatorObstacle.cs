@@ -72,7 +72,7 @@ internal static class OperatorObstacle
 
     private static bool Lasts(PlacementSnapshot snapshot, Wait wait) => wait.Reason switch
     {
-        WaitReason.NeedsOperator or WaitReason.LeaderIndex => true,
+        WaitReason.NeedsOperator or WaitReason.Disputed or WaitReason.LeaderIndex => true,
         WaitReason.Repair => new RepairOutlook(snapshot).FindNeedForOperator(wait.Shard) is not null,
         WaitReason.NoMajority => HasRetiredHalf(snapshot, wait.Shard),
 

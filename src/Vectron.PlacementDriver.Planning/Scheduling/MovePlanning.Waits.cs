@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -63,6 +64,13 @@ internal sealed partial class MovePlanning
         if (kind != MoveKind.CopyRepair && !Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
         {
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
+        }
+
+        // Nobody has asked to give this copy up, and a better place for it is not worth a loss.
+        if (kind is MoveKind.Rebalance or MoveKind.Rule && MayHoldLostWrites(shard, sourceId))
+        {
+            var obstacle = MessageCode.RepairMayLoseWrites.With(sourceId, shard.Id, shard.Collection);
+            return new Wait(WaitReason.Disputed, shard, sourceId, kind) { Obstacle = obstacle.ToString() };
         }
 
         // A forecast looks past an index that is merely unknown, because the leader's next heartbeat ends that wait.

@@ -19,6 +19,6 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
     /// </summary>
     public Neighbours? NeighbourLimit { get; init; }
 
-    /// <summary>For <see cref="WaitReason.Repair"/>: what the repair waits for.</summary>
+    /// <summary>For <see cref="WaitReason.Repair"/> and <see cref="WaitReason.Disputed"/>: the explanation.</summary>
     public string? Obstacle { get; init; }
 }

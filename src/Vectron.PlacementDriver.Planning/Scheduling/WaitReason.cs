@@ -33,6 +33,9 @@ internal enum WaitReason
     /// <summary>The repair of a damaged copy cannot start yet, see <see cref="Wait.Obstacle"/>.</summary>
     Repair,
 
+    /// <summary>The move would erase a damaged copy that may hold writes that the others have lost.</summary>
+    Disputed,
+
     /// <summary>The existing copy is kept because its replacement might be empty (<see cref="CopyRules"/>).</summary>
     CopyKept,
 

@@ -16,10 +16,10 @@ public sealed class ScrubCommandTests
 {
     [Fact]
     [Trait("Category", "Long")]
-    public async Task ScrubThenCopyAStoreThenConfirm_AfterAWorkerMissedWrites_RestoresThreeCompleteCopies()
+    public async Task Confirm_AfterLaterWritesReplacedAllThatAWorkerMissed_RestoresThreeCompleteCopies()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
-        var (donor, staleWorker) = (fixture.Workers[0], fixture.Workers[2]);
+        var staleWorker = fixture.Workers[2];
         var earlyIds = fixture.Docs.Write(100);
 
         // While it is stopped, the stale worker misses both writes and deletes. The deleted vectors that it still holds
@@ -37,12 +37,8 @@ public sealed class ScrubCommandTests
         var refused = await fixture.RunAsync("worker", "confirm", "3", "--yes", "--rate", "100000");
         (refused.ExitCode, refused.Errors.Contains("worker 3 is not confirmed: shard 1 on worker 3 lacks", StringComparison.Ordinal)).Should().Be((5, true), refused.ToString());
 
-        await fixture.Workers.SendHeartbeatsAsync();
-        await donor.StopAsync();
-        await staleWorker.StopAsync();
-        staleWorker.CopyStoreFrom(donor);
-        await donor.StartAsync();
-        await staleWorker.StartAsync();
+        fixture.Docs.Update(fixture.Docs.VectorIds);
+        fixture.Docs.Delete(earlyIds.Take(25));
         await Eventually.ResultAsync(() => fixture.ScrubAsync(), result => result == (0, ""));
         (await fixture.GetRoutedWorkerIdsAsync()).Should().NotContain(3, "a copy stays marked as incomplete until 'worker confirm' succeeds");
 

@@ -257,4 +257,22 @@ public sealed class UnaskedRepairTests
 
         many.State.DamagedShards.Should().HaveCount(4);
     }
+
+    [Fact]
+    public void SpreadOverZones_LeavesAnOutvotedCopyWhereItIs()
+    {
+        foreach (var id in scenario.State.Workers.Keys)
+        {
+            Cluster.Register((int)id, $"zone-{(id == Damaged ? scenario.Other : id)}", MoveTestCluster.Rejoin);
+        }
+
+        scenario.Workers.RunFor(30_000);
+        scenario.Scrub([new CopyFinding(Damaged, CopyVerdict.Stale, 95)]);
+        Cluster.Apply(new ResumeScheduling(SchedulingKind.Rebalance));
+
+        scenario.Run(1_800_000);
+
+        scenario.Shard.Replicas.Should().Contain(Damaged);
+        scenario.State.GetFinding("zone-spread")!.Outlook.Should().Contain("may hold writes");
+    }
 }
