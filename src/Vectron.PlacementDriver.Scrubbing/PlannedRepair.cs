@@ -51,7 +51,8 @@ public sealed record PlannedRepair(ulong ShardId, string Collection)
     {
         { IdsAtRisk: [var id, ..] } => $"That LOSES its version of {Plural.Of(IdsAtRisk.Length, "sampled vector")}, "
             + $"such as '{VisibleText.Of(id)}'. If the other copies have lost these writes, they are gone.",
-        { MayLoseWrites: true } => "An earlier scrub saw it hold writes that the others lack. Those would be LOST.",
+        { MayLoseWrites: true } =>
+            "An earlier scrub did not rule out that it holds writes that the others lack. Those would be LOST.",
         _ => "The sample shows nothing that only this copy holds.",
     };
 }

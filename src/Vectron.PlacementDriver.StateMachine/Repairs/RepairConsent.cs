@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.Repairs;
 
 /// <summary>Decides which damaged copy the driver may give up unasked, and what an operator's request covers.</summary>
-public static class RepairConsent
+internal static class RepairConsent
 {
     /// <summary>A shard that is damaged again so soon after a repair has a fault that no repair cures.</summary>
     internal const long RelapseMs = 86_400_000;

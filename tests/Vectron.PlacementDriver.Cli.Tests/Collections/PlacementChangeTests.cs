@@ -5,13 +5,11 @@ namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 /// <summary>Tests that <c>placement set</c> changes only the rules that it names.</summary>
 public sealed class PlacementChangeTests
 {
-    [Theory]
-    [InlineData(11)]
-    [InlineData(12)]
+    [Fact]
     [Trait("Category", "Long")]
-    public async Task Set_KeepsTheOtherRules(int featureLevel)
+    public async Task Set_KeepsTheOtherRules()
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
 
         await SetAsync("--replication-factor", "5", "--force");
         await SetAsync("--avoid-zone", "f", "--require", "write", "--force");

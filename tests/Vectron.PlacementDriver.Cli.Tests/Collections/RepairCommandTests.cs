@@ -24,6 +24,35 @@ public sealed class RepairCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public async Task Wait_ForAPausedRepair_TimesOut_AndTheRequestCanBeCancelled()
+    {
+        await using var fixture = await StartAsync();
+        var id = (await WriteAsync(fixture))[0];
+        fixture.Workers[2].LoseVector(id);
+        await fixture.RunAsync("scheduling", "pause", "copy-repair");
+
+        var run = await RepairAsync(fixture, "docs", "--yes", "--wait", "--wait-timeout", "1s");
+        var cancelled = await fixture.RunAsync("moves", "cancel", $"{fixture.Docs.GetShardId(id)}");
+
+        (run.ExitCode, cancelled.ExitCode).Should().Be((8, 0), "{0} {1}", run, cancelled);
+        (await fixture.RunAsync("history")).Output.Should().Contain("called off the repair");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Repair_MatchesItsGoldenFiles()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", "pause", "copy-repair");
+        fixture.Workers[2].LoseVector((await WriteAsync(fixture))[0]);
+
+        await fixture.ShouldMatchGoldenAsync("repair-dry-run", "repair", "docs", "--dry-run");
+        await fixture.ShouldMatchGoldenAsync("repair-json", "repair", "docs", "--dry-run", "-o", "json");
+        await fixture.ShouldMatchGoldenAsync("repair", "repair", "docs", "--yes");
+    }
+
+    [Fact]
     public async Task OutvotedCopy_IsShownWithItsLoss_AndStaysWithoutAConfirmation()
     {
         await using var fixture = await StartAsync();

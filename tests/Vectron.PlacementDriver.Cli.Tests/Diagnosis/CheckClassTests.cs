@@ -9,7 +9,7 @@ public sealed class CheckClassTests
     private static readonly CheckDefinition[] Unrelated =
     [
         Checks.ProbeClock,
-        Checks.Copies, Checks.CopiesDiffer, Checks.CopiesUnproven, Checks.ShardsStarting,
+        Checks.Copies, Checks.CopiesDiffer, Checks.CopiesRepairing, Checks.CopiesUnproven, Checks.ShardsStarting,
         Checks.ShardsOverReplicated, Checks.MovesNeedScrub, Checks.ScrubDue, Checks.ScrubOverdue, Checks.TrustReplicas,
         Checks.BasicWorkers, Checks.WorkerChanged, Checks.WorkerCrowded, Checks.WorkerDraining, Checks.WorkerDrained,
         Checks.DeletedShardFolders, Checks.SearchOnly,

@@ -55,11 +55,12 @@ public sealed class WaitTests
         select new object[] { scenario.Key, ending };
 
     // "freeze leave" waits before its change, and not after it: see ObstacleWaitTests.
+    // "repair" needs workers that hold vectors: see RepairCommandTests.
     [Fact]
     public void EveryCommandThatWaits_HasAScenario() => CommandPaths.All
         .Where(entry => entry.Value.Options.Any(option => option.Name == "--wait"))
         .Select(entry => entry.Key)
-        .Should().BeEquivalentTo(Scenarios.Keys.Append("freeze leave"));
+        .Should().BeEquivalentTo(Scenarios.Keys.Append("freeze leave").Append("repair"));
 
     [Theory]
     [MemberData(nameof(Runs))]

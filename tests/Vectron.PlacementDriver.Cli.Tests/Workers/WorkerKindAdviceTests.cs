@@ -14,7 +14,7 @@ public sealed class WorkerKindAdviceTests
         fixture.Docs.Write(20);
         await fixture.ReportWritesAsync();
 
-        foreach (var command in (string[])["drain 3 --yes", "disk-lost 3 --dry-run", "disk-lost 3"])
+        foreach (var command in (string[])["drain 3 --yes", "disk-lost 3 --force --dry-run", "disk-lost 3 --force"])
         {
             var run = await fixture.RunAsync(["worker", .. command.Split(' ')]);
 

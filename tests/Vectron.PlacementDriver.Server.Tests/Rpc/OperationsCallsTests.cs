@@ -329,7 +329,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         paused.Pauses.Should().ContainSingle().Which.Should().BeEquivalentTo(new { Kind = "rebalance", Reason = "night shift" });
         resumed.Pauses.Should().BeEmpty();
         (await GetFailureStatusAsync(CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "all" }))).Detail
-            .Should().Be("kind 'all' must be one of repair, drain, rebalance, leader-balance, split, merge");
+            .Should().Be("kind 'all' must be one of repair, drain, rebalance, leader-balance, split, merge, copy-repair");
     }
 
     [Fact]
