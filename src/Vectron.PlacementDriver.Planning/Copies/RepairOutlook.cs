@@ -76,8 +76,17 @@ public sealed class RepairOutlook
     }
 
     /// <summary>Whether the shard has a damaged copy that the driver will replace without further help.</summary>
-    internal bool IsRepairDue(Shard shard) =>
-        FindDamaged(snapshot, shard) is not null && FindNeedForOperator(shard) is null;
+    internal bool IsRepairDue(Shard shard)
+    {
+        if (FindDamaged(snapshot, shard) is null)
+        {
+            return false;
+        }
+
+        // The planner asks this every second, and a whole worker's copies may be waiting for an operator.
+        var mayBeDue = shard.Repair is not null || context.GetMatchingWorkers(shard).HasSpareWorker(shard);
+        return mayBeDue && FindNeedForOperator(shard) is null;
+    }
 
     /// <summary>Explains why a shard's damaged copy stays until an operator acts; null if it does not.</summary>
     internal CodedMessage? FindNeedForOperator(Shard shard)

@@ -57,8 +57,20 @@ internal static class RepairCommand
         }
 
         var skippedCount = requestedCount - report.Accepted;
-        var summary = Summarize(plan, shardCount, shardIds.Length - skippedCount, skippedCount);
-        return Show(session, skippedCount > 0 ? ExitCode.No : Judge(plan), report with { Message = summary });
+        report = report with
+        {
+            Message = Summarize(plan, shardCount, shardIds.Length - skippedCount, skippedCount),
+            Note = await ReadFirstOutlookAsync(session, plan, cancellationToken),
+        };
+        return Show(session, skippedCount > 0 ? ExitCode.No : Judge(plan), report);
+    }
+
+    // An accepted repair may not start, for example during a pause.
+    private static async Task<string?> ReadFirstOutlookAsync(Session session, RepairPlan plan, CancellationToken token)
+    {
+        var firstIds = plan.Requested.Take(1).Select(repair => repair.ShardId);
+        var shards = await CopyListing.ReadListedAsync(session.Admin, firstIds, token);
+        return shards is [{ RepairOutlook: not "" and var outlook }] ? outlook : null;
     }
 
     private static ExitCode Judge(RepairPlan plan) =>
@@ -79,7 +91,7 @@ internal static class RepairCommand
         var skipped = skippedCount > 0
             ? $" It skipped {Plural.Of(skippedCount, "shard")} that changed meanwhile, so run this command again."
             : "";
-        return $"the driver is repairing {Plural.Of(repairingCount, "shard")}; 'vectron-pd doctor' shows the progress."
+        return $"the driver will repair {Plural.Of(repairingCount, "shard")}; 'vectron-pd doctor' shows the progress."
             + $"{skipped} Each repair needs a fresh scrub, so keep a scrubber running, or use --wait";
     }
 
