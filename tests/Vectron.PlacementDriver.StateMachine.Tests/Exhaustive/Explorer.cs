@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 
@@ -24,6 +25,9 @@ internal sealed class Explorer(int depth, int interruptions)
     public Func<WorldEvent, bool> Filter { get; init; } = next =>
         next is { IsAboutParticipation: false, IsAboutScrubs: false, IsAboutIndexes: false, IsAboutReturns: false };
 
+    /// <summary>Whether the driver has work in the starting state, which the first event can interrupt.</summary>
+    public bool PlaysStart { get; set; }
+
     /// <summary>The number of distinct states in which the driver's reaction was played.</summary>
     public int StateCount => played.Count;
 
@@ -32,6 +36,12 @@ internal sealed class Explorer(int depth, int interruptions)
 
     /// <summary>The number of those reactions in which a former member became a replica again.</summary>
     public int ReturnCount { get; private set; }
+
+    /// <summary>The number of those reactions in which a repair replaced a copy by an ordinary move.</summary>
+    public int ReplacedCount { get; private set; }
+
+    /// <summary>The number of those reactions in which a repair removed a copy, and the shard was filled up.</summary>
+    public int RefilledCount { get; private set; }
 
     /// <summary>Lets time pass until the driver is at rest, or has broken a rule.</summary>
     /// <param name="world">The world to advance.</param>
@@ -53,7 +63,13 @@ internal sealed class Explorer(int depth, int interruptions)
     /// <summary>Explores the sequences, as far as the caller enumerates the result.</summary>
     public IEnumerable<Counterexample> FindCounterexamples(World start)
     {
-        Enqueue(new Node(start, [], 0, 0));
+        var first = new Node(start, [], 0, 0);
+        if (PlaysStart && Play(first) is { } withoutEvents)
+        {
+            yield return withoutEvents;
+        }
+
+        Enqueue(first);
         while (queue.TryDequeue(out var node))
         {
             foreach (var next in WorldEvent.ListPossible(node.World).Where(Filter))
@@ -81,6 +97,9 @@ internal sealed class Explorer(int depth, int interruptions)
         return (world.Shard.Epoch, (int?)world.Shard.Move?.Phase ?? -1, world.Group.LastIndex, liveCount, downCount);
     }
 
+    private static bool IsSound(World world) =>
+        world.Shard is { Move: null, CopyRecords: null } shard && shard.Replicas.Length == shard.ReplicationFactor;
+
     private Counterexample? Play(Node node)
     {
         var key = (hasher.Hash(node.World), node.Interruptions);
@@ -93,8 +112,24 @@ internal sealed class Explorer(int depth, int interruptions)
         var world = node.World.Copy();
         Node Now() => node with { World = world.Copy(), Trace = node.Trace.Add($"{(world.UnixMs - node.World.UnixMs) / 1000} s pass") };
         var mayInterrupt = node.Depth < depth && node.Interruptions < interruptions;
-        RunUntilRest(world, mayInterrupt ? () => Enqueue(Now() with { Interruptions = node.Interruptions + 1 }) : null);
-        RemovalCount += node.World.Shard.Replicas.Except(world.Shard.Replicas).Any() ? 1 : 0;
+        var removesFirst = false;
+        RunUntilRest(world, () =>
+        {
+            removesFirst |= RepairMoves.OnlyRemoves(world.Shard.Move);
+            if (mayInterrupt)
+            {
+                Enqueue(Now() with { Interruptions = node.Interruptions + 1 });
+            }
+        });
+        world.Rules.CheckRest(world);
+        var isRepaired = world.Shard.RepairedUnixMs != node.World.Shard.RepairedUnixMs && IsSound(world);
+        if (isRepaired)
+        {
+            RefilledCount += removesFirst ? 1 : 0;
+            ReplacedCount += removesFirst ? 0 : 1;
+        }
+
+        RemovalCount += isRepaired || node.World.Shard.Replicas.Except(world.Shard.Replicas).Any() ? 1 : 0;
         ReturnCount += world.Shard.Replicas.Any(node.World.Shard.IsRemovedMember) ? 1 : 0;
         var end = Now();
         Enqueue(end);

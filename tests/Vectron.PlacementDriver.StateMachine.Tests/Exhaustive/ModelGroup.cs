@@ -22,6 +22,9 @@ internal sealed record ModelGroup
     /// <summary>Whether workers with full snapshots forget their index when they restart.</summary>
     public bool ForgetsIndex { get; init; }
 
+    /// <summary>Whether the leader hands over to the member that the driver prefers.</summary>
+    public bool TransfersLead { get; init; }
+
     /// <summary>All workers, including those that are not members.</summary>
     public ImmutableArray<ModelWorker> Workers { get; init; }
 
@@ -39,6 +42,12 @@ internal sealed record ModelGroup
 
     /// <summary>The log indexes of each batch of writes.</summary>
     public ImmutableArray<WriteBatch> Writes { get; private set; } = [];
+
+    /// <summary>How many single writes some copies have lost.</summary>
+    public int LostWriteCount { get; private set; }
+
+    /// <summary>The bits of those writes that are updates. The others are inserts.</summary>
+    public uint Updates { get; private set; }
 
     private ImmutableDictionary<ulong, ulong> MemberNodeIds { get; set; } = ImmutableDictionary<ulong, ulong>.Empty;
 
@@ -93,6 +102,30 @@ internal sealed record ModelGroup
         {
             Writes = Writes.Add(new WriteBatch(LastIndex + 1, LastIndex + count));
             Append(count);
+        }
+    }
+
+    /// <summary>Lets some copies lose one of the past writes.</summary>
+    public void LoseWrite(bool isUpdate, IEnumerable<ulong> workerIds)
+    {
+        var write = 1u << LostWriteCount++;
+        Updates |= isUpdate ? write : 0;
+        foreach (var id in workerIds)
+        {
+            Find(id)!.LostWrites |= write;
+        }
+    }
+
+    /// <summary>The bit of each write that some copies have lost.</summary>
+    public IEnumerable<uint> ListLostWrites() => Enumerable.Range(0, LostWriteCount).Select(index => 1u << index);
+
+    /// <summary>Hands the leadership to a member, if that member can take it.</summary>
+    public void TransferLead(ulong id)
+    {
+        if (LeaderId != 0 && id != LeaderId && Members.Contains(id) && CanBeElected(id))
+        {
+            LeaderId = id;
+            Append(1);
         }
     }
 
@@ -234,6 +267,12 @@ internal sealed record ModelGroup
         {
             ReceiveFullSnapshot(worker, Find(LeaderId)!);
             return;
+        }
+
+        // A snapshot repeats the damage of its sender.
+        if (LacksCompactedEntries(worker))
+        {
+            worker.LostWrites = Find(LeaderId)!.LostWrites;
         }
 
         MarkSkipped(worker, FindBatchesToSkip(worker));

@@ -53,6 +53,9 @@ internal sealed record ModelWorker
 
     public bool HasGap => SkippedBatches != 0;
 
+    /// <summary>A bit for each single write that the copy has lost. Only a scrub can notice that.</summary>
+    public uint LostWrites { get; set; }
+
     /// <summary>Whether heartbeats gave the driver no reason to suspect the gap from an ignored snapshot.</summary>
     public bool IsGapHidden { get; set; }
 
@@ -78,7 +81,7 @@ internal sealed record ModelWorker
     public void Erase()
     {
         (RunsShard, IsOpening, LogIndex, LogStart, ReportedIndex, HeardIndex) = (false, false, 0, 0, 0, 0);
-        (SkippedBatches, IsGapHidden, IsGapSuspected, OwnNodeId) = (0, false, false, null);
+        (SkippedBatches, LostWrites, IsGapHidden, IsGapSuspected, OwnNodeId) = (0, 0, false, false, null);
     }
 
     /// <summary>Ends the process, which loses everything that is not on its disk.</summary>

@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 
 /// <summary>Judges the driver's membership changes and its answers to <c>can-stop</c> by what the workers really hold and which of them really run.</summary>
-internal sealed record SafetyRules
+internal sealed partial record SafetyRules
 {
     /// <summary>The first rule that the driver broke; null for none.</summary>
     public ViolationKind? Violation { get; private set; }

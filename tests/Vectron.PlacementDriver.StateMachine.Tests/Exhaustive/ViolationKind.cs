@@ -35,4 +35,16 @@ internal enum ViolationKind
 
     /// <summary>A returned replica counts as proven, although it has received nothing.</summary>
     EmptyCopyProven,
+
+    /// <summary>The last copy of a write that a scrub has seen was removed, and nobody had accepted the loss.</summary>
+    SeenWriteErased,
+
+    /// <summary>A damaged copy was removed before its successor was added, without an operator's request.</summary>
+    RemovedFirstUnasked,
+
+    /// <summary>The driver has come to rest during a repair, and does not say what the repair waits for.</summary>
+    RepairStuckSilently,
+
+    /// <summary>A repair or a dispute names a worker that is no replica.</summary>
+    RepairOfFormerReplica,
 }

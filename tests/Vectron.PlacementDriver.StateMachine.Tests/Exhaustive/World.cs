@@ -53,10 +53,13 @@ internal sealed class World
     /// <summary>The state at the last backup; null for none.</summary>
     public PlacementSnapshot? Backup { get; set; }
 
+    /// <summary>A scrub that has read the copies, but is not recorded yet; null for none.</summary>
+    public SampledScrub? SlowScrub { get; set; }
+
     /// <summary>Starts the workers and creates a collection with one shard. The shard has no leader yet.</summary>
     public static World Create(
         int featureLevel, bool hasFullSnapshots, int workerCount, int replicationFactor, bool forgetsIndex = false,
-        int returningCount = 0)
+        int returningCount = 0, bool transfersLead = false)
     {
         var world = new World(
             PlacementSnapshot.Empty with { FeatureLevel = featureLevel, Settings = Settings with { ReplicationFactor = replicationFactor } },
@@ -64,6 +67,7 @@ internal sealed class World
             {
                 HasFullSnapshots = hasFullSnapshots,
                 ForgetsIndex = forgetsIndex,
+                TransfersLead = transfersLead,
                 Workers =
                 [
                     .. Enumerable.Range(1, workerCount)
@@ -84,7 +88,7 @@ internal sealed class World
         return world;
     }
 
-    public World Copy() => new(State, Group.Copy(), Rules with { }, UnixMs) { Backup = Backup };
+    public World Copy() => new(State, Group.Copy(), Rules with { }, UnixMs) { Backup = Backup, SlowScrub = SlowScrub };
 
     /// <summary>Replaces the driver with a new one that has restored the backup, and is frozen.</summary>
     public void RestoreBackup()
@@ -93,7 +97,8 @@ internal sealed class World
         cluster.UnixMs = UnixMs;
         cluster.Restore(Backup! with { Identity = RestoreSteps.NewIdentity }).Message.Should().BeEmpty();
         machine.Restore(cluster.Current);
-        Rules.WasRestored = true;
+        Rules.NoteRestore(Shard);
+        SlowScrub = null;
     }
 
     /// <summary>Applies commands as one log entry.</summary>
@@ -116,6 +121,7 @@ internal sealed class World
 
         string[] capabilities = Group.HasFullSnapshots ? [WorkerCapability.FullSnapshots] : [];
         capabilities = worker.CanReturn ? [.. capabilities, WorkerCapability.Rejoin] : capabilities;
+        capabilities = Group.TransfersLead ? [.. capabilities, WorkerCapability.LeaderTransfer] : capabilities;
         worker.Id = Apply(TestCluster.Registration(worker.Number, "", capabilities))[0].Id;
         (worker.IsUp, worker.NamedLeader, worker.LedWithoutIndex) = (true, false, false);
     }
@@ -157,6 +163,11 @@ internal sealed class World
             Apply(new StartMoves(moves));
         }
 
+        if (Group.TransfersLead && LeaderPlanner.Plan(State) is { IsEmpty: false } preferences)
+        {
+            Apply(new PreferLeaders(preferences));
+        }
+
         Rules.CheckStops(this);
         Rules.CheckRoute(this);
         Rules.CheckGaps(this);
@@ -166,7 +177,7 @@ internal sealed class World
     /// <summary>Delivers one heartbeat of each of the workers to the driver, and the answers to the workers.</summary>
     public void Deliver(params ImmutableArray<ModelWorker> senders)
     {
-        var before = Shard;
+        var (stateBefore, before) = (State, Shard);
         var wasLeaderWithoutIndex = Group.Find(Group.LeaderId) is { LedWithoutIndex: true };
         var heartbeats = ImmutableArray.CreateRange(senders, worker => worker.DelayedHeartbeat ?? Group.CreateHeartbeat(worker));
         Apply(heartbeats.CastArray<Command>());
@@ -197,10 +208,12 @@ internal sealed class World
         }
 
         Rules.CheckChange(before, after, Group);
+        Rules.CheckRepair(stateBefore, after, Group);
         Group.Replicate();
         if (senders.Any(worker => worker.Id == Group.LeaderId && GetsLists(worker)))
         {
             Group.Reconcile(after.Replicas);
+            Group.TransferLead(after.PreferredLeaderId);
         }
 
         Rules.CheckReplacement(after, Group);

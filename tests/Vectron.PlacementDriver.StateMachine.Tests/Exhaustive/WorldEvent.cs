@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
@@ -25,8 +26,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
 
     public static WorldEvent RestartAll { get; } = new("all workers restart", RestartHosts) { IsAboutIndexes = true };
 
-    public static WorldEvent TakeBackup { get; } =
-        new("a backup is taken", world => world.Backup = world.State) { IsAboutReturns = true };
+    public static WorldEvent TakeBackup { get; } = new("a backup is taken", SaveBackup) { IsAboutReturns = true };
+
+    public static WorldEvent Cancel { get; } = new("the move is cancelled", CancelMove) { IsAboutReturns = true };
 
     public static WorldEvent RestoreBackup { get; } =
         new("the backup is restored", world => world.RestoreBackup()) { IsAboutReturns = true };
@@ -43,6 +45,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     /// <summary>Whether the event is one of <see cref="ScrubEvents"/>.</summary>
     public bool IsAboutScrubs { get; init; }
 
+    /// <summary>Whether the event is one of <see cref="RepairEvents"/>.</summary>
+    public bool IsAboutRepairs { get; init; }
+
     /// <summary>Does what <c>placement set</c> does: it changes the factor, and then scrubs if it can.</summary>
     public static WorldEvent SetFactor(int factor) => new($"factor {factor}", world =>
     {
@@ -57,7 +62,7 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
     public static IEnumerable<WorldEvent> ListPossible(World world) =>
     [
         WriteFew, WriteMany, HoldElections, SetFactor(1), SetFactor(3), SetFactor(5), .. ScrubEvents.OfShard,
-        HoldElection, RestartAll, .. ListReturnEvents(world),
+        HoldElection, RestartAll, .. ListReturnEvents(world), .. RepairEvents.ListPossible(world),
         .. world.Group.Workers.DistinctBy(worker => DescribeSituation(world, worker))
             .SelectMany(worker => ListPossible(world, worker).Concat(ListParticipationEvents(world, worker)).Concat(ScrubEvents.ListPossible(world, worker))),
     ];
@@ -70,12 +75,9 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
             yield return RestoreBackup;
         }
 
-        if (world.Shard.Move is not null)
+        if (world.Shard.Move is not null || RepairConsent.IsRequested(world.Shard))
         {
-            yield return new("the move is cancelled", copy => copy.Apply(new CancelMove(ModelGroup.ShardId)))
-            {
-                IsAboutReturns = true,
-            };
+            yield return Cancel;
         }
 
         foreach (var id in world.State.Workers.Values.Where(worker => worker.IsDraining).Select(worker => worker.Id))
@@ -166,6 +168,18 @@ internal sealed record WorldEvent(string Name, Action<World> Apply)
         world.State.GetReplica(world.Shard, worker.Id).Reason,
         world.State.FindWorker(worker.Id)?.IsDraining,
         world.State.FindWorker(worker.Id)?.RegisteredUnixMs);
+
+    private static void SaveBackup(World world) =>
+        (world.Backup, world.Rules.SeenAtBackup) = (world.State, world.Rules.SeenWrites & ~world.Rules.ForgottenWrites);
+
+    private static void CancelMove(World world)
+    {
+        var isAboutRepair = world.Shard.Move is null || RepairMoves.IsUnderWay(world.Shard);
+        if (world.Apply(new CancelMove(ModelGroup.ShardId))[0].IsAccepted && isAboutRepair)
+        {
+            world.Rules.NoteCancellation();
+        }
+    }
 
     private static void Stop(World world, ModelWorker worker)
     {

@@ -23,7 +23,8 @@ internal sealed class WorldHasher
         nowUnixMs = world.UnixMs;
         var content = new { world.Group, world.Rules, world.Shard, Workers = world.State.Workers.Values, IsScrubFresh = SurplusRule.HasFreshScrub(world.State, world.Shard) };
         var backup = new { Shards = world.Backup?.Shards.Values, Workers = world.Backup?.Workers.Values };
-        object[] parts = [content, backup, world.State.Freeze is null];
+        var isTrusting = world.State.Settings.TrustsReplicas;
+        object[] parts = [content, backup, world.State.Freeze is null, world.SlowScrub is null, isTrusting];
         return BinaryPrimitives.ReadUInt128LittleEndian(
             SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(parts, options)));
     }
