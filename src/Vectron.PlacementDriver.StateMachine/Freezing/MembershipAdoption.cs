@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -113,12 +114,12 @@ internal static class MembershipAdoption
 
         foreach (var host in shard.Hosts.Where(host => !members.Contains(host)))
         {
-            updated = AddFormerMember(draft, updated, host);
+            updated = AddFormerMember(draft, updated.WithoutRepairRecords(host), host);
         }
 
         // If the reported leader could not be adopted, later heartbeats will show who leads.
         var leaderId = members.Contains(group.LeaderId) ? group.LeaderId : members[0];
-        return updated with
+        updated = updated with
         {
             Replicas = members,
             Move = null,
@@ -127,6 +128,7 @@ internal static class MembershipAdoption
             Bootstrapped = true,
             LeaderViews = [],
         };
+        return updated.WithForgottenRepair(draft);
     }
 
     // The lost state may have used up the target's node id. A new move gets one from the raised epoch.

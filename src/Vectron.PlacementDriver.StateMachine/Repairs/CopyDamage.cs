@@ -52,8 +52,19 @@ public static class CopyDamage
         }
 
         // While the copy may still be removed, a new finding must be able to stop that.
-        var mayStillLeave = shard.IsMoving || shard.Replicas.Length > shard.ReplicationFactor;
+        var mayStillLeave = shard.IsMoving || HasSurplus(shard);
         return shard with { Repair = mayStillLeave ? new CopyRepair(repair.WorkerId) : null };
+    }
+
+    /// <summary>
+    /// Returns a restored shard with a repair on record if one may have left it a surplus, which a trim must not end.
+    /// </summary>
+    internal static Shard WithForgottenRepair(this Shard shard, IPlacementState state)
+    {
+        var mayHaveBegun = shard.Repair is null && HasSurplus(shard) && state.FeatureLevel >= FeatureLevels.CopyRepairs;
+        return mayHaveBegun && shard.FindMarkedReplica() is not 0 and var id
+            ? shard with { Repair = new CopyRepair(id) }
+            : shard;
     }
 
     /// <summary>Returns the shard without the repair of a worker's copy, and without the dispute about it.</summary>
@@ -62,6 +73,8 @@ public static class CopyDamage
         Repair = shard.Repair?.WorkerId == workerId ? null : shard.Repair,
         DisputedCopies = CopyRecords.NullIfEmpty((shard.DisputedCopies ?? []).Remove(workerId)),
     };
+
+    private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
 
     // A copy that lacks vectors can be stale too. Only a scrubber that says otherwise rules that out.
     private static bool MayHoldMore(ScrubResult result, ulong workerId) =>

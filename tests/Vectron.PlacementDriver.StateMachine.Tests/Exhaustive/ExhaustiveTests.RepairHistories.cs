@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Planning.Copies;
+using Vectron.PlacementDriver.StateMachine.Copies;
+
+namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
+
+// Single histories of repairs. Most of them are too long for an exploration.
+public sealed partial class ExhaustiveTests
+{
+    [Fact]
+    public void Restore_AfterTheRepairHasEnded_ForgetsTheRemovedCopy()
+    {
+        var world = StartWithJoinedTarget();
+
+        Play(world, WorldEvent.TakeBackup, WorldEvent.RestoreBackup);
+
+        world.Shard.Replicas.Should().Equal(1, 3, 4);
+        world.State.DamagedShards.Should().BeEmpty();
+    }
+
+    [Fact]
+    public void Restore_FromBeforeTheRepair_KeepsTheCopyUntilAnOperatorAsks()
+    {
+        var world = StartDamaged("insert 2, update 1 3", workerCount: 4);
+        WorldEvent.TakeBackup.Apply(world);
+        TickUntilTargetHasJoined(world);
+
+        Play(world, WorldEvent.RestoreBackup, RepairEvents.ScrubAll);
+
+        world.Shard.Replicas.Should().Equal(1, 2, 3, 4);
+        GetRepairState(world).Should().Be(RepairState.NeedsOperator);
+        Play(world, RepairEvents.Request(2, acceptsLoss: true), RepairEvents.ScrubAll);
+        world.Shard.Replicas.Should().Equal(1, 3, 4);
+    }
+
+    private static RepairState GetRepairState(World world) =>
+        new RepairOutlook(world.State).Describe(world.Shard).State;
+
+    // Worker 2 is marked, but has the only copy of an update.
+    private static World StartWithJoinedTarget()
+    {
+        var world = StartDamaged("insert 2, update 1 3", workerCount: 4);
+        TickUntilTargetHasJoined(world);
+        return world;
+    }
+
+    private static void TickUntilTargetHasJoined(World world)
+    {
+        for (var tick = 0; tick < 10 && !world.Group.Members.Contains(4); tick++)
+        {
+            world.Tick();
+        }
+
+        world.Group.Members.Should().Equal(1, 2, 3, 4);
+    }
+}
