@@ -16,6 +16,7 @@ public static class CopyDamage
     public static bool IsDamaged(Replica replica) =>
         replica.Reason > CopyReason.Doubt
         || replica.HasPoorIndex
+        || IsDisputedAndAboutToLeave(replica.Shard, replica.WorkerId)
         || (replica.Shard.Scrub?.Differences ?? []).Any(difference => CountsAgainst(difference, replica));
 
     /// <summary>Whether a scrub has ever seen the replica hold something that may be on no sound copy.</summary>
@@ -75,6 +76,10 @@ public static class CopyDamage
     };
 
     private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
+
+    // A confirmation says that a copy lacks nothing. It does not allow a repair to erase what only that copy holds.
+    private static bool IsDisputedAndAboutToLeave(Shard shard, ulong workerId) =>
+        shard.Repair?.WorkerId == workerId && HasSurplus(shard) && shard.DisputedCopies?.Contains(workerId) == true;
 
     // A copy that lacks vectors can be stale too. Only a scrubber that says otherwise rules that out.
     private static bool MayHoldMore(ScrubResult result, ulong workerId) =>

@@ -32,6 +32,25 @@ public sealed partial class ExhaustiveTests
         world.Shard.Replicas.Should().Equal(1, 3, 4);
     }
 
+    [Fact]
+    public void Confirm_OfADisputedCopyDuringItsRepair_KeepsItUntilAnOperatorAsks()
+    {
+        var world = StartWithJoinedTarget();
+        Play(world, RepairEvents.ScrubAll);
+
+        // A client writes the lacking vector again, and the next sample misses the update.
+        world.Group.Find(2)!.LostWrites = 0;
+        RepairEvents.ScrubFirst.Apply(world);
+        world.Apply(new ConfirmCopies(2, world.State.Revision, [new CheckedShard(world.Shard.Id, world.Shard.Epoch)]))
+            .Should().OnlyContain(outcome => outcome.IsAccepted);
+        Explorer.RunUntilRest(world);
+
+        world.Shard.Replicas.Should().Contain(2);
+        GetRepairState(world).Should().Be(RepairState.NeedsOperator);
+        Play(world, RepairEvents.Request(2, acceptsLoss: true));
+        world.Shard.Replicas.Should().Equal(1, 3, 4);
+    }
+
     private static RepairState GetRepairState(World world) =>
         new RepairOutlook(world.State).Describe(world.Shard).State;
 
