@@ -64,11 +64,9 @@ internal static class RemovalTable
         return isBeingRolledBack && replica.State.CopyRules.MayRollBack(replica);
     }
 
-    // The row for a kept repair has checked everything. It passes over a dead replica, which the later rows judge.
+    // The row for a kept repair has checked everything.
     private static bool IsRemovedFirstForRepair(in Replica replica) =>
-        RepairMoves.OnlyRemoves(replica.Shard.Move)
-        && replica.Shard.Repair?.WorkerId == replica.WorkerId
-        && !replica.IsDead;
+        RepairMoves.OnlyRemoves(replica.Shard.Move) && replica.Shard.Repair?.WorkerId == replica.WorkerId;
 
     private static bool IsKeptForMark(in Replica replica)
     {

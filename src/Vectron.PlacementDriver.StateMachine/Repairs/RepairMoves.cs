@@ -55,9 +55,7 @@ public static class RepairMoves
     internal static CodedMessage? FindObstacleToRemoval(in Replica replica, Replacement replacement)
     {
         var shard = replica.Shard;
-
-        // A dead replica is replaced whatever it holds.
-        if (shard.Repair?.WorkerId != replica.WorkerId || replica.IsDead)
+        if (shard.Repair?.WorkerId != replica.WorkerId || IsReplacedAsDead(replica))
         {
             return null;
         }
@@ -85,6 +83,12 @@ public static class RepairMoves
     internal static Shard WithSoundLeader(Replica damaged) => damaged.Shard.LeaderId == damaged.WorkerId
         ? damaged.Shard with { LeaderId = damaged.Shard.Replicas.FirstOrDefault(id => id != damaged.WorkerId) }
         : damaged.Shard;
+
+    // A dead replica is replaced whatever it holds, but no sooner than without a repair, and only with a successor.
+    private static bool IsReplacedAsDead(in Replica replica) =>
+        replica.IsDead
+        && !OnlyRemoves(replica.Shard.Move)
+        && GracePeriod.FindEndUnixMs(replica.State, replica.Shard, replica.WorkerId) == 0;
 
     private static bool CanHandOver(in Replica leader) =>
         leader.Worker?.Capabilities.Contains(WorkerCapability.LeaderTransfer) == true

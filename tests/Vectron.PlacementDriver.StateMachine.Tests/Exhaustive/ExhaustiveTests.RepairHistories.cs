@@ -51,6 +51,39 @@ public sealed partial class ExhaustiveTests
         world.Shard.Replicas.Should().Equal(1, 3, 4);
     }
 
+    [Fact]
+    public void Outage_AfterWhichADisputedCopyIsStillDown_KeepsItForTheGracePeriod()
+    {
+        var world = StartWithJoinedTarget();
+        Play(world, RepairEvents.ScrubAll);
+        world.Group.Workers.ToList().ForEach(worker => worker.Stop());
+        world.Group.Replicate();
+        Explorer.RunUntilRest(world);
+
+        world.Group.Workers.Where(worker => worker.Id != 2).ToList().ForEach(world.Start);
+        for (var tick = 0; tick < 3; tick++)
+        {
+            world.Tick();
+        }
+
+        world.State.Workers[2].IsDown.Should().BeTrue();
+        world.Shard.Replicas.Should().Contain(2);
+        Explorer.RunUntilRest(world);
+        world.Shard.Replicas.Should().Equal(1, 3, 4);
+    }
+
+    [Fact]
+    public void Repair_WhoseCopyDiesWithoutASpareWorker_DoesNotRemoveIt()
+    {
+        var world = StartRepair("insert 2", workerCount: 3);
+
+        world.Group.Find(2)!.Stop();
+        Explorer.RunUntilRest(world);
+
+        world.State.Workers[2].IsDown.Should().BeTrue();
+        world.Shard.Replicas.Should().Equal(1, 2, 3);
+    }
+
     private static RepairState GetRepairState(World world) =>
         new RepairOutlook(world.State).Describe(world.Shard).State;
 
