@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -33,7 +34,9 @@ internal partial class CopyRules
             return false;
         }
 
-        if (target.Reason == CopyReason.None || AwaitsScrub(target))
+        // A repair needs a scrub's proof even with trust_replicas.
+        var isAwaitedByRepair = RepairMoves.IsUnderWay(target.Shard) && CopyProof.CanScrubProve(target);
+        if (target.Reason == CopyReason.None || AwaitsScrub(target) || isAwaitedByRepair)
         {
             return true;
         }

@@ -84,6 +84,19 @@ public sealed partial class ExhaustiveTests
         world.Shard.Replicas.Should().Equal(1, 2, 3);
     }
 
+    [Fact]
+    public void Repair_WithTrustedReplicas_KeepsItsNewCopyUntilAScrubProvesIt()
+    {
+        var world = StartDamaged("insert 2", workerCount: 4);
+
+        Play(world, RepairEvents.Trust);
+
+        world.Shard.Replicas.Should().Equal(1, 2, 3, 4);
+        GetRepairState(world).Should().Be(RepairState.AwaitsScrub);
+        Play(world, RepairEvents.ScrubAll);
+        world.Shard.Replicas.Should().Equal(1, 3, 4);
+    }
+
     private static RepairState GetRepairState(World world) =>
         new RepairOutlook(world.State).Describe(world.Shard).State;
 
