@@ -3,6 +3,9 @@ using System.Text;
 using System.Text.Json.Nodes;
 using CsCheck;
 using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.Testing.Generators;
 
@@ -63,6 +66,30 @@ public sealed class StateInvariantTests
         RequireInvariant(after.Collections.Values.All(item => item.Routes.ShardIds.All(id => !after.Shards[id].Retiring)), "no route contains a retiring shard");
         RequireInvariant(after.Idempotency.ByKey.Keys.SequenceEqual(after.Idempotency.KeysOldestFirst.Order(StringComparer.Ordinal)), "both indexes of idempotency keys agree");
     });
+
+    [Fact]
+    public void Apply_AnyHistory_KeepsTheRecordsOfRepairsConsistent() => CheckAfterEachEntry(CheckRepairRecords);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Apply_HistoriesWithRepairs_KeepTheRecordsConsistentThroughBothWays()
+    {
+        var (replacedCount, removedFirstCount) = (0, 0);
+        History.WithRepairs.Seeded().Sample(Play, iter: 500, threads: 1);
+
+        replacedCount.Should().BePositive("histories without a repair would pass too");
+        removedFirstCount.Should().BePositive();
+
+        void Play((long ElapsedMs, Step[] Steps)[] history) =>
+            History.Run(history, new PlacementStateMachine(), (before, _, _, after) =>
+            {
+                CheckRepairRecords(before, after);
+                var removals = after.Shards.Values
+                    .Where(shard => RepairMoves.IsUnderWay(shard) && shard.Move!.Phase == MovePhase.Removing);
+                replacedCount += removals.Count(shard => shard.Move!.HasTarget);
+                removedFirstCount += removals.Count(shard => !shard.Move!.HasTarget);
+            });
+    }
 
     [Fact]
     public void Apply_AnyHistory_NeverDecreasesACounterOrReusesAnId() => CheckAfterEachEntry((before, after) =>
@@ -142,6 +169,24 @@ public sealed class StateInvariantTests
         {
             History.Run(history, new PlacementStateMachine(), (before, _, _, after) => check(before, after));
         });
+
+    private static void CheckRepairRecords(PlacementSnapshot before, PlacementSnapshot after)
+    {
+        var damaged = after.Shards.Values.Where(shard => !shard.Retiring
+            && (shard.Repair is not null || after.GetReplicas(shard).Any(replica => replica.IsMarked)));
+        RequireInvariant(
+            after.DamagedShards.SetEquals(damaged.Select(shard => shard.Id)), "the index of damaged shards is correct");
+        foreach (var shard in after.Shards.Values)
+        {
+            var disputedIds = shard.DisputedCopies ?? [];
+            var earlierIds = before.FindShard(shard.Id)?.DisputedCopies ?? [];
+            RequireInvariant(
+                shard.Repair is null || shard.Replicas.Contains(shard.Repair.WorkerId), "a repair names a replica");
+            RequireInvariant(disputedIds.All(shard.Replicas.Contains), "only replicas are disputed");
+            RequireInvariant(
+                earlierIds.Intersect(shard.Replicas).All(disputedIds.Contains), "a dispute lasts as long as its copy");
+        }
+    }
 
     private static string GetAssignmentsJson(PlacementSnapshot state, Worker worker)
     {
