@@ -221,6 +221,16 @@ DEFECTS = [
        "if (newConflict is not null && conflict is null)",
        "if (newConflict is not null && conflict is not null)")],
      [("Replication.Tests", "HistoryConflictTests")]),
+    ("a repair erases a disputed copy",
+     [("StateMachine/Repairs/RepairConsent.cs",
+       "if (CopyDamage.IsDisputed(damaged) && !acceptsLoss)",
+       "if (CopyDamage.IsDisputed(damaged) && !acceptsLoss && damaged.WorkerId == 0)")],
+     [("StateMachine.Tests", "ExhaustiveTests.Explore_AScrubThatContradictsAMark")]),
+    ("a mark from before a restore allows an unasked repair",
+     [("StateMachine/Repairs/RepairConsent.cs",
+       "shard.WasRestoredSince(origin.Epoch)",
+       "shard.Epoch < origin.Epoch")],
+     [("StateMachine.Tests", "ExhaustiveTests.Explore_ARestoreDuringARepair")]),
 ]
 # The analyzers would reject some defects at build time. They are turned off, so that the tests have to find them.
 BUILD_OPTIONS = ["-p:TreatWarningsAsErrors=false", "-p:RunAnalyzers=false", "-v", "quiet", "-clp:NoSummary;ErrorsOnly"]
