@@ -83,8 +83,11 @@ internal sealed partial record SafetyRules
             return;
         }
 
-        var lostByAll = after.Replicas.Select(group.Find).OfType<ModelWorker>()
-            .Aggregate(SeenWrites, (bits, worker) => worker.LogIndex == 0 ? bits : bits & worker.LostWrites);
+        var remainingLosses = after.Replicas.Select(group.Find).OfType<ModelWorker>()
+            .Where(worker => worker.LogIndex > 0)
+            .Select(worker => worker.LostWrites & SeenWrites)
+            .ToArray();
+        var lostByAll = remainingLosses.Aggregate(SeenWrites, (bits, lost) => bits & lost);
         foreach (var removed in before.Replicas.Except(after.Replicas).Select(group.Find).OfType<ModelWorker>())
         {
             if (IsGivenUpAsDead(stateBefore.GetReplica(before, removed.Id)))
@@ -96,6 +99,11 @@ internal sealed partial record SafetyRules
             if ((lostByAll & ~removed.LostWrites) != 0 && !(isRequested && Request is { AcceptsLoss: true }))
             {
                 Violation ??= ViolationKind.SeenWriteErased;
+            }
+
+            if (RepairMoves.IsUnderWay(after) && remainingLosses.Distinct().Count() > 1)
+            {
+                Violation ??= ViolationKind.RemainingCopiesDiffer;
             }
 
             if (RepairMoves.OnlyRemoves(after.Move) && !isRequested)

@@ -39,6 +39,9 @@ internal enum ViolationKind
     /// <summary>The last copy of a write that a scrub has seen was removed, and nobody had accepted the loss.</summary>
     SeenWriteErased,
 
+    /// <summary>A repair removed a copy, although the others differ in a write that a scrub has seen.</summary>
+    RemainingCopiesDiffer,
+
     /// <summary>A damaged copy was removed before its successor was added, without an operator's request.</summary>
     RemovedFirstUnasked,
 
