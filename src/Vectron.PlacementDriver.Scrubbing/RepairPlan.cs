@@ -40,24 +40,28 @@ public sealed record RepairPlan(ImmutableArray<PlannedRepair> Repairs)
         ulong? workerId,
         CancellationToken cancellationToken)
     {
-        var epochs = shards.Where(IsOfConcern).Concat(scrub.ShardsWithFindings)
-            .DistinctBy(shard => shard.ShardId)
-            .ToDictionary(shard => shard.ShardId, shard => shard.Epoch);
-        var results = scrub.Copies.ToLookup(copy => copy.ShardId);
+        var epochs = FindEpochsOfConcern(shards, scrub);
         var listed = await CopyListing.ReadListedAsync(admin, epochs.Keys, cancellationToken);
-        var repairs = listed.Select(shard =>
-            new RepairChoice(shard, [.. results[shard.ShardId]], epochs[shard.ShardId]).Plan(workerId));
-        return new RepairPlan([.. repairs.OfType<PlannedRepair>()]);
+        return Create(epochs, scrub, listed, workerId);
     }
+
+    /// <summary>Does the same for a caller that has listed the shards again, by their ids, after the scrub.</summary>
+    public static RepairPlan Create(
+        IEnumerable<ShardCopies> shards, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, ulong? workerId) =>
+        Create(FindEpochsOfConcern(shards, scrub), scrub, listed, workerId);
+
+    /// <summary>Returns the calls that ask the driver for the repairs.</summary>
+    public IEnumerable<RepairCopiesRequest> CreateRequests() => Requested.Select(repair => repair.Request!)
+        .Chunk(MaxCopiesPerCall)
+        .Select(copies => new RepairCopiesRequest { Copies = { copies } });
 
     /// <summary>Asks the driver for the repairs, and returns how many it has accepted.</summary>
     /// <exception cref="PlacementDriverException">The driver has refused all repairs of one call.</exception>
     public async Task<int> RequestAsync(PlacementDriverAdmin admin, CancellationToken cancellationToken)
     {
         var acceptedCount = 0;
-        foreach (var copies in Requested.Select(repair => repair.Request!).Chunk(MaxCopiesPerCall))
+        foreach (var request in CreateRequests())
         {
-            var request = new RepairCopiesRequest { Copies = { copies } };
             acceptedCount += (await admin.RepairCopiesAsync(request, call: null, cancellationToken)).Value.Accepted;
         }
 
@@ -72,5 +76,19 @@ public sealed record RepairPlan(ImmutableArray<PlannedRepair> Repairs)
         var loss = lossCount > 0 ? $" Writes may be lost in {Plural.Of(lossCount, "shard")}." : "";
         return $"This erases {copies} for good.{loss} A scrub is a sample, so it can miss what only one copy holds. "
             + "Where no spare worker takes a copy, its shard has a voter too few for about a minute.";
+    }
+
+    private static Dictionary<ulong, ulong> FindEpochsOfConcern(IEnumerable<ShardCopies> shards, ScrubOutcome scrub) =>
+        shards.Where(IsOfConcern).Concat(scrub.ShardsWithFindings)
+            .DistinctBy(shard => shard.ShardId)
+            .ToDictionary(shard => shard.ShardId, shard => shard.Epoch);
+
+    private static RepairPlan Create(
+        Dictionary<ulong, ulong> epochs, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, ulong? workerId)
+    {
+        var results = scrub.Copies.ToLookup(copy => copy.ShardId);
+        var repairs = listed.Where(shard => epochs.ContainsKey(shard.ShardId)).Select(shard =>
+            new RepairChoice(shard, [.. results[shard.ShardId]], epochs[shard.ShardId]).Plan(workerId));
+        return new RepairPlan([.. repairs.OfType<PlannedRepair>()]);
     }
 }

@@ -24,7 +24,7 @@ public sealed class ProjectReferenceTests
             ["GrpcServing", "Health", "Planning", "Platform", "Protocol", "Replication", "StateMachine", "TextFormats"],
         ["Client"] = ["Platform", "Protocol", "Routing", "TextFormats"],
         ["Scrubbing"] = ["Client", "Health", "Platform", "TextFormats"],
-        ["Simulator"] = ["Client", "CommandLine", "GrpcServing", "Platform", "TextFormats"],
+        ["Simulator"] = ["Client", "CommandLine", "GrpcServing", "Platform", "Scrubbing", "TextFormats"],
         ["Cli"] = ["Client", "CommandLine", "Health", "Platform", "Scrubbing", "TextFormats"],
         ["Samples"] = ["Client"],
         ["Demo"] = ["Cli", "Platform", "Server", "Simulator"],

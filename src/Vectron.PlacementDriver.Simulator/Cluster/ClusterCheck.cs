@@ -103,7 +103,10 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has {health.LiveCount} of {expectedReplicas} replicas live, or has no leader";
         }
 
-        return null;
+        var damagedId = cluster.Groups.WasDamaged(shard.ShardId)
+            ? shard.Replicas.FirstOrDefault(id => cluster.Groups.HasMissedWrites(shard.ShardId, id))
+            : 0;
+        return damagedId == 0 ? null : $"still has a damaged copy on worker {damagedId}";
     }
 
     // Counts replicas and problems. A worker has an id from the driver, and a number in the scenario.

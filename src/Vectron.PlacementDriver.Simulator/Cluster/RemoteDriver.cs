@@ -78,6 +78,8 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         Protocol.Admin.V1.DeclareDiskLostRequest loss => (await client.Admin.DeclareDiskLostAsync(loss)).Value,
         Protocol.Admin.V1.CanStopRequest canStop => (await client.Admin.CanStopAsync(canStop)).Value,
         Protocol.Admin.V1.DescribeCopiesRequest copies => (await client.Admin.DescribeCopiesAsync(copies)).Value,
+        Protocol.Admin.V1.RecordScrubRequest scrub => (await client.Admin.RecordScrubAsync(scrub)).Value,
+        Protocol.Admin.V1.RepairCopiesRequest repair => (await client.Admin.RepairCopiesAsync(repair)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,
         ListWorkersRequest list => (await client.ListWorkersAsync(list)).Value,
         CreateCollectionRequest create => (await client.CreateCollectionAsync(create)).Value,

@@ -33,6 +33,7 @@ internal sealed class SimulatedCluster
         Gateway = new SimulatedGateway(timeline, routes, collections, FindListeningWorker, random)
         {
             DeletesOnly = scenario.DeletesOnly,
+            ExcusesWrongRead = (shardId, _, _) => Groups.WasDamaged(shardId),
         };
     }
 

@@ -10,10 +10,14 @@ using static Vectron.PlacementDriver.Simulator.CommandLine.SharedOptions;
 namespace Vectron.PlacementDriver.Simulator.CommandLine;
 
 /// <summary>
-/// <c>serve</c>: runs simulated workers that hold vectors and answer calls. Use it to try out <c>vectron-pd scrub</c>.
+/// <c>serve</c>: runs simulated workers that hold vectors and answer calls. Use it to try out <c>vectron-pd scrub</c>
+/// and <c>vectron-pd repair</c>.
 /// </summary>
 internal sealed class ServeCommand
 {
+    // --damage loses one write for this many vectors. A scrub's default sample is then almost sure to show it.
+    private const int VectorsPerLostWrite = 10;
+
     // "today" is the current Vectron worker. "specification" is a basic worker, as in the original specification.
     private static readonly Dictionary<string, WorkerKind> WorkerKindsByName = new(StringComparer.Ordinal)
     {
@@ -57,13 +61,24 @@ internal sealed class ServeCommand
         Description = "Stop the last worker while the second half of the vectors is written",
     };
 
+    private readonly Option<string> damage = new("--damage")
+    {
+        Description = "Make further writes of this kind, one for every ten vectors, which a worker silently loses",
+    };
+
+    private readonly Option<int> damagedWorkers = CreateIntegerOption(
+        "--damaged-workers", "Number of workers that lose the writes of --damage; two can outvote the right copy",
+        defaultValue: 1, min: 1, max: 100);
+
     /// <summary>Builds the command.</summary>
     public Command Build()
     {
         kind.AcceptOnlyFromAmong([.. WorkerKindsByName.Keys]);
+        damage.AcceptOnlyFromAmong(SilentDamage.Kinds);
         var command = new Command("serve", "Run simulated workers that hold vectors and answer Search and GetVector on loopback")
         {
-            address, workers, searchOnly, kind, rejoin, collection, vectors, dimension, outage, duration,
+            address, workers, searchOnly, kind, rejoin, collection, vectors, dimension, outage, damage, damagedWorkers,
+            duration,
         };
         command.SetAction(RunAsync);
         return command;
@@ -88,6 +103,11 @@ internal sealed class ServeCommand
             return ReportUsageError($"--kind is {kindName}, must be full_snapshots or forgets_index with --rejoin");
         }
 
+        if (ValidateDamage(parsed) is { } damageProblem)
+        {
+            return ReportUsageError(damageProblem);
+        }
+
         try
         {
             // Require an empty driver. Otherwise the collection could be placed on workers that this run does not
@@ -101,7 +121,7 @@ internal sealed class ServeCommand
 
             await using var liveWorkers = new LiveWorkers(addresses) { HeartbeatInterval = TimeSpan.FromSeconds(1) };
             var liveCollection = await PopulateClusterAsync(liveWorkers, parsed, cancellationToken);
-            await PrintClusterAsync(liveWorkers, liveCollection.Name, parsed);
+            await PrintClusterAsync(liveWorkers, liveCollection, parsed);
             await Task.Delay(GetDuration(parsed, duration), cancellationToken);
         }
         catch (Exception failure) when (failure is PlacementDriverException or InvalidOperationException)
@@ -115,6 +135,23 @@ internal sealed class ServeCommand
         }
 
         return SimulatorExitCode.Passed;
+    }
+
+    private string? ValidateDamage(ParseResult parsed)
+    {
+        if (parsed.GetValue(damage) is null)
+        {
+            return parsed.GetResult(damagedWorkers) is { Implicit: false } ? "--damaged-workers needs --damage" : null;
+        }
+
+        if (parsed.GetValue(vectors) < VectorsPerLostWrite)
+        {
+            return $"--vectors is {parsed.GetValue(vectors)}, must be at least {VectorsPerLostWrite} with --damage";
+        }
+
+        return parsed.GetValue(damagedWorkers) > parsed.GetValue(workers)
+            ? $"--damaged-workers is {parsed.GetValue(damagedWorkers)}, must be at most {parsed.GetValue(workers)}"
+            : null;
     }
 
     private static async Task<int> CountWorkersAsync(
@@ -136,6 +173,18 @@ internal sealed class ServeCommand
         var liveCollection = await liveWorkers.CreateCollectionAsync(
             parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
         await WriteVectorsAsync(liveWorkers, liveCollection, lastWorker, parsed, cancellationToken);
+        if (parsed.GetValue(damage) is { } lostKind)
+        {
+            var count = parsed.GetValue(vectors) / VectorsPerLostWrite;
+            var damaged = SilentDamage.Inflict(
+                addedWorkers, liveCollection, lostKind, count, parsed.GetValue(damagedWorkers));
+            await liveWorkers.SendHeartbeatsAsync(cancellationToken);
+            foreach (var worker in damaged)
+            {
+                await parsed.InvocationConfiguration.Output.WriteLineAsync(
+                    $"worker {worker.Id} has silently lost the last {lostKind}");
+            }
+        }
 
         for (var i = 0; i < parsed.GetValue(searchOnly); i++)
         {
@@ -171,8 +220,9 @@ internal sealed class ServeCommand
         }
     }
 
-    private async Task PrintClusterAsync(LiveWorkers liveWorkers, string collectionName, ParseResult parsed)
+    private async Task PrintClusterAsync(LiveWorkers liveWorkers, LiveCollection liveCollection, ParseResult parsed)
     {
+        var collectionName = liveCollection.Name;
         var output = parsed.InvocationConfiguration.Output;
         foreach (var worker in liveWorkers.All)
         {
@@ -181,7 +231,7 @@ internal sealed class ServeCommand
         }
 
         await output.WriteLineAsync(
-            $"'{collectionName}' has {parsed.GetValue(vectors)} vectors. "
+            $"'{collectionName}' has {liveCollection.VectorIds.Length} vectors. "
             + $"Serving for {parsed.GetValue(duration)}, or until Ctrl+C. "
             + $"Try {ShellCommand.Of("scrub", collectionName)}.");
     }

@@ -115,7 +115,8 @@ internal sealed partial class ShardGroup
     // A complete replica may be removed only if the reliable members still reach the floor.
     private string? FindProblemRemovingRunningReplica(ulong removedId, int reliableCount, DateTimeOffset requestedAt)
     {
-        if (!IsComplete(removedId) || WasDriverMisled)
+        // The driver cannot know of silent damage, so it may have counted on a damaged copy.
+        if (!IsComplete(removedId) || WasDriverMisled || WasDamaged)
         {
             return null;
         }

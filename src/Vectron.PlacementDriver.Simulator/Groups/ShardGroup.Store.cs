@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
+    /// <summary>Whether <see cref="LoseWrites"/> has ever damaged a copy.</summary>
+    public bool WasDamaged { get; private set; }
+
     /// <summary>The vectors in a replica's store.</summary>
     public StoredVector[] GetStoredVectors(ulong nodeId) =>
         GetVectorsExcluding(GetGapsAndUnappliedWrites(nodeId));
@@ -58,6 +61,28 @@ internal sealed partial class ShardGroup
 
             position = writes[position].PreviousPosition;
         }
+    }
+
+    /// <summary>Takes the last writes that a member has applied out of its store. Its index stays as it is.</summary>
+    public void LoseWrites(ulong nodeId, int count)
+    {
+        if (!Members.ContainsKey(nodeId) || !replicas.TryGetValue(nodeId, out var replica))
+        {
+            return;
+        }
+
+        var end = CountAppliedWrites(replica);
+        var start = Math.Max(0, end - count);
+        if (start == end)
+        {
+            return;
+        }
+
+        // Gaps must not overlap, because CountVectors adds up their lengths.
+        var earlierGaps = replica.Gaps.Select(gap => gap.Intersect(new WriteRange(From: 0, To: start)));
+        replica.Gaps = [.. earlierGaps.Where(gap => !gap.IsEmpty), new WriteRange(start, end)];
+        ForgetHarmlessGaps(replica);
+        WasDamaged = true;
     }
 
     private static bool IsInAnyRange(WriteRange[] ranges, int position) =>

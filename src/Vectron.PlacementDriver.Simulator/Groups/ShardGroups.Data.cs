@@ -1,3 +1,6 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Scrubbing;
+
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <content>Writes and reads the vectors that each shard's Raft group stores.</content>
@@ -84,6 +87,19 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.FindVector"/>
     public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.FindVector(nodeId, key));
+
+    /// <summary>What an <see cref="ExactScrub"/> reads from a replica; null if it does not answer.</summary>
+    public Dictionary<string, int>? ReadForScrub(ulong shardId, ulong workerId) => CanServe(shardId, workerId)
+        ? GetValues(shardId, workerId).ToDictionary(
+            vector => vector.Key.ToString(CultureInfo.InvariantCulture), vector => vector.Value, StringComparer.Ordinal)
+        : null;
+
+    /// <inheritdoc cref="ShardGroup.WasDamaged"/>
+    public bool WasDamaged(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDamaged);
+
+    /// <inheritdoc cref="ShardGroup.LoseWrites"/>
+    public void LoseWrites(ulong shardId, ulong workerId, int count) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.LoseWrites(nodeId, count));
 
     /// <inheritdoc cref="ShardGroup.LoseVector"/>
     public void LoseVector(ulong shardId, ulong workerId, ulong key) =>

@@ -141,9 +141,9 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: wait is allowed only for restart_in_turn steps");
         }
 
-        if (step.AcceptLoss && step.Do != StepKind.SetFactor)
+        if (step.AcceptLoss && step.Do is not (StepKind.SetFactor or StepKind.Repair))
         {
-            throw new FormatException($"{step}: accept_loss is allowed only for set_factor steps");
+            throw new FormatException($"{step}: accept_loss is allowed only for set_factor and repair steps");
         }
 
         var changesWrites = step.Do is StepKind.UpdateVectors or StepKind.DeleteVectors;
@@ -157,7 +157,18 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: upgrade is not allowed with specification_only");
         }
 
-        var affectsWholeCluster = changesWrites || step.Do
+        if (step is { Do: StepKind.LoseWrites, Value: < 1 or > MaxVectors })
+        {
+            throw new FormatException($"{step}: value is {step.Value}, must be 1 to {MaxVectors} writes");
+        }
+
+        var scrubs = step.Do is StepKind.Scrub or StepKind.Repair;
+        if (scrubs && step.Workers.Length > 0)
+        {
+            throw new FormatException($"{step}: workers is not allowed, because this step looks at all shards");
+        }
+
+        var affectsWholeCluster = changesWrites || scrubs || step.Do
             is StepKind.Rebalance or StepKind.Set or StepKind.Driver or StepKind.PauseWrites or StepKind.PowerCut;
         var needsWorkers = !needsCollection && !affectsWholeCluster;
         if (needsWorkers)

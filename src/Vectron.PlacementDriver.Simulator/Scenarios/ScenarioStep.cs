@@ -27,7 +27,7 @@ internal sealed record ScenarioStep
     /// <summary>The setting to change.</summary>
     public string Setting { get; init; } = "";
 
-    /// <summary>The new value of the setting or of the replication factor, or the percentage of writes.</summary>
+    /// <summary>The new value of the setting or of the replication factor, or the share or number of writes.</summary>
     public long Value { get; init; }
 
     /// <summary>
@@ -44,7 +44,10 @@ internal sealed record ScenarioStep
     /// <summary>Whether a <c>restart_in_turn</c> step waits for each worker to serve again.</summary>
     public bool Wait { get; init; }
 
-    /// <summary>Whether a <c>set_factor</c> step lets surplus replicas go without a scrub.</summary>
+    /// <summary>
+    /// Whether a <c>set_factor</c> step lets surplus replicas go without a scrub, or a <c>repair</c> step gives up what
+    /// only a damaged copy holds.
+    /// </summary>
     public bool AcceptLoss { get; init; }
 
     /// <summary>The kind of false report, for a <c>lie</c> step.</summary>
@@ -63,6 +66,7 @@ internal sealed record ScenarioStep
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
             StepKind.UpdateVectors or StepKind.DeleteVectors => FormattableString.Invariant($"{Do} ({Value} %)"),
+            StepKind.LoseWrites => FormattableString.Invariant($"{Do} ({Value})"),
             _ => Do.ToString(),
         };
         var target = this switch

@@ -96,4 +96,13 @@ internal enum StepKind
 
     /// <summary>Gives workers the recommended changes. Those that run are down for the step's duration.</summary>
     Upgrade,
+
+    /// <summary>The workers' copies lose their last writes, and nobody notices.</summary>
+    LoseWrites,
+
+    /// <summary>Does what <c>vectron-pd scrub --all</c> does.</summary>
+    Scrub,
+
+    /// <summary>Does what <c>vectron-pd repair --all</c> does.</summary>
+    Repair,
 }

@@ -58,6 +58,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.DeleteVectors:
                 ApplyForDuration(step, isActive => cluster.Gateway.DeletePercent = isActive ? (int)step.Value : 0);
                 break;
+            case StepKind.Scrub or StepKind.Repair:
+                new ScenarioScrub(cluster, step, SendUntilOkOrAllowedError).Start();
+                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -191,6 +194,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Upgrade:
                 Upgrade(process, step.For);
+                break;
+            case StepKind.LoseWrites:
+                foreach (var shardId in process.Worker.Disk.Directories.Keys)
+                {
+                    cluster.Groups.LoseWrites(shardId, process.Id, (int)step.Value);
+                }
+
                 break;
             case StepKind.Drain:
                 Drain(process);

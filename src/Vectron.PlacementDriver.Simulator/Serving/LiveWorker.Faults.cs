@@ -6,6 +6,17 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <content>Simulates faults of the worker's store, its connections and its searches.</content>
 public sealed partial class LiveWorker
 {
+    /// <summary>Runs an action that writes, and then drops its writes from the store. Nobody notices that.</summary>
+    internal void LoseWritesOf(Action write)
+    {
+        var countsBefore = WithLock(() => worker.RunningShards.ToDictionary(id => id, groups.GetWriteCount));
+        write();
+        foreach (var (shardId, countBefore) in countsBefore)
+        {
+            groups.LoseWrites(shardId, Id, groups.GetWriteCount(shardId) - countBefore);
+        }
+    }
+
     /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
     public void LoseVector(string vectorId)
     {

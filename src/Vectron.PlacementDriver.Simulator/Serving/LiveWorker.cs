@@ -155,6 +155,11 @@ public sealed partial class LiveWorker : IAsyncDisposable
         }
     }
 
+    /// <summary>Whether the worker runs a replica of a shard, and another worker leads that shard.</summary>
+    public bool Follows(ulong shardId) =>
+        WithLock(() => worker.RunningShards.Contains(shardId))
+        && NodeIds.GetWorkerId(groups.GetView(shardId)?.Leader ?? 0) != Id;
+
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
     public string[] GetVectorIds(string collection)
     {

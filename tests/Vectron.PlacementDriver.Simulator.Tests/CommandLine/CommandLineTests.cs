@@ -12,6 +12,7 @@ public sealed class CommandLineTests
     [InlineData("simulate --duration 5", "--duration is '5'")]
     [InlineData("simulate --kill-worker-at soon", "--kill-worker-at is 'soon'")]
     [InlineData("serve --kind newest", "full_snapshots")]
+    [InlineData("serve --damage all", "inserts")]
     public void Parse_InvalidValue_ReportsTheOptionAndItsAllowedValues(string commandLine, string expected)
     {
         var parseResult = CreateRootCommand().Parse(commandLine);
@@ -24,6 +25,9 @@ public sealed class CommandLineTests
     [InlineData("simulate --address nowhere")]
     [InlineData("serve --workers 2 --outage")]
     [InlineData("serve --rejoin")]
+    [InlineData("serve --damaged-workers 2")]
+    [InlineData("serve --damage inserts --damaged-workers 4")]
+    [InlineData("serve --damage updates --vectors 9")]
     public async Task Invoke_UnusableInput_ExitsWithCode2(string commandLine) =>
         (await CreateRootCommand().Parse(commandLine).InvokeAsync()).Should().Be(SimulatorExitCode.UsageError);
 

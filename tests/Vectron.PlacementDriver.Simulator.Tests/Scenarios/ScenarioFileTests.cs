@@ -105,6 +105,9 @@ public sealed class ScenarioFileTests
     [InlineData(""" "do": "update_vectors" """, "value is 0, must be a percentage from 1 to 100")]
     [InlineData(""" "do": "delete_vectors", "value": 101 """, "value is 101, must be a percentage")]
     [InlineData(""" "donor": 2, "do": "refill", "workers": "1" """, "removed in version 3.0.0*the step \"repair\"")]
+    [InlineData(""" "do": "lose_writes", "workers": "1" """, "value is 0, must be 1 to 10000 writes")]
+    [InlineData(""" "do": "repair", "workers": "1" """, "workers is not allowed")]
+    [InlineData(""" "do": "scrub", "accept_loss": true """, "allowed only for set_factor and repair steps")]
     public void Parse_InvalidStep_SaysWhatIsWrong(string fields, string expected)
     {
         var parse = () => ScenarioFile.Parse($$"""{ "workers": 3, "steps": [ { "at": "1s", {{fields}} } ] }""", "file");

@@ -143,6 +143,11 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
             return Exemption.SearchWithSearchOnlyWorkers;
         }
 
+        if (scenario.Steps.Any(step => step.Do == StepKind.LoseWrites))
+        {
+            return Exemption.SearchOfDamagedCopy;
+        }
+
         var hasUnreportedWipe = !scenario.ReportsDiskIds && scenario.Steps.Any(step => step.Do == StepKind.Wipe);
         return hasUnreportedWipe ? Exemption.SearchAfterUnreportedWipe : null;
     }

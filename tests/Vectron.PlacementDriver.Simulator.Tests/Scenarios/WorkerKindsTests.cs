@@ -26,6 +26,12 @@ public sealed class WorkerKindsTests(ITestOutputHelper output)
         ("driver-restored-mid-split", WorkerKind.Today),
         ("driver-restored-mid-split", WorkerKind.Specification),
 
+        // Only workers that announce full_snapshots can be repaired.
+        ("copies-damaged", WorkerKind.Today),
+        ("copies-damaged", WorkerKind.Specification),
+        ("copies-damaged-without-spare", WorkerKind.Today),
+        ("copies-damaged-without-spare", WorkerKind.Specification),
+
         // Basic workers cannot get five replicas first, so two deaths cost some shards their majority.
         ("factor-lowered-while-silent", WorkerKind.Specification),
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.CommandLine;
+using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.Testing;
 using static Vectron.PlacementDriver.Simulator.Tests.Serving.LiveWorkersFixture;
@@ -143,6 +144,25 @@ public sealed class LiveWorkersTests
 
         (await GetStatusCodeAsync(fixture.GetVectorAsync(staleWorker, missedId))).Should().Be(StatusCode.NotFound);
         (await fixture.GetVectorAsync(staleWorker, deletedId)).Id.Should().Be(deletedId);
+    }
+
+    [Theory]
+    [InlineData("inserts", 1)]
+    [InlineData("deletes", 2)]
+    public async Task Inflict_SilentDamage_OnlyTheChosenWorkersKeepTheEarlierVectors(string kind, int workerCount)
+    {
+        await using var fixture = await StartAsync();
+        var earlierIds = fixture.Collection.Write(50);
+
+        var damaged = SilentDamage.Inflict(fixture.Workers.All, fixture.Collection, kind, writeCount: 5, workerCount);
+
+        damaged.Should().HaveCount(workerCount);
+        fixture.Collection.VectorIds.Should().NotHaveCount(earlierIds.Length);
+        foreach (var worker in fixture.Workers.All)
+        {
+            var expectedIds = damaged.Contains(worker) ? earlierIds : fixture.Collection.VectorIds;
+            worker.GetVectorIds("docs").Order().Should().Equal(expectedIds.Order());
+        }
     }
 
     [Fact]

@@ -81,8 +81,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     }
 
     private static PlannedRepair? Plan(ShardCopies shard, ScrubOutcome report, ulong? workerId) =>
-        new RepairChoice(shard, [.. report.Copies.Where(copy => copy.ShardId == shard.ShardId)], shard.Epoch)
-            .Plan(workerId);
+        RepairPlan.Create([shard], report, listed: [shard], workerId).Repairs.SingleOrDefault();
 
     private void Answer(ShardCopies shard, PlannedRepair repair)
     {

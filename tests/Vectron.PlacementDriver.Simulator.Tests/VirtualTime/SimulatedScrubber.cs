@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Scrubbing;
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>
-/// Runs <c>vectron-pd scrub</c> and <c>worker confirm</c> in virtual time. This class only reads the simulated copies,
-/// with a sample that misses nothing, and calls the driver. The command line's own code makes every decision.
+/// Runs <c>vectron-pd scrub</c> and <c>worker confirm</c> in virtual time, and checks their results. The command line's
+/// own code makes every decision.
 /// </summary>
 /// <remarks>A vector's id is its key in decimal. No index is poor, so there are no searches.</remarks>
 internal sealed class SimulatedScrubber(VirtualScenario run)
@@ -64,37 +64,9 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
 
     private ShardOutcome Compare(ShardCopies shard)
     {
-        var truth = run.GetTruth(shard.ShardId);
-        CopyCheck[] checks = [.. shard.Copies.Select(copy => new CopyCheck(shard.ShardId, copy))];
-        var comparison = new ShardComparison(shard, checks);
-        foreach (var voter in comparison.Voters)
-        {
-            CollectSample(voter, shard.ShardId, truth);
-        }
-
-        var ids = comparison.GetIdsToRead(comparison.Voters.SelectMany(voter => voter.FoundIds));
-        var outcome = comparison.CreateOutcome(comparison.Vote(ids.Select(Read)));
-        check.CheckMarks(outcome, truth);
+        var outcome = new ExactScrub(run.Cluster.Groups.ReadForScrub).Compare(shard);
+        check.CheckMarks(outcome, run.GetTruth(shard.ShardId));
         return outcome;
-
-        VectorReading Read(string id)
-        {
-            int?[] values = [.. comparison.Voters.Select(voter => truth.FindValue(voter.Copy.WorkerId, ParseKey(id)))];
-            return VectorReading.Of(id, comparison.Voters, values);
-        }
-    }
-
-    private void CollectSample(CopyCheck voter, ulong shardId, ShardTruth truth)
-    {
-        if (!run.Cluster.Groups.CanServe(shardId, voter.Copy.WorkerId))
-        {
-            voter.RecordFailure("it does not answer");
-        }
-
-        if (voter.Failure is null)
-        {
-            voter.FoundIds.UnionWith(truth.GetKeys(voter.Copy.WorkerId).Select(Format));
-        }
     }
 
     public CopyListing List(DescribeCopiesRequest request)
