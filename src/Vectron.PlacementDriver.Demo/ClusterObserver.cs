@@ -15,7 +15,7 @@ internal sealed class ClusterObserver(PlacementDriverClient driver, Cancellation
         string goal, Func<GetClusterStatusResponse, bool> isReached) =>
         PollAsync(
             goal,
-            ask: () => driver.Admin.GetClusterStatusAsync(cancellationToken: cancellationToken),
+            ask: async () => (await driver.Admin.GetClusterStatusAsync(cancellationToken: cancellationToken)).Value,
             isReached: status => HasLeader(status) && isReached(status));
 
     public Task<GetClusterStatusResponse> WaitForLeaderAsync() => WaitForStatusAsync("a leader", _ => true);
@@ -26,19 +26,18 @@ internal sealed class ClusterObserver(PlacementDriverClient driver, Cancellation
         var request = new GetCollectionStatusRequest { Name = Tour.Collection };
         var collection = await PollAsync(
             goal,
-            ask: () => driver.GetCollectionStatusAsync(request, cancellationToken: cancellationToken),
+            ask: async () => (await driver.GetCollectionStatusAsync(request, call: null, cancellationToken)).Value,
             isReached: status => isReached(status.Shards));
         return collection.Shards;
     }
 
-    private static bool HasLeader(GetClusterStatusResponse status) => status.LeaderNodeId != 0;
-
-    private async Task<T> PollAsync<T>(string goal, Func<Task<PlacementAnswer<T>>> ask, Func<T, bool> isReached)
+    /// <summary>Repeats a question until its answer meets a condition.</summary>
+    public async Task<T> PollAsync<T>(string goal, Func<Task<T>> ask, Func<T, bool> isReached)
     {
         var clock = Stopwatch.StartNew();
         while (true)
         {
-            var answer = (await ask()).Value;
+            var answer = await ask();
             if (isReached(answer))
             {
                 return answer;
@@ -53,4 +52,6 @@ internal sealed class ClusterObserver(PlacementDriverClient driver, Cancellation
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
+
+    private static bool HasLeader(GetClusterStatusResponse status) => status.LeaderNodeId != 0;
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Scrubbing;
 using Vectron.PlacementDriver.Simulator.Serving;
 using Vectron.PlacementDriver.Simulator.Workers;
 
@@ -14,6 +15,13 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
     private const int WorkerCount = 6;
     private const int Dimension = 768;
     private const string Distance = "cosine";
+    private const int VectorCount = 100;
+
+    // The default waits for the caches of real gateways, and the tour has none.
+    private const int RouteGraceMs = 100;
+
+    private static readonly ScrubOptions ScrubOptions =
+        new(Searches: 1, Rate: 1_000, DemoCluster.Patience, DryRun: false);
 
     private static readonly string[] VectorIds = ["chair", "table", "sofa"];
 
@@ -30,11 +38,13 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
 
         await StartNodesAsync();
         await StartWorkersAsync();
-        await CreateCollectionAsync();
+        var collection = await CreateCollectionAsync();
         await ShowRoutesAsync();
         var node = await KillLeaderAsync();
         var worker = await StopWorkerAsync();
         await RestartAsync(node, worker);
+        var shardId = await DamageCopyAsync(collection);
+        await AwaitRepairAsync(shardId);
 
         Console.WriteLine($"\nThe tour took {clock.Elapsed.TotalSeconds:F1} s.");
     }
@@ -60,10 +70,10 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
         Report($"After {StepTime}, {status.Counts.HealthyWorkers} workers have registered and send heartbeats.");
     }
 
-    private async Task CreateCollectionAsync()
+    private async Task<LiveCollection> CreateCollectionAsync()
     {
         BeginStep($"Create the collection '{Collection}'");
-        await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
+        var collection = await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
         var shards = await observer.WaitForShardsAsync("all shards to be ready", AreAllReady);
         Report($"After {StepTime}, {shards.Count} shards are ready, with {shards[0].Replicas.Count} replicas each.");
 
@@ -71,6 +81,7 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
         var replicasPerWorker = cluster.Workers.All.Select(worker => replicaWorkerIds.Count(id => id == worker.Id));
         var spread = string.Join(", ", replicasPerWorker);
         Report($"The {replicaWorkerIds.Length} replicas are spread over the workers: {spread}.");
+        return collection;
     }
 
     private async Task ShowRoutesAsync()
@@ -124,6 +135,56 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
             "a healthy cluster", status => AllNodesServe(status) && status.Health.Status == "healthy");
         Report($"After {StepTime}, the cluster is {status.Health.Status}, and the routes use worker {worker.Id}.");
     }
+
+    private async Task<ulong> DamageCopyAsync(LiveCollection collection)
+    {
+        var settings = new UpdateSettingsRequest { Values = { ["route_grace_ms"] = RouteGraceMs }, By = "the demo" };
+        await cluster.Driver.Admin.UpdateSettingsAsync(settings, cancellationToken: cancellationToken);
+        var vectorId = collection.Write(VectorCount)[0];
+        var shardId = collection.GetShardId(vectorId);
+
+        // A leader would send its own copy to the new replica, so its repair needs an operator.
+        var worker = cluster.Workers.All.First(worker => worker.Follows(shardId));
+        BeginStep($"Write {VectorCount} vectors, let worker {worker.Id} silently lose one, and scrub its shard");
+        worker.LoseVector(vectorId);
+        await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
+        var scrubber = new Scrubber(cluster.Driver, ScrubOptions, TimeProvider.System);
+        var outcome = await observer.PollAsync(
+            "a scrub that finds the loss",
+            ask: async () => await scrubber.RunAsync([await ListCopiesAsync(shardId)], _ => { }, cancellationToken),
+            isReached: scrub => scrub.Copies.Any(copy => copy.Marked));
+        var marked = outcome.Copies.First(copy => copy.Marked);
+        Report($"After {StepTime}, the copy of shard {shardId} on worker {marked.WorkerId} is marked: "
+            + $"it lacks {marked.Missing} of {marked.Sampled} sampled vectors.");
+        return shardId;
+    }
+
+    private async Task AwaitRepairAsync(ulong shardId)
+    {
+        BeginStep($"Wait for the driver to repair that, with route_grace_ms lowered to {RouteGraceMs}");
+        var watch = new RepairWatch(cluster.Driver, ScrubOptions, [shardId], TimeProvider.System);
+        await observer.PollAsync($"the repair of shard {shardId}", RunRoundAsync, _ => watch.Remaining == 0);
+        if (watch.Failures.TryGetValue(shardId, out var failure))
+        {
+            throw new DemoException($"the repair of shard {shardId} has failed: {failure}.");
+        }
+
+        var workerIds = (await ListCopiesAsync(shardId)).Copies.Select(copy => copy.WorkerId).Order();
+        Report($"After {StepTime}, the shard is on workers {string.Join(", ", workerIds)}, and a new scrub is clean.");
+
+        async Task<string> RunRoundAsync()
+        {
+            // Each phase of the move waits for a heartbeat.
+            await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
+            await watch.RunRoundAsync(cancellationToken);
+            return watch.Outlook;
+        }
+    }
+
+    private async Task<ShardCopies> ListCopiesAsync(ulong shardId) =>
+        await CopyListing.ReadListedAsync(cluster.Driver.Admin, [shardId], cancellationToken) is [var shard]
+            ? shard
+            : throw new DemoException($"shard {shardId} was deleted.");
 
     private async Task ReportRouteAsync(string vectorId)
     {

@@ -26,6 +26,8 @@ start_demo() {
 echo 'It takes the usual ports, and prints what the README shows.'
 example roughly README.md 'PlacementDriver.Demo'
 grep '127.0.0.1:6001, 127.0.0.1:6002, 127.0.0.1:6003' "$SESSION"/*.out
+grep 'is marked: it lacks 1 of' "$SESSION"/*.out
+grep 'a new scrub is clean' "$SESSION"/*.out
 has_left_nothing
 
 echo 'It explains wrong input.'
