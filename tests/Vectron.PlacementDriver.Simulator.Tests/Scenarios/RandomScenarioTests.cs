@@ -79,6 +79,37 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     public void Play_ManyCopiesDamagedAfterAMove_ScrubsMarkThemAndDoNoHarm() =>
         PlayMany("damage after a move", fixedSeedCount: 20, RandomDamage.AfterMove, PlayWithRepairs);
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyRepairsWithASecondFailure_EveryShardEndsWhole() => PlayMany(
+        "repairs",
+        fixedSeedCount: 40,
+        RandomRepairs.OfOneWorker,
+        scenario => PlayWithSecondFailure(scenario, restores: false),
+        mustReach:
+        [
+            .. RepairStage.All.Select(SecondFailure.Describe),
+            RepairInvariants.UnaskedRemoval, RepairInvariants.RequestedRemoval, RepairInvariants.LimitReached,
+        ]);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyRepairsAcrossARestore_EveryShardEndsWhole() => PlayMany(
+        "repairs across a restore",
+        fixedSeedCount: 20,
+        RandomRepairs.OfOneWorker,
+        scenario => PlayWithSecondFailure(scenario, restores: true),
+        mustReach: [.. RepairStage.All.Select(SecondFailure.Describe), RepairInvariants.Restore]);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyWrongMarks_NoCompleteCopyGoesUnasked() => PlayMany(
+        "wrong marks",
+        fixedSeedCount: 12,
+        RandomRepairs.WithWrongMarks,
+        scenario => ScenarioVerdict.PlayWithRepairs(scenario, OperatorHabit.ScrubsAlwaysAndWaits),
+        mustReach: [RepairInvariants.OnlyCompleteCopyMarked, RepairInvariants.UnaskedRemoval]);
+
     // The vote of version 1.11.0 marked none of these. A complete copy has missed updates in seed 17, and inserts in
     // seed 20, beside a replaced disk. In seed 10, two right copies stand against a wrong one and a move's target.
     [Theory]
@@ -187,14 +218,29 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
         string series,
         int fixedSeedCount,
         Func<int, Scenario> createScenario,
-        Func<Scenario, ScenarioVerdict>? play = null)
+        Func<Scenario, ScenarioVerdict>? play = null,
+        string[]? mustReach = null)
     {
         var (firstSeed, lastSeed) = GetSeedRange(fixedSeedCount);
-        var counts = GoldenExemptions.Describe(series, Play(firstSeed, lastSeed, createScenario, play));
+        var reached = new List<string>();
+        var counts = GoldenExemptions.Describe(series, Play(firstSeed, lastSeed, createScenario, PlayAndNote));
         Array.ForEach(counts, output.WriteLine);
+        foreach (var (situation, count) in reached.Order(StringComparer.Ordinal).CountBy(situation => situation))
+        {
+            output.WriteLine($"{series}: {count} seeds reached '{situation}'");
+        }
+
         if (firstSeed == 1 && lastSeed == fixedSeedCount)
         {
             GoldenExemptions.ShouldEqual(series, counts);
+            (mustReach ?? []).Except(reached).Should().BeEmpty("a series proves nothing about what it never reaches");
+        }
+
+        ScenarioVerdict PlayAndNote(Scenario scenario)
+        {
+            var verdict = (play ?? Play)(scenario);
+            reached.AddRange(verdict.Reached);
+            return verdict;
         }
     }
 
@@ -304,6 +350,15 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     // Early scrubs stop most damage from spreading, so most operators come late.
     private static ScenarioVerdict PlayWithRepairs(Scenario scenario) => ScenarioVerdict.PlayWithRepairs(
         scenario, scenario.Seed % 4 == 0 ? OperatorHabit.RunsScrubber : OperatorHabit.ComesLate);
+
+    // Without a spare worker, nothing happens until the operator asks.
+    private static ScenarioVerdict PlayWithSecondFailure(Scenario scenario, bool restores)
+    {
+        var stage = RandomRepairs.GetStage(scenario.Seed);
+        var asksAtOnce = stage.RemovesFirst || scenario.Seed % 3 == 0;
+        var habit = asksAtOnce ? OperatorHabit.ScrubsAlways : OperatorHabit.ScrubsAlwaysAndWaits;
+        return ScenarioVerdict.PlayWithRepairs(scenario, habit, run => new SecondFailure(run, stage, restores));
+    }
 
     private static (int First, int Last) GetSeedRange(int defaultCount)
     {

@@ -25,6 +25,9 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     /// <summary>The exemptions that the run needed.</summary>
     public IReadOnlySet<Exemption> Exemptions { get; init; } = new HashSet<Exemption>();
 
+    /// <inheritdoc cref="VirtualScenario.Reached"/>
+    public IReadOnlySet<string> Reached { get; init; } = new HashSet<string>();
+
     /// <summary>
     /// Whether the run failed only because some shards have no spare worker, and the driver reports that no move can
     /// start. A shard has no spare worker if every usable worker is a current or former member.
@@ -84,7 +87,8 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
     }
 
     /// <summary>Plays a scenario that damages copies. In the end, the operator must have repaired them all.</summary>
-    public static ScenarioVerdict PlayWithRepairs(Scenario scenario, OperatorHabit habit)
+    public static ScenarioVerdict PlayWithRepairs(
+        Scenario scenario, OperatorHabit habit, Func<VirtualScenario, SecondFailure>? createFailure = null)
     {
         VirtualScenario run = null!;
         var report = VirtualScenario.Play(scenario, prepare: newRun =>
@@ -92,6 +96,11 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
             run = newRun;
             WrongReadCheck.Attach(run);
             SimulatedOperator.Attach(run, habit);
+            var invariants = new RepairInvariants(run, doesOperatorWait: habit == OperatorHabit.ScrubsAlwaysAndWaits);
+            if (createFailure is not null)
+            {
+                invariants.InStage += createFailure(run).Observe;
+            }
         });
         var failures = report.MissedGoals.IsEmpty ? FindWrongCopies(run) : report.MissedGoals;
         return Create(run, report, failures, Exemption.SearchOfDamagedCopy);
@@ -115,7 +124,7 @@ internal sealed record ScenarioVerdict(ScenarioReport Report, string[] Failures,
         }
 
         string[] allFailures = [.. failures, .. CheckSearches(run, report, exemptionForSearches)];
-        return new(report, allFailures, run.Driver.Current) { Exemptions = run.Exemptions };
+        return new(report, allFailures, run.Driver.Current) { Exemptions = run.Exemptions, Reached = run.Reached };
     }
 
     private static string[] CheckSearches(VirtualScenario run, ScenarioReport report, Exemption? exemption)

@@ -68,4 +68,19 @@ internal enum Exemption
 
     /// <summary>The right copies were empty, because a copy had missed the deletes that emptied the shard.</summary>
     EmptiedShard,
+
+    /// <summary>Most copies had silently lost the same write, so the vote marked a right one.</summary>
+    OutvotedBySharedLoss,
+
+    /// <summary>A whole copy went unasked. It was rightly marked, and later writes replaced what it lacked.</summary>
+    HealedAfterMark,
+
+    /// <summary>A clearly damaged copy needed an operator, because it led and could not hand over.</summary>
+    MarkedLeader,
+
+    /// <summary>A clearly damaged copy needed an operator, because a restore may have hidden other findings.</summary>
+    MarkBeforeRestore,
+
+    /// <summary>A clearly damaged copy needed an operator, because its shard had just been repaired.</summary>
+    DamagedAgain,
 }

@@ -11,4 +11,10 @@ internal enum OperatorHabit
 
     /// <summary>Comes only after the last step, and begins with a scrub of all shards.</summary>
     ComesLate,
+
+    /// <summary>Scrubs all shards in every round.</summary>
+    ScrubsAlways,
+
+    /// <summary>Does so too, but leaves the driver a quarter of an hour before following advice on repairs.</summary>
+    ScrubsAlwaysAndWaits,
 }

@@ -52,6 +52,12 @@ internal sealed class RepairCheck(VirtualScenario run)
     {
         foreach (var key in keys)
         {
+            if (IsOutvotedBySharedLoss(shard, truth, key))
+            {
+                run.Exemptions.Add(Exemption.OutvotedBySharedLoss);
+                continue;
+            }
+
             if (!IsOutvotedByUnknownClone(shard, truth, key))
             {
                 run.Fail($"{harm}. {truth.Describe(shard, key)}");
@@ -61,6 +67,10 @@ internal sealed class RepairCheck(VirtualScenario run)
             run.Exemptions.Add(Exemption.OutvotedByUnknownClone);
         }
     }
+
+    private bool IsOutvotedBySharedLoss(ShardCopies shard, ShardTruth truth, ulong key) =>
+        run.Cluster.Groups.WasDamaged(shard.ShardId)
+        && new WrongCopyCheck(run, shard).ReadableCopies.Count(copy => !truth.IsRight(copy.WorkerId, key)) > 1;
 
     // A write reaches a majority. So the wrong copies are one only if some of them repeat another copy's loss.
     private bool IsOutvotedByUnknownClone(ShardCopies shard, ShardTruth truth, ulong key)

@@ -27,6 +27,9 @@ internal sealed partial class SimulatedOperator
     // A machine that is off needs this many rounds of repair, so the driver must first do without it.
     private const int RoundsToRepairMachine = 30;
 
+    // Longer than a second failure and the repairs that the driver makes unasked.
+    private const int RoundsOfPatience = 15;
+
     private static readonly TimeSpan RoundInterval = TimeSpan.FromMinutes(1);
 
     private readonly VirtualScenario run;
@@ -36,6 +39,7 @@ internal sealed partial class SimulatedOperator
     private readonly Dictionary<WorkerProcess, int> roundsOff = [];
     private Dictionary<string, int> roundsFollowed = [];
     private bool isFinalScrubDue;
+    private int roundsToWait;
 
     private SimulatedOperator(VirtualScenario run, OperatorHabit habit)
     {
@@ -44,6 +48,7 @@ internal sealed partial class SimulatedOperator
         scrubber = new SimulatedScrubber(run);
         repair = new SimulatedRepair(run, scrubber);
         isFinalScrubDue = habit != OperatorHabit.FollowsFindings;
+        roundsToWait = habit == OperatorHabit.ScrubsAlwaysAndWaits ? RoundsOfPatience : 0;
     }
 
     private SimulatedCluster Cluster => run.Cluster;
@@ -79,6 +84,7 @@ internal sealed partial class SimulatedOperator
         if (run.AreStepsOver)
         {
             FailIfFollowedInVain(followed);
+            roundsToWait--;
         }
     }
 
@@ -93,6 +99,10 @@ internal sealed partial class SimulatedOperator
         else if (habit == OperatorHabit.RunsScrubber)
         {
             scrubber.Scrub(new DescribeCopiesRequest { Due = DueShards.ShardsPerRound });
+        }
+        else if (habit is OperatorHabit.ScrubsAlways or OperatorHabit.ScrubsAlwaysAndWaits)
+        {
+            scrubber.Scrub(new DescribeCopiesRequest { All = true });
         }
     }
 
@@ -173,7 +183,7 @@ internal sealed partial class SimulatedOperator
         foreach (var request in requests)
         {
             var report = scrubber.Scrub(request);
-            if (run.AreStepsOver)
+            if (run.AreStepsOver && roundsToWait <= 0)
             {
                 repair.Follow(report);
             }

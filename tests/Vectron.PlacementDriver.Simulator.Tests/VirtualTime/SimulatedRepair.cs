@@ -95,6 +95,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         ulong[] lostKeys = [.. truth.FindKeysRightOnlyOn(request.WorkerId, shard.Copies.Select(copy => copy.WorkerId))];
         if (lostKeys.Length == 0)
         {
+            run.AnnounceRepair(request.ShardId, request.WorkerId);
             scrubber.FindRefusal(new RepairCopiesRequest { Copies = { request } }).Should().BeNull();
         }
         else if (repair.MayLoseWrites)

@@ -43,6 +43,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <summary>Raised after a heartbeat has reached a serving driver.</summary>
     public event Action<HeartbeatRequest>? HeartbeatArrived;
 
+    /// <summary>Raised with a shard and a worker before the operator asks to have that copy replaced.</summary>
+    public event Action<ulong, ulong>? RepairRequested;
+
     public VirtualDriver Driver => driver;
 
     public SimulatedCluster Cluster => run.Cluster;
@@ -58,6 +61,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     /// <summary>The losses for which a scrub has read both the wrong copy and a right one.</summary>
     public HashSet<Loss> SeenLosses { get; } = [];
+
+    /// <summary>The situations that the run has reached, of those that a series must cover.</summary>
+    public HashSet<string> Reached { get; } = [];
 
     /// <summary>Plays a scenario to its end.</summary>
     /// <param name="scenario">The scenario.</param>
@@ -85,6 +91,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     /// <inheritdoc cref="ScenarioRun.Play"/>
     public void Play(ScenarioStep step) => run.Play(step);
+
+    /// <summary>Raises <see cref="RepairRequested"/>.</summary>
+    public void AnnounceRepair(ulong shardId, ulong workerId) => RepairRequested?.Invoke(shardId, workerId);
 
     /// <summary>What a shard and its copies hold now.</summary>
     public ShardTruth GetTruth(ulong shardId) => new(Cluster.Groups, shardId);
