@@ -13,6 +13,9 @@ internal sealed partial class ObservedCluster
     /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public bool WasSilentlyRestored { get; private set; }
 
+    /// <summary>Whether a backup was restored. Its moves go on with the node ids that they had.</summary>
+    public bool WasRestored { get; private set; }
+
     /// <summary>Whether the driver may lack node ids that it has given out.</summary>
     public bool MayLackNodeIds { get; private set; }
 
@@ -46,6 +49,8 @@ internal sealed partial class ObservedCluster
     /// <summary>Records that the backup is being restored.</summary>
     public void RecordRestore()
     {
+        WasRestored = true;
+
         // After a silent restore, the backup lacks what the older state has done since.
         if (WasSilentlyRestored)
         {

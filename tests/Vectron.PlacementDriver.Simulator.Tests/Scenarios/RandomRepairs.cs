@@ -29,7 +29,7 @@ internal sealed class RandomRepairs(int seed)
 
         // Six shards are more than may lack a voter at once.
         Begin(shardCount: removesFirst ? random.GetItems<int>([1, 2, 6], length: 1)[0] : random.Next(3, 5));
-        LoseWrites(Format(random.Next(1, workerCount + 1)), areInserts: random.Next(4) > 0);
+        LoseWrites(Format(random.Next(1, workerCount + 1)), change: random.Next(4) > 0 ? null : PickChange());
         return Create("One worker's copies silently lose writes.", workerCount);
     }
 
@@ -38,12 +38,14 @@ internal sealed class RandomRepairs(int seed)
         var workerCount = random.GetItems<int>([3, 4, 4, 5], length: 1)[0];
         Begin(shardCount: random.Next(2, 5));
         var first = random.Next(1, workerCount);
-        LoseWrites($"{Format(first)}-{Format(first + 1)}", areInserts: random.Next(3) > 0);
+
+        // Deletes are left out. A delete that two copies miss looks exactly like an insert that the third has lost.
+        LoseWrites($"{Format(first)}-{Format(first + 1)}", random.Next(3) > 0 ? null : StepKind.UpdateVectors);
         if (random.Next(2) == 0)
         {
             // A later mark for other vectors must not hide the first one.
             Wait(70, 130);
-            LoseWrites(Format(random.Next(1, workerCount + 1)), areInserts: true);
+            LoseWrites(Format(random.Next(1, workerCount + 1)), change: null);
         }
 
         return Create("The copies on two workers silently lose the same writes.", workerCount);
@@ -56,11 +58,13 @@ internal sealed class RandomRepairs(int seed)
         Wait(60, 120);
     }
 
-    private void LoseWrites(string workers, bool areInserts)
+    private StepKind PickChange() => random.Next(3) == 0 ? StepKind.DeleteVectors : StepKind.UpdateVectors;
+
+    // Without a step that changes the writes, the lost ones are inserts.
+    private void LoseWrites(string workers, StepKind? change)
     {
-        if (!areInserts)
+        if (change is { } kind)
         {
-            var kind = random.Next(3) == 0 ? StepKind.DeleteVectors : StepKind.UpdateVectors;
             var duration = TimeSpan.FromSeconds(20);
             steps.Add(new() { At = now, Do = kind, Value = 100, For = duration });
             now += duration;

@@ -46,7 +46,6 @@ internal sealed class RepairInvariants
         {
             wasRestored = true;
             requested.Clear();
-            weakenedIds.Clear();
             run.Reached.Add(Restore);
         }
 
@@ -57,7 +56,8 @@ internal sealed class RepairInvariants
 
         foreach (var shard in after.Shards.Values.Where(shard => !shard.Retiring))
         {
-            if (before.FindShard(shard.Id) is { } earlier)
+            // The end of a freeze only adopts what the groups have done since the backup.
+            if (before.Freeze is null && before.FindShard(shard.Id) is { } earlier)
             {
                 NoteNewMarks(before, earlier, after, shard);
                 CheckRemovals(before, earlier, shard);

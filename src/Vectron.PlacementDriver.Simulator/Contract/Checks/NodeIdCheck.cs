@@ -70,7 +70,8 @@ internal sealed class NodeIdCheck : IContractCheck
             highestNodeIds[(worker.Id, item.ShardId)] = nodeId;
         }
 
-        // An older state cannot know the ids that were given after it was saved.
-        return nodeId < highest && !cluster.MayLackNodeIds ? $"must run as {nodeId}, after {highest}" : null;
+        // An older state cannot know the ids that were given after it was saved. A freeze learns only those of members.
+        var mayBeUnknown = cluster.MayLackNodeIds || (cluster.WasRestored && !item.Replicas.Contains(nodeId));
+        return nodeId < highest && !mayBeUnknown ? $"must run as {nodeId}, after {highest}" : null;
     }
 }
