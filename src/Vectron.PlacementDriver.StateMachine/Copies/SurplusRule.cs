@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -145,7 +146,9 @@ internal static class SurplusRule
     {
         // Look ahead to when all surplus replicas have left, so that the removals do not stop halfway.
         var remainingIds = ChooseRemainingReplicas(state, shard, leavingId);
-        var allLeavingIds = shard.Replicas.Except(remainingIds);
+
+        // A repair that has ended early, for example in a restore, leaves its removal to a trim.
+        var allLeavingIds = shard.Replicas.Except(remainingIds).Where(id => !RepairConsent.AcceptsLoss(shard, id));
         foreach (var holderId in allLeavingIds)
         {
             foreach (var remainingId in remainingIds)

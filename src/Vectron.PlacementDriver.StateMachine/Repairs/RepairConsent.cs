@@ -25,6 +25,10 @@ internal static class RepairConsent
     public static bool IsRequested(Shard shard) =>
         shard.Repair is { RequestEpoch: { } epoch } && !shard.WasRestoredSince(epoch);
 
+    /// <summary>Whether an operator's request gives up what only a worker's copy holds.</summary>
+    internal static bool AcceptsLoss(Shard shard, ulong workerId) =>
+        IsRequested(shard) && shard.Repair is { AcceptsLoss: true } repair && repair.WorkerId == workerId;
+
     /// <summary>Explains why only an operator, or only a new request, can give a copy up; null if it may go.</summary>
     internal static CodedMessage? FindObstacle(Replica damaged)
     {
@@ -35,8 +39,7 @@ internal static class RepairConsent
         }
 
         var isRequested = IsRequested(shard) && shard.Repair!.WorkerId == damaged.WorkerId;
-        var acceptsLoss = isRequested && shard.Repair!.AcceptsLoss == true;
-        if (CopyDamage.IsDisputed(damaged) && !acceptsLoss)
+        if (CopyDamage.IsDisputed(damaged) && !AcceptsLoss(shard, damaged.WorkerId))
         {
             return Explain(MessageCode.RepairMayLoseWrites, damaged);
         }

@@ -103,6 +103,18 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_RestoreThatLeavesANewReplicaBesideAStaleCopy_ARequestLetsTheTrimRemoveIt()
+    {
+        var verdict = PlayWithSecondFailure(RandomRepairs.OfOneWorker(seed: 11), restores: true);
+
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
+        verdict.State.History.Entries.Select(entry => entry.Text.ToString())
+            .Should().ContainMatch("*is on workers ?, ?, ?, ?, as its leader reported*");
+        verdict.Exemptions.Should().NotContain(Exemption.MarkedCopy);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_ManyWrongMarks_NoCompleteCopyGoesUnasked() => PlayMany(
         "wrong marks",
         fixedSeedCount: 12,
