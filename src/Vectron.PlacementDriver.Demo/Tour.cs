@@ -73,7 +73,8 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
     private async Task<LiveCollection> CreateCollectionAsync()
     {
         BeginStep($"Create the collection '{Collection}'");
-        var collection = await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
+        var collection =
+            await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
         var shards = await observer.WaitForShardsAsync("all shards to be ready", AreAllReady);
         Report($"After {StepTime}, {shards.Count} shards are ready, with {shards[0].Replicas.Count} replicas each.");
 

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
-/// <summary>Plays the steps <c>lose_writes</c>, <c>scrub</c> and <c>repair</c> with one shard on three workers.</summary>
+/// <summary>Plays the steps <c>lose_writes</c>, <c>scrub</c> and <c>repair</c> on one shard.</summary>
 public sealed class RepairStepTests
 {
     [Fact]

@@ -72,6 +72,14 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
                 repair = Plan(shard, report, wrongCopy.WorkerId);
             }
 
+            // No scrub proves copies that differ. For that case, 'doctor' advises a new collection.
+            var doCopiesDiffer = report.Copies.Any(copy => copy.ShardId == shard.ShardId && !copy.DifferingIds.IsEmpty);
+            if (doCopiesDiffer && Says(repair?.Refusal ?? "", "to be proven"))
+            {
+                Reload(collection);
+                return;
+            }
+
             if (repair is not null)
             {
                 run.Cluster.Log($"the operator runs 'repair': {repair.Describe()}");

@@ -24,7 +24,9 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
         foreach (var (shardId, lastAssignment) in sender.LastAssignments)
         {
-            if (WasToldOfRemoval(sender, lastAssignment, cluster))
+            // A restore calls off a return that the group has not committed. A member's deletion is caught elsewhere.
+            var mayBeCalledOff = cluster.WasRestored && lastAssignment.NodeId is not null;
+            if (mayBeCalledOff || WasToldOfRemoval(sender, lastAssignment, cluster))
             {
                 continue;
             }
