@@ -73,7 +73,8 @@ public sealed class StaleAddressTests
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (Volatile.Read(ref dialCount) < 3 && await timer.WaitForNextTickAsync(timeout.Token))
         {
-            var call = () => client.ProposeAsync(new ProposeRequest(), wanted.CreateHeadersFrom(caller)).ResponseAsync;
+            var request = PeerChecksum.Add(new ProposeRequest());
+            var call = () => client.ProposeAsync(request, wanted.CreateHeadersFrom(caller)).ResponseAsync;
             (await call.Should().ThrowAsync<RpcException>()).Which.Status.Detail.Should().Be("not the leader");
         }
     }
