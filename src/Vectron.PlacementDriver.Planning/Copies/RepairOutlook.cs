@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -129,9 +130,16 @@ public sealed class RepairOutlook
             return (RepairState.NeedsOperator, $"{progress} {obstacle}");
         }
 
-        var wait = DescribeMove(shard) ?? WaitExplainer.DescribeFreezeOrPause(snapshot, SchedulingKind.Repair);
+        var wait = DescribeMove(shard)
+            ?? WaitExplainer.DescribeFreezeOrPause(snapshot, SchedulingKind.Repair)
+            ?? DescribeWaitForFillUp(shard);
         return (RepairState.UnderWay, $"{progress} {wait}".TrimEnd());
     }
+
+    private string? DescribeWaitForFillUp(Shard shard) => ShardOutlook
+        .FindWaits(new MovePlanning(snapshot, enforcesMoveLimits: false), shard)
+        .Select(wait => WaitExplainer.Explain(snapshot, wait))
+        .FirstOrDefault();
 
     private string? DescribeWait(Replica damaged)
     {

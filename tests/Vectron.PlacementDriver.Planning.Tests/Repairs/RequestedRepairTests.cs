@@ -155,6 +155,18 @@ public sealed class RequestedRepairTests
     }
 
     [Fact]
+    public void FillUp_WhoseWorkerHasDied_SaysWhatItWaitsFor()
+    {
+        BeginRemoval();
+        scenario.RunUntil(MovePhase.Removing);
+        scenario.Workers.DeadWorkers.Add(Damaged);
+
+        scenario.Run();
+
+        scenario.Outlook.Should().StartWith("The damaged copy of shard 1 is removed. No eligible worker");
+    }
+
+    [Fact]
     public void Request_EndsWhenTheCopyIsSoundAgain()
     {
         Cluster.Apply(new PauseScheduling(SchedulingKind.CopyRepair, ""));
