@@ -24,9 +24,7 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
         foreach (var (shardId, lastAssignment) in sender.LastAssignments)
         {
-            // A restore calls off a return that the group has not committed. A member's deletion is caught elsewhere.
-            var mayBeCalledOff = cluster.WasRestored && lastAssignment.NodeId is not null;
-            if (mayBeCalledOff || WasToldOfRemoval(sender, lastAssignment, cluster))
+            if (WasToldOfRemoval(sender, lastAssignment, cluster))
             {
                 continue;
             }
@@ -45,7 +43,7 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
     private static bool WasToldOfRemoval(ObservedWorker worker, Assignment lastAssignment, ObservedCluster cluster)
     {
         var wasNamedAsReplica = lastAssignment.WorkerIds.Contains(worker.Id);
-        if (wasNamedAsReplica)
+        if (wasNamedAsReplica && !cluster.WasRestored)
         {
             return false;
         }
