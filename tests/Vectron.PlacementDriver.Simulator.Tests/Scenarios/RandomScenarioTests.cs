@@ -96,7 +96,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_ManyRepairsAcrossARestore_EveryShardEndsWhole() => PlayMany(
         "repairs across a restore",
-        fixedSeedCount: 20,
+        fixedSeedCount: 30,
         RandomRepairs.OfOneWorker,
         scenario => PlayWithSecondFailure(scenario, restores: true),
         mustReach: [.. RepairStage.All.Select(SecondFailure.Describe), RepairInvariants.Restore]);
