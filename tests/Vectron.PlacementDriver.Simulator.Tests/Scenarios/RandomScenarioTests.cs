@@ -162,8 +162,12 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Play_MarkedTargetThatIsBeingRemoved_TakesNoCompleteCopyOutOfTheRoute() =>
-        PlayWithRepairs(RandomDamage.Of(seed: 386)).Failures.Should().BeEmpty();
+    public void Play_MarkedTargetThatIsBeingRemoved_TakesNoCompleteCopyOutOfTheRoute()
+    {
+        var verdict = PlayWithRepairs(RandomDamage.Of(seed: 386));
+
+        verdict.Failures.Should().BeEmpty("{0}", DescribeFailure(verdict));
+    }
 
     [Fact]
     [Trait("Category", "Long")]

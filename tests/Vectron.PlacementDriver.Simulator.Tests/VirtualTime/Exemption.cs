@@ -83,4 +83,7 @@ internal enum Exemption
 
     /// <summary>A clearly damaged copy needed an operator, because its shard had just been repaired.</summary>
     DamagedAgain,
+
+    /// <summary>An earlier move of a damaged shard does not end, and no repair can start beside it.</summary>
+    RepairBlockedByMove,
 }

@@ -14,6 +14,10 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </summary>
 internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScrubber scrubber)
 {
+    // Far longer than a move takes that can end.
+    private static readonly TimeSpan PatienceWithMove = TimeSpan.FromMinutes(20);
+
+    private readonly Dictionary<ulong, TimeSpan> blockedSince = [];
     private int reloadCount;
 
     /// <summary>Follows the advice of a scrub.</summary>
@@ -72,9 +76,7 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
                 repair = Plan(shard, report, wrongCopy.WorkerId);
             }
 
-            // No scrub proves copies that differ. For that case, 'doctor' advises a new collection.
-            var doCopiesDiffer = report.Copies.Any(copy => copy.ShardId == shard.ShardId && !copy.DifferingIds.IsEmpty);
-            if (doCopiesDiffer && Says(repair?.Refusal ?? "", "to be proven"))
+            if (repair?.Refusal is { } refusal && DiffersBeyondRepair(shard.ShardId, report, refusal))
             {
                 Reload(collection);
                 return;
@@ -88,11 +90,39 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         }
     }
 
+    // 'doctor' advises a new collection if copies differ, unless a repair of just one helps. No scrub proves them.
+    private bool DiffersBeyondRepair(ulong shardId, ScrubOutcome report, string refusal)
+    {
+        CopyResult[] copies = [.. report.Copies.Where(copy => copy.ShardId == shardId && copy.Failure is null)];
+        var truth = run.GetTruth(shardId);
+        return copies.Any(copy => !copy.DifferingIds.IsEmpty)
+            && (Says(refusal, "to be proven") || copies.Count(copy => !truth.IsRight(copy.WorkerId)) > 1);
+    }
+
     private static PlannedRepair? Plan(ShardCopies shard, ScrubOutcome report, ulong? workerId) =>
         RepairPlan.Create([shard], report, listed: [shard], workerId).Repairs.SingleOrDefault();
 
+    private bool IsBlockedByLastingMove(PlannedRepair repair)
+    {
+        if (!Says(repair.Refusal ?? "", "one move at a time"))
+        {
+            return false;
+        }
+
+        var now = run.Cluster.Timeline.Elapsed;
+        blockedSince.TryAdd(repair.ShardId, now);
+        return now - blockedSince[repair.ShardId] >= PatienceWithMove;
+    }
+
     private void Answer(ShardCopies shard, PlannedRepair repair)
     {
+        if (IsBlockedByLastingMove(repair))
+        {
+            run.Exemptions.Add(Exemption.RepairBlockedByMove);
+            Reload(shard.Collection);
+            return;
+        }
+
         if (repair.Request is not { } request)
         {
             TryFollowRefusal(shard.Collection, repair.Refusal ?? "");
