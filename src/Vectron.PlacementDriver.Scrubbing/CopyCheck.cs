@@ -74,6 +74,7 @@ internal sealed class CopyCheck(ulong shardId, CopyDescription copy)
         Recall.Found,
         HasPoorIndex)
     {
+        IdsAtRisk = [.. Findings.AtRisk.Order(StringComparer.Ordinal)],
         MissesOldVectors = MissesOldVectors,
         MissedId = Failure is null ? MissedId : null,
         SettledId = Failure is null ? SettledId : null,

@@ -15,6 +15,9 @@ internal sealed class CopyFindings
     /// </summary>
     public List<string> Differing { get; } = [];
 
+    /// <summary>The <see cref="Stale"/> vectors, and the <see cref="Differing"/> ones that the copy holds.</summary>
+    public List<string> AtRisk { get; } = [];
+
     /// <summary>The number of sampled vectors that were checked in the copy and do not seem deleted.</summary>
     public int Sampled { get; set; }
 

@@ -62,6 +62,13 @@ public sealed record CopyResult(
     [JsonIgnore]
     public string? SettledId { get; init; }
 
+    /// <summary>The sampled vectors that the copy holds, and that another lacks or has with another value.</summary>
+    internal ImmutableArray<string> IdsAtRisk { get; init; } = [];
+
+    /// <summary>The <see cref="IdsAtRisk"/> in thousandths of the sample, rounded up.</summary>
+    internal int AtRiskPerMille =>
+        IdsAtRisk.IsEmpty ? 0 : (int)Math.Ceiling(1000.0 * IdsAtRisk.Length / Math.Max(Sampled, IdsAtRisk.Length));
+
     /// <summary>The number of <see cref="MissingIds"/>.</summary>
     public int Missing => MissingIds.Length;
 
@@ -96,6 +103,8 @@ public sealed record CopyResult(
     /// <summary>Describes the result, as the predicate of a sentence about the copy.</summary>
     internal string DescribeStatus() => Status switch
     {
+        CopyStatus.Lacking when Stale > 0 => $"lacks {Missing} of {Sampled} sampled vectors, such as {Example}, "
+            + $"and holds {Stale} that other replicas may have deleted or changed",
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as {Example}",
         CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas may have deleted or changed, "
             + $"such as {Example}",

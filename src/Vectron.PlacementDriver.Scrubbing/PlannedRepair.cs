@@ -41,9 +41,16 @@ public sealed record PlannedRepair(ulong ShardId, string Collection)
             return $"Shard {ShardId} is not repaired: {Refusal}.";
         }
 
+        if (Progress is not null)
+        {
+            return MayLoseWrites
+                ? $"{Progress} {DescribeLoss()} To stop that, run 'vectron-pd moves cancel {ShardId}', "
+                    + "and 'vectron-pd scrub' without --dry-run."
+                : Progress;
+        }
+
         var way = RemovesFirst ? "is removed first, and the shard is then filled up" : "is replaced by a move";
-        return Progress
-            ?? $"Shard {ShardId} of '{VisibleText.Of(Collection)}': the copy on worker {WorkerId} {Damage}. "
+        return $"Shard {ShardId} of '{VisibleText.Of(Collection)}': the copy on worker {WorkerId} {Damage}. "
             + $"It {way}. {DescribeLoss()}";
     }
 

@@ -21,7 +21,7 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
         // A move makes its new copy unreadable for a while, so a running repair need not be compared.
         if (IsUnderWay)
         {
-            return blank with { Progress = shard.RepairOutlook };
+            return DescribeRunningRepair();
         }
 
         if (Array.Find(results, result => result.Failure is not null) is { } unread)
@@ -44,13 +44,32 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
         return Choose() is { } chosen ? Plan(chosen) : blank with { Refusal = ExplainUndecidedVote() };
     }
 
+    // After a dry run, the driver does not know what this scrub has found, and may be about to erase it.
+    private PlannedRepair DescribeRunningRepair()
+    {
+        var repair = blank with { Progress = shard.RepairOutlook };
+        if (Choose() is not { } copy)
+        {
+            return repair;
+        }
+
+        var idsAtRisk = FindResult(copy)?.IdsAtRisk ?? [];
+        return repair with
+        {
+            WorkerId = copy.WorkerId,
+            RemovesFirst = copy.RepairRemovesFirst,
+            IdsAtRisk = idsAtRisk,
+            MayLoseWrites = copy.Disputed || !idsAtRisk.IsEmpty,
+        };
+    }
+
     // With several marked or unverified copies, the driver refuses the first, and says why.
     private CopyDescription? Choose()
     {
         var suspect = Array.Find(Damaged, IsBlamed) ?? Array.Find(Damaged, copy => !copy.Proven);
         var doCopiesDiffer = results.Any(result => !result.DifferingIds.IsEmpty)
             || Damaged.Any(copy => !HasPoorIndex(copy));
-        return suspect ?? (doCopiesDiffer ? null : Damaged[0]);
+        return suspect ?? (doCopiesDiffer ? null : Damaged.FirstOrDefault());
     }
 
     private PlannedRepair Plan(CopyDescription copy)
@@ -66,12 +85,12 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return repair with { Refusal = refusal };
         }
 
-        var mayLoseWrites = copy.Disputed || result.Stale > 0 || !result.DifferingIds.IsEmpty;
+        var mayLoseWrites = copy.Disputed || !result.IdsAtRisk.IsEmpty;
         return repair with
         {
             RemovesFirst = copy.RepairRemovesFirst,
             Damage = DescribeDamage(copy, result),
-            IdsAtRisk = [.. result.StaleIds, .. result.DifferingIds],
+            IdsAtRisk = result.IdsAtRisk,
             MayLoseWrites = mayLoseWrites,
             Request = new CopyToRepair
             {
@@ -79,6 +98,7 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
                 WorkerId = copy.WorkerId,
                 Epoch = scrubbedEpoch,
                 AcceptLoss = mayLoseWrites,
+                AtRiskPerMille = result.AtRiskPerMille,
             },
         };
     }

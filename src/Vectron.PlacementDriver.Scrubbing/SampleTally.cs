@@ -123,6 +123,15 @@ internal sealed class SampleTally
         {
             findings.Differing.Add(reading.Id);
         }
+        else
+        {
+            return;
+        }
+
+        if (reading.IsHeldBy(replica))
+        {
+            findings.AtRisk.Add(reading.Id);
+        }
     }
 
     private void RecordPairs(VectorReading reading, VoteOutcome outcome)

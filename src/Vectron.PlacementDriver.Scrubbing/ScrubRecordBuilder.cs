@@ -54,7 +54,8 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
     private ScrubResult CreateResult()
     {
         var measuredCopies = outcome.Results.Where(copy => copy.HeldPercent is not null);
-        var copiesToReport = measuredCopies.Where(copy => WasMarkedEarlier(copy) || outcome.ShouldMark(copy));
+        var copiesToReport = measuredCopies
+            .Where(copy => WasMarkedEarlier(copy) || outcome.ShouldMark(copy) || MayBeGivenUp(copy));
         var replicas = outcome.Results.Where(copy => !copy.SearchOnly);
         var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
 
@@ -71,6 +72,10 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
 
     private static bool WasMarkedEarlier(CopyResult copy) => copy.Marked;
 
+    // An operator may have accepted a smaller loss.
+    private bool MayBeGivenUp(CopyResult copy) =>
+        !copy.IdsAtRisk.IsEmpty && outcome.Shard.RepairState != RepairState.Unspecified;
+
     private CopyFinding CreateFinding(CopyResult copy)
     {
         // A finding without a verdict leaves the copy's earlier mark in place.
@@ -78,7 +83,8 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
         {
             WorkerId = copy.WorkerId,
             HeldPercent = copy.HeldPercent!.Value,
-            OnlyLacks = copy.StaleIds.IsEmpty && copy.DifferingIds.IsEmpty,
+            OnlyLacks = copy.IdsAtRisk.IsEmpty,
+            AtRiskPerMille = copy.AtRiskPerMille,
         };
         if (outcome.ShouldMark(copy))
         {

@@ -16,7 +16,16 @@ public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, i
     /// <summary>True if the copy had the right value of every sampled vector that it held; otherwise null.</summary>
     public bool? OnlyLacks { get; init; }
 
-    /// <summary>Returns the finding with <see cref="OnlyLacks"/>, if the feature level knows it.</summary>
-    public CopyFinding WithOnlyLacks(bool onlyLacks, int featureLevel) =>
-        onlyLacks && featureLevel >= FeatureLevels.CopyRepairs ? this with { OnlyLacks = true } : this;
+    /// <summary>How much of the sample the copy holds in a version that another lacks; null for nothing.</summary>
+    public int? AtRiskPerMille { get; init; }
+
+    /// <summary>Returns the finding with what a repair would lose, if the feature level knows repairs.</summary>
+    public CopyFinding WithRisk(bool onlyLacks, int atRiskPerMille, int featureLevel) =>
+        featureLevel < FeatureLevels.CopyRepairs
+            ? this
+            : this with
+            {
+                OnlyLacks = onlyLacks ? true : null,
+                AtRiskPerMille = atRiskPerMille == 0 ? null : atRiskPerMille,
+            };
 }

@@ -48,7 +48,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             return FeatureLevels.MissedIds;
         }
 
-        if (!Shards.IsDefault && Shards.Any(SaysOnlyLacks))
+        if (!Shards.IsDefault && Shards.Any(StatesRisk))
         {
             return FeatureLevels.CopyRepairs;
         }
@@ -84,9 +84,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     private static bool HasMissedIds(ScrubbedShard? shard) =>
         shard is { MissedVectors: not null } or { SettledVectors: not null };
 
-    private static bool SaysOnlyLacks(ScrubbedShard? shard) =>
+    private static bool StatesRisk(ScrubbedShard? shard) =>
         shard?.Result is { Findings.IsDefault: false } result
-        && result.Findings.Any(finding => finding.OnlyLacks is not null);
+        && result.Findings.Any(finding => finding is not { OnlyLacks: null, AtRiskPerMille: null });
 
     private static bool HasShares(ScrubbedShard? shard) =>
         shard?.Result is { Differences.IsDefault: false } result
@@ -147,6 +147,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
         {
             updated = ApplyFindings(draft, updated, result, events);
+            updated = shard.NeedsScrub ? updated.WithoutMarkOrigins() : updated;
             updated = new ScrubVisit(draft, updated, scrubbed, result).Record(isComparison);
             updated = CopyDamage.AfterScrub(draft, updated, result);
         }

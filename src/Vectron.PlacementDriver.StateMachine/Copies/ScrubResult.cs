@@ -34,6 +34,11 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
             return "held_percent must be from 0 to 100";
         }
 
+        if (Findings.Any(finding => finding.AtRiskPerMille is < 0 or > 1_000))
+        {
+            return "at_risk_per_mille must be from 0 to 1000";
+        }
+
         if (Findings.Any(finding => !Enum.IsDefined(finding.Verdict)))
         {
             return "verdict is unknown";

@@ -25,7 +25,7 @@ internal static partial class EnglishMessages
         (MessageCode.RepairNeedsRequest, "the vote alone does not allow giving up the copy of shard {1} "
             + "on worker {0}. " + RunRepair),
         (MessageCode.RepairOfOldMark, "the mark of shard {1} on worker {0} may hide an earlier finding, "
-            + "because it predates a restore or an upgrade, or no scrub has set it. " + RunRepair),
+            + "because the damage predates a restore or an upgrade, or no scrub has set it. " + RunRepair),
         (MessageCode.RepairOfRelapse, "shard {1} was damaged again within a day of a repair, so the driver has stopped "
             + "repairing it. Look for the cause on its workers, such as worker {0}. " + RunRepair + " afterwards"),
         (MessageCode.RepairNeedsSpare, "no ordinary move can replace the copy of shard {1} on worker {0}, "

@@ -61,7 +61,10 @@ internal static class GroupReadiness
         IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
     {
         var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
-        var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
+
+        // A repair that removes first needs all other members, which says more than a count of the live ones.
+        var obstacle = RepairMoves.OnlyRemoves(move) ? state.CopyRules.FindObstacleToLeaving(state, shard, move) : null;
+        obstacle ??= FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
             ?? state.CopyRules.FindObstacleToLeaving(state, shard, move)
             ?? FindParticipationObstacle(state, shard, move)
             ?? FindUnheardMembersObstacle(state, shard, move);

@@ -39,10 +39,22 @@ public static class CopyDamage
         }
 
         var disputedIds = state.GetReplicas(shard)
-            .Where(replica => IsDisputed(replica) || MayHoldMore(result, replica.WorkerId))
+            .Where(replica => IsDisputed(replica) || (replica.IsMarked && MayHoldMore(result, replica.WorkerId)))
             .Select(replica => replica.WorkerId);
-        return shard with { DisputedCopies = CopyRecords.NullIfEmpty<ulong>([.. disputedIds.Order()]) };
+        return shard with
+        {
+            DisputedCopies = CopyRecords.NullIfEmpty<ulong>([.. disputedIds.Order()]),
+            Repair = shard.Repair is { } repair ? RepairConsent.AfterScrub(repair, result) : null,
+        };
     }
+
+    /// <summary>
+    /// Returns the shard with marks that allow no unasked repair. The first scrub after a restore finds old damage,
+    /// and the state has forgotten what earlier scrubs said about it.
+    /// </summary>
+    internal static Shard WithoutMarkOrigins(this Shard shard) => shard.CopyRecords is { } records
+        ? shard with { CopyRecords = [.. records.Select(record => record with { Origin = null })] }
+        : shard;
 
     /// <summary>Returns the shard without its repair if the copy is sound now, so that no consent lingers.</summary>
     internal static Shard WithoutUnneededRepair(this Shard shard, IPlacementState state)

@@ -11,4 +11,7 @@ public sealed record CopyRepair(ulong WorkerId)
 
     /// <summary>True if the operator gives up what only this copy holds; otherwise null.</summary>
     public bool? AcceptsLoss { get; init; }
+
+    /// <summary>How much of a sample that loss was when the operator accepted it; null for nothing.</summary>
+    public int? AcceptedPerMille { get; init; }
 }

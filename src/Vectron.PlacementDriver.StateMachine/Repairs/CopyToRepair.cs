@@ -8,4 +8,8 @@ namespace Vectron.PlacementDriver.StateMachine.Repairs;
 /// <param name="Epoch">The shard's epoch during the operator's scrub.</param>
 /// <param name="AcceptsLoss">Whether the operator gives up what only this copy holds.</param>
 [method: JsonConstructor]
-public readonly record struct CopyToRepair(ulong ShardId, ulong WorkerId, ulong Epoch, bool AcceptsLoss);
+public readonly record struct CopyToRepair(ulong ShardId, ulong WorkerId, ulong Epoch, bool AcceptsLoss)
+{
+    /// <summary>The <see cref="Copies.CopyFinding.AtRiskPerMille"/> that the operator saw; null for none.</summary>
+    public int? AtRiskPerMille { get; init; }
+}

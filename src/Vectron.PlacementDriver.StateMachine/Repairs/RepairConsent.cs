@@ -15,6 +15,9 @@ internal static class RepairConsent
     // With fewer copies, none can be outvoted. The vote then blames an empty one, which may be right.
     private const int MinCopiesForVote = 3;
 
+    // Each scrub draws another sample, so a loss may seem twice as large and this much more, and still be the same.
+    private const int SamplingNoisePerMille = 20;
+
     /// <summary>The worker whose copy a repair of the shard replaces, or would replace; 0 for none.</summary>
     public static ulong FindDamagedId(Shard shard) =>
         shard.Repair is { } repair && (IsRequested(shard) || RepairMoves.IsUnderWay(shard))
@@ -45,6 +48,15 @@ internal static class RepairConsent
         }
 
         return isRequested ? null : FindObstacleIfUnasked(damaged);
+    }
+
+    /// <summary>Returns the repair without its accepted loss, if a scrub has found a clearly larger one.</summary>
+    internal static CopyRepair AfterScrub(CopyRepair repair, ScrubResult result)
+    {
+        var limitPerMille = (2 * (repair.AcceptedPerMille ?? 0)) + SamplingNoisePerMille;
+        var hasGrown = result.Findings
+            .Any(finding => finding.WorkerId == repair.WorkerId && finding.AtRiskPerMille > limitPerMille);
+        return hasGrown ? repair with { AcceptsLoss = null, AcceptedPerMille = null } : repair;
     }
 
     private static CodedMessage? FindObstacleIfUnasked(Replica damaged)

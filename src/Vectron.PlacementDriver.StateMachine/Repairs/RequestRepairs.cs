@@ -31,6 +31,11 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
             return InvariantText.Of($"copies must have 1 to {MaxCopies} entries");
         }
 
+        if (Copies.Any(copy => copy.AtRiskPerMille is < 0 or > 1_000))
+        {
+            return "at_risk_per_mille must be from 0 to 1000";
+        }
+
         var hasRepeatedShard = Copies.DistinctBy(copy => copy.ShardId).Count() < Copies.Length;
         return hasRepeatedShard ? "copies must not name a shard twice" : null;
     }
@@ -129,6 +134,7 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
         {
             RequestEpoch = RepairConsent.IsRequested(shard) ? shard.Repair!.RequestEpoch : shard.Epoch,
             AcceptsLoss = copy.AcceptsLoss ? true : null,
+            AcceptedPerMille = copy.AcceptsLoss ? copy.AtRiskPerMille : null,
         };
         if (repair == shard.Repair)
         {

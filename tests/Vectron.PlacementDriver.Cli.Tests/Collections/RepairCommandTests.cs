@@ -83,6 +83,37 @@ public sealed class RepairCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
+    public async Task DryRun_OfARequestedRepair_ShowsALossThatTheDriverDoesNotKnow()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", "pause", "copy-repair");
+        var ids = Array.FindAll(await WriteAsync(fixture), id => fixture.Docs.GetShardId(id) == 1);
+        fixture.Workers[2].LoseVector(ids[0]);
+        await RepairAsync(fixture, "docs", "--yes");
+        fixture.Workers[0].LoseVector(ids[1]);
+        fixture.Workers[1].LoseVector(ids[1]);
+
+        var run = await RepairAsync(fixture, "docs", "--dry-run");
+
+        run.Output.Should().ContainAll("LOSES", ids[1], "moves cancel 1");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Scrub_WhileAnotherWorkerIsAway_DoesNotDisputeACopyThatOnlyLacks()
+    {
+        await using var fixture = await StartAsync();
+        fixture.Workers[2].LoseVector((await WriteAsync(fixture))[0]);
+        await fixture.ScrubAsync();
+        await fixture.Workers[1].StopAsync();
+
+        (await fixture.ScrubAsync()).Findings.Should().Contain("3:differs");
+
+        (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Disputed);
+    }
+
+    [Fact]
     public async Task UnchangedWorkers_GetTheAdviceToLoadANewCollection()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();

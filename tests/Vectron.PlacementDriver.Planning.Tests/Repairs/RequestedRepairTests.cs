@@ -166,6 +166,22 @@ public sealed class RequestedRepairTests
         scenario.Outlook.Should().StartWith("The damaged copy of shard 1 is removed. No eligible worker");
     }
 
+    [Theory]
+    [InlineData(28, false)]
+    [InlineData(29, true)]
+    public void AcceptedLoss_DoesNotCoverAClearlyLargerOne(int laterPerMille, bool isKept)
+    {
+        scenario.Scrub([new CopyFinding(Damaged, CopyVerdict.Stale, 99) { AtRiskPerMille = 4 }]);
+        var copy = new CopyToRepair(1, Damaged, scenario.Shard.Epoch, AcceptsLoss: true) { AtRiskPerMille = 4 };
+        Cluster.Apply(new RequestRepairs([copy])).Message.Should().BeEmpty();
+
+        scenario.Scrub([new CopyFinding(Damaged, CopyVerdict.None, 97) { AtRiskPerMille = laterPerMille }]);
+        scenario.Run();
+
+        scenario.Outlook.Contains("may hold writes", StringComparison.Ordinal).Should().Be(isKept);
+        scenario.State.DamagedShards.Contains(1).Should().Be(isKept);
+    }
+
     [Fact]
     public void Request_EndsWhenTheCopyIsSoundAgain()
     {

@@ -176,10 +176,16 @@ public sealed class UnaskedRepairTests
         scenario.Outlook.Should().Contain("predates a restore or an upgrade");
     }
 
-    [Fact]
-    public void MarkFromBeforeARestore_NeedsARequest()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void DamageFromBeforeARestore_NeedsARequest(bool isMarkRestored)
     {
-        scenario.Mark(Damaged);
+        if (isMarkRestored)
+        {
+            scenario.Mark(Damaged);
+        }
+
         Cluster.Apply(new DeclareRestore(""));
         Cluster.Apply(new LeaveFreeze(Force: true)).Message.Should().BeEmpty();
         scenario.Workers.RunFor(30_000);

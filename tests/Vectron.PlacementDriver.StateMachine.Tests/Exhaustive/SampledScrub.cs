@@ -51,8 +51,9 @@ internal sealed record SampledScrub(RecordScrub Command, uint ReadWrites)
     {
         var missing = Array.Find(votes, vote => vote.Blames(copy) && !vote.HasValue(copy));
         var stale = Array.Find(votes, vote => vote.Blames(copy) && vote.HasValue(copy));
+        var onlyLacks = stale is null && !votes.Any(vote => vote.Differs(copy) && vote.HasValue(copy));
         var finding = new CopyFinding(copy.WorkerId, CopyVerdict.None, HeldPercent: 95)
-            .WithOnlyLacks(stale is null && !votes.Any(vote => vote.Differs(copy)), copy.State.FeatureLevel);
+            .WithRisk(onlyLacks, atRiskPerMille: 0, copy.State.FeatureLevel);
         if (copy.IsMarked)
         {
             return finding;

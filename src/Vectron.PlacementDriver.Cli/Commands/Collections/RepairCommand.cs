@@ -53,13 +53,16 @@ internal static class RepairCommand
         if (shardIds.Length > 0 && session.Get(ChangeWaiter.WaitOption) && !options.DryRun)
         {
             var (code, message) = await WaitAsync(session, options, shardIds, cancellationToken);
-            return Show(session, code == ExitCode.Done ? Judge(plan) : code, report with { Message = message });
+            report = report with { Message = message + DescribeRefusals(plan) };
+            return Show(session, code == ExitCode.Done ? Judge(plan) : code, report);
         }
 
         var skippedCount = requestedCount - report.Accepted;
         report = report with
         {
-            Message = Summarize(plan, shardCount, shardIds.Length - skippedCount, skippedCount),
+            Message = plan.Repairs.IsEmpty
+                ? DescribeSoundScope(scope, shardCount)
+                : Summarize(shardIds.Length - skippedCount, skippedCount) + DescribeRefusals(plan),
             Note = await ReadFirstOutlookAsync(session, plan, cancellationToken),
         };
         return Show(session, skippedCount > 0 ? ExitCode.No : Judge(plan), report);
@@ -76,13 +79,19 @@ internal static class RepairCommand
     private static ExitCode Judge(RepairPlan plan) =>
         plan.Repairs.Any(repair => repair.Refusal is not null) ? ExitCode.No : ExitCode.Done;
 
-    private static string Summarize(RepairPlan plan, int shardCount, int repairingCount, int skippedCount)
-    {
-        if (plan.Repairs.IsEmpty)
-        {
-            return $"nothing to repair: a scrub of {Plural.Of(shardCount, "shard")} found no copy to replace";
-        }
+    private static string DescribeRefusals(RepairPlan plan) =>
+        plan.Repairs.Count(repair => repair.Refusal is not null) is > 0 and var count
+            ? $". {Plural.Of(count, "shard")} cannot be repaired or checked now"
+            : "";
 
+    private static string DescribeSoundScope(RepairScope scope, int shardCount)
+    {
+        var finding = $"nothing to repair: a scrub of {Plural.Of(shardCount, "shard")} found no damaged copy";
+        return scope.WorkerId is { } id ? $"{finding} on worker {id}. Other workers' copies may be damaged" : finding;
+    }
+
+    private static string Summarize(int repairingCount, int skippedCount)
+    {
         if (repairingCount == 0)
         {
             return "nothing is repaired";

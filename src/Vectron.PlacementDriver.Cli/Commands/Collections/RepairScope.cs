@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Scrubbing;
 
@@ -54,7 +55,7 @@ internal sealed record RepairScope(string? Collection, ulong? ShardId, ulong? Wo
     }
 
     /// <summary>Scrubs the shards, and plans their repairs.</summary>
-    /// <exception cref="RefusedException">The scrub stopped early or was not recorded.</exception>
+    /// <exception cref="RefusedException">The scrub stopped early.</exception>
     public async Task<(RepairPlan Plan, int ShardCount)> ScrubAndPlanAsync(
         Session session, ScrubOptions options, CancellationToken cancellationToken)
     {
@@ -65,9 +66,15 @@ internal sealed record RepairScope(string? Collection, ulong? ShardId, ulong? Wo
         {
             ImmutableArray<ShardCopies> shards = [.. listed.Select(RepairPlan.WithReplicasOnly).Where(HasWorker)];
             var scrub = await scrubber.RunWithProgressAsync(shards, cancellationToken);
-            if ((scrub.StopReason ?? scrub.MarkFailure ?? scrub.RecordFailure) is { } failure)
+            if (scrub.StopReason is { } reason)
             {
-                throw new RefusedException($"nothing is repaired, because the scrub has failed: {failure}");
+                throw new RefusedException($"nothing is repaired, because the scrub has stopped: {reason}");
+            }
+
+            // The driver checks each request against what it has on record, so the others can still go on.
+            if ((scrub.MarkFailure ?? scrub.RecordFailure) is { } failure)
+            {
+                CommandOutput.WriteError($"warning: the driver could not record all of this scrub: {failure}");
             }
 
             var plan = await RepairPlan.CreateAsync(session.Admin, shards, scrub, WorkerId, cancellationToken);

@@ -32,13 +32,17 @@ internal static class ScrubRequests
         var result = new ScrubResult(
             start.Revision,
             start.AppliedIndex,
-            [.. message.Findings.Select(finding => ToFinding(finding).WithOnlyLacks(finding.OnlyLacks, featureLevel))],
+            [.. message.Findings.Select(finding => ToFinding(finding, featureLevel))],
             [.. message.Differences.Select(ToDifference)]);
         return message.Empty ? result with { IsEmpty = true } : result;
     }
 
-    private static CopyFinding ToFinding(Wire.CopyFinding finding) =>
-        new(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId));
+    private static CopyFinding ToFinding(Wire.CopyFinding message, int featureLevel)
+    {
+        var finding = new CopyFinding(
+            message.WorkerId, (CopyVerdict)message.Verdict, message.HeldPercent, KeepIfStorable(message.VectorId));
+        return finding.WithRisk(message.OnlyLacks, message.AtRiskPerMille, featureLevel);
+    }
 
     private static CopyDifference ToDifference(Wire.CopyDifference message)
     {

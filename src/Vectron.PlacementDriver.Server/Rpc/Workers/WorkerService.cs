@@ -122,7 +122,10 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
         RepairCopiesRequest request, ServerCallContext context)
     {
         var copies = request.Copies.Select(copy =>
-            new StateMachine.Repairs.CopyToRepair(copy.ShardId, copy.WorkerId, copy.Epoch, copy.AcceptLoss));
+            new StateMachine.Repairs.CopyToRepair(copy.ShardId, copy.WorkerId, copy.Epoch, copy.AcceptLoss)
+            {
+                AtRiskPerMille = copy.AtRiskPerMille == 0 ? null : copy.AtRiskPerMille,
+            });
         var command = new RequestValidator().EnsureValid(new StateMachine.Repairs.RequestRepairs([.. copies]));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
 
