@@ -56,8 +56,8 @@ public static class BalanceExplainer
         return $"{imbalance}, but no replica can move: {obstacle}";
     }
 
-    /// <summary>Finds the fullest worker that should give a replica to the emptiest one; null for none.</summary>
-    internal static Candidate? FindFullestSource(CandidatePool pool)
+    // Finds the fullest worker that should give a replica to the emptiest one.
+    private static Candidate? FindFullestSource(CandidatePool pool)
     {
         var target = pool.LeastLoaded;
         return pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);

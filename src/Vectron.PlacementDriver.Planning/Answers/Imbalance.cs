@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -14,6 +15,8 @@ namespace Vectron.PlacementDriver.Planning.Answers;
 /// <param name="NeedsOperator">Whether it stays until an operator acts. In doubt, it does not.</param>
 public sealed record Imbalance(string Explanation, bool NeedsOperator)
 {
+    private static readonly SpreadDecider Spread = new();
+
     /// <summary>Finds what a plan of all moves leaves uneven; null if nothing, or if that plan balances.</summary>
     public static Imbalance? Find(PlacementSnapshot snapshot, MovePlan wholePlan)
     {
@@ -42,14 +45,28 @@ public sealed record Imbalance(string Explanation, bool NeedsOperator)
             return null;
         }
 
-        if (BalanceExplainer.FindFullestSource(pool) is { } source)
+        // The counts may differ between zones, so each zone's extremes are compared.
+        var zones = pool.All.GroupBy(candidate => candidate.Worker.Location.Zone, StringComparer.Ordinal).ToArray();
+        var sources = zones.Select(zone => zone.Max(LoadComparer.Instance)!).OrderDescending(LoadComparer.Instance);
+        foreach (var target in zones.Select(zone => zone.Min(LoadComparer.Instance)!).Order(LoadComparer.Instance))
         {
-            return (source.Worker, pool.LeastLoaded.Worker);
+            if (sources.FirstOrDefault(other => ShouldGiveReplica(planning, other, target)) is { } source)
+            {
+                return (source.Worker, target.Worker);
+            }
         }
 
         var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
         return collection is null ? null : (fullest, emptier);
     }
+
+    // If every move would worsen a shard's spread, the uneven counts are the best that the layout allows.
+    private static bool ShouldGiveReplica(MovePlanning planning, Candidate source, Candidate target) =>
+        source.CanOffloadTo(target)
+        && WorkerCopies.GetShards(planning.Snapshot, source.Worker)
+            .Where(shard => !shard.IsHost(target.Id))
+            .Any(shard => Spread.Evaluate(new(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id))
+                == Verdict.Yes);
 
     private static bool IsChanging(PlacementSnapshot snapshot) =>
         snapshot.Freeze is not null

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Planning.Answers;
 
@@ -17,7 +18,7 @@ internal static class MoveCountdown
     /// <summary>Formats the time until a silent worker counts as down; null if that is already due.</summary>
     public static string? FormatTimeUntilDown(PlacementSnapshot snapshot, Worker worker)
     {
-        var waitMs = snapshot.Settings.EffectiveDownAfterMs;
+        var waitMs = DownTimeout.GetMs(snapshot, worker);
         var dueUnixMs = Math.Max(worker.LastHeartbeatUnixMs + waitMs, worker.MaintenanceUntilUnixMs);
         var remainingMs = NotBeforeElectionPlus(waitMs, snapshot, dueUnixMs) - snapshot.ClockUnixMs;
         return remainingMs < MinShownMs ? null : Wording.FormatDuration(remainingMs);
@@ -32,7 +33,7 @@ internal static class MoveCountdown
         // A silent worker must first be marked down, and a new leader counts the silence only from its election.
         var dueUnixMs = worker.IsServing
             ? countsAsDeadUnixMs
-            : NotBeforeElectionPlus(snapshot.Settings.EffectiveDownAfterMs, snapshot, countsAsDeadUnixMs);
+            : NotBeforeElectionPlus(DownTimeout.GetMs(snapshot, worker), snapshot, countsAsDeadUnixMs);
 
         if (KeepsRestarting(replica, worker) && replica.LatestDeathUnixMs > dueUnixMs)
         {
@@ -44,7 +45,7 @@ internal static class MoveCountdown
         if (isOverdue)
         {
             // No countdown is left to show, so state the rule instead.
-            var silence = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
+            var silence = Wording.FormatDuration(DownTimeout.GetMs(snapshot, worker));
             return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
         }
 

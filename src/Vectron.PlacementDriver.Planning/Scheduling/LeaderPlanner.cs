@@ -18,6 +18,9 @@ public static class LeaderPlanner
     // As a preferred leader, this id means that the shard has no preference.
     private const ulong NoWorker = 0;
 
+    // A transfer takes a few heartbeats, and holds up its shard's writes for up to a second.
+    private const int MaxPendingTransfers = 10;
+
     /// <summary>Plans new leader preferences, and withdraws those whose preferred worker can no longer lead.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">
@@ -71,7 +74,7 @@ public static class LeaderPlanner
             {
                 WithdrawIfImpossible(snapshot, shard, preferences);
             }
-            else if (pendingTransfers < snapshot.Settings.MaxMovesPerLeader)
+            else if (pendingTransfers < MaxPendingTransfers)
             {
                 var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads);
                 if (nextLeaderId != NoWorker)

@@ -25,6 +25,12 @@ internal static class MoveObstacle
             return MessageCode.NoMoveUnderWay.With();
         }
 
+        // The next review ends such a move, and no heartbeat may advance it before that.
+        if (UnwantedTargets.Explain(state, shard, move, state.ClockUnixMs) is { } whyUnwanted)
+        {
+            return whyUnwanted;
+        }
+
         return move.Phase switch
         {
             MovePhase.Starting => ObsoleteMoves.ExplainWhyObsolete(state, shard) ?? FindAddObstacle(state, shard, move),

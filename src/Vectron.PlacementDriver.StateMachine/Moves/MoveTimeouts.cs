@@ -44,6 +44,14 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.Wait);
         }
 
+        if (UnwantedTargets.Explain(state, shard, move, nowUnixMs) is { } whyUnwanted)
+        {
+            // The target is named like a dead one, because it is not to blame.
+            return shard.Replicas.Contains(move.TargetId)
+                ? new MoveVerdict(MoveAction.RollBack, whyUnwanted, move.TargetId)
+                : new MoveVerdict(MoveAction.Cancel, whyUnwanted);
+        }
+
         return move.Phase switch
         {
             MovePhase.Starting => EvaluateStarting(state, shard, move, nowUnixMs),

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement;
@@ -84,10 +85,26 @@ internal static class DrainCheck
             }
         }
 
+        var isTargetLeaving = move is { HasTarget: true } && !KeepsReplica(move.TargetId);
+        if (isTargetLeaving && KeepsReplica(move!.SourceId) && CanSourceStayOrReturn(context, shard, move))
+        {
+            remaining++;
+        }
+
         return remaining;
 
         bool KeepsReplica(ulong id) =>
             id != drainedWorker.Id && context.State.FindWorker(id) is { IsDraining: false, IsDown: false };
+    }
+
+    // The deciders refuse the source as a target, because it still hosts the shard.
+    private static bool CanSourceStayOrReturn(PlacementContext context, Shard shard, ShardMove move)
+    {
+        var (state, source) = (context.State, context.State.FindWorker(move.SourceId)!);
+        var isRefusedAsHost = shard.IsHost(source.Id) && context.GetRules(shard).Allows(source);
+        return isRefusedAsHost
+            && state.FeatureLevel >= FeatureLevels.WantedTargets
+            && (UnwantedTargets.CanGiveUpTarget(state, shard, move) || ReturnRule.GetsOwnNodeId(state, shard, source));
     }
 
     // Chooses the most specific explanation that fits the first stuck shard.

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -64,7 +65,7 @@ public readonly partial struct Replica
             // On a serving worker the replica is stopped. Otherwise it is silent, and dies when its worker is down.
             var timeoutUnixMs = Worker!.IsServing
                 ? GetStoppedDeadlineUnixMs(Worker)
-                : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs;
+                : Worker.LastHeartbeatUnixMs + DownTimeout.GetMs(State, Worker);
             return Math.Max(Worker.MaintenanceUntilUnixMs, timeoutUnixMs);
         }
     }

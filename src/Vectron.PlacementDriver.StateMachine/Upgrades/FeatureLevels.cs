@@ -342,6 +342,12 @@ public static class FeatureLevels
     /// <summary>A move without a target has a goal too, by which a restarted member counts as caught up.</summary>
     internal const int RemovalGoals = 13;
 
+    /// <summary>A move gives up a target that is draining, forbidden or lost, until its removal is sent.</summary>
+    internal const int WantedTargets = 13;
+
+    /// <summary>A draining worker that is silent outside maintenance counts as down after a minute.</summary>
+    internal const int SilentDrains = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 12;
 

@@ -226,6 +226,16 @@ public sealed class GoalTests
     }
 
     [Fact]
+    public void Balance_IsReached_IfOnlyAWorseSpreadCouldEvenTheCounts()
+    {
+        fleet = new Fleet("a b c").CreateCollection().AddWorkers("a");
+
+        RunUntilReached(CheckBalance);
+
+        State.Workers.Values.Select(worker => worker.Shards.Count).Should().Equal(4, 8, 8, 4);
+    }
+
+    [Fact]
     public void Balance_WhereNoReplicaCanMove_NeedsTheOperator()
     {
         fleet = CreateFleet(FleetKind.Today).AddWorkers("a");

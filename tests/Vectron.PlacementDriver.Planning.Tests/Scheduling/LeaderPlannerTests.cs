@@ -24,6 +24,17 @@ public sealed class LeaderPlannerTests
     }
 
     [Fact]
+    public void SixtyLeaders_OnOneWorker_AreHandedOverTenAtATime()
+    {
+        var (cluster, workers) = CreateCluster(60, WorkerCapability.LeaderTransfer);
+        cluster.Current.Shards.Values.Count(shard => shard.PreferredLeaderId != 0).Should().Be(10);
+
+        workers.RunFor(60_000);
+
+        new ulong[] { 1, 2, 3 }.Select(id => CountShardsLedBy(cluster, id)).Should().Equal(20, 20, 20);
+    }
+
+    [Fact]
     public void Leaders_WithoutLeadershipTransfer_DoNotMove()
     {
         var (cluster, workers) = CreateCluster();

@@ -39,13 +39,21 @@ public static class LivenessCheck
     /// </summary>
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindDown(
-        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
-        Find(
+        PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs)
+    {
+        var (shortMs, longMs) = (DownTimeout.GetShortMs(snapshot), snapshot.Settings.EffectiveDownAfterMs);
+        var down = FindWithTimeout(longMs);
+        return shortMs == longMs ? down : [.. down.Concat(FindWithTimeout(shortMs)).OrderBy(each => each.WorkerId)];
+
+        ImmutableArray<SilentWorker> FindWithTimeout(long timeoutMs) => Find(
             snapshot,
             nowUnixMs,
             listeningSinceUnixMs,
-            snapshot.Settings.EffectiveDownAfterMs,
-            worker => !worker.IsDown && nowUnixMs >= worker.MaintenanceUntilUnixMs);
+            timeoutMs,
+            worker => !worker.IsDown
+                && nowUnixMs >= worker.MaintenanceUntilUnixMs
+                && DownTimeout.GetMs(snapshot, worker) == timeoutMs);
+    }
 
     /// <summary>
     /// Finds the workers that can be removed from the worker list. The leader only needs to have been listening for the

@@ -25,7 +25,7 @@ public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Com
             }
 
             var isStillSilent = worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs;
-            var hasTimedOut = draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.EffectiveDownAfterMs;
+            var hasTimedOut = draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= DownTimeout.GetMs(draft, worker);
             var isInMaintenance = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs;
             if (isStillSilent && hasTimedOut && !isInMaintenance)
             {
