@@ -94,7 +94,8 @@ internal static class SurplusRule
 
         // A worker may have gained full snapshots after the damage, so they do not excuse a lower factor. But a move
         // needs no scrub, and neither does the removal of what it has left.
-        var trustsFullSnapshots = shard.IsSurplusFromMove == true || state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
+        var trustsFullSnapshots = (shard.IsSurplusFromMove == true && !HasDisputedCopy(state, shard))
+            || state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
         if (trustsFullSnapshots && CopyProof.HaveAllFullSnapshots(state, shard))
         {
             return false;
@@ -102,6 +103,11 @@ internal static class SurplusRule
 
         return !CopyProof.WasNeverWrittenTo(state, shard);
     }
+
+    // The trim would choose that copy, and only a scrub can show what would be lost with it.
+    private static bool HasDisputedCopy(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(static replica =>
+            !replica.IsDead && CopyDamage.IsDamaged(replica) && CopyDamage.IsDisputed(replica));
 
     // A replica that the current move has added does not count, because that move is about to remove a replica too.
     private static bool HasSurplus(Shard shard)

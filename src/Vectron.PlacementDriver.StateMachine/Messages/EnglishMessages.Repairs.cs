@@ -35,7 +35,7 @@ internal static partial class EnglishMessages
         (MessageCode.RepairAwaitsMember, "the repair of shard {1} needs worker {0} to run it and keep up"),
         (MessageCode.RepairAwaitsHeartbeat, "shard {1} gives up a voter only after another heartbeat of worker {0}"),
         (MessageCode.RepairAwaitsProof, "the repair of shard {1} needs the copy on worker {0} to be proven. "
-            + "Run {2:vectron-pd scrub NAME}"),
+            + "Run {2:vectron-pd scrub NAME}, and 'vectron-pd doctor' if that does not prove it"),
         (MessageCode.RepairAwaitsHandOver, "worker {0} leads shard {1}, and would send its own damaged copy, "
             + "so it must hand over first"),
         (MessageCode.RepairAwaitsMaintenance, "shard {1} cannot spare a voter while worker {0} is in maintenance"),
@@ -56,6 +56,8 @@ internal static partial class EnglishMessages
         // In these, {0} is the shard, and {1} its collection.
         (MessageCode.RepairAwaitsScrub, "the repair of shard {0} needs a new scrub that compares all its copies. "
             + "Run {1:vectron-pd scrub NAME}, or keep a scrubber running"),
+        (MessageCode.RepairAwaitsMove, "shard {0} has another move, and makes only one move at a time. "
+            + "Wait for its end, or run 'vectron-pd moves cancel SHARD'"),
         (MessageCode.RepairWithoutFillUp, "shard {0} would not be filled up again, because repair is paused"),
         (MessageCode.RepairWithoutSoundCopies, "the other copies of shard {0} are damaged too, or differ from each "
             + "other. Load the vectors of {1:q} into a new collection"),

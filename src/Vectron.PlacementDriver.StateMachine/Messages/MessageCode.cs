@@ -242,5 +242,5 @@ internal enum MessageCode
     RepairAwaitsMember, RepairAwaitsProof, RepairAwaitsHandOver, RepairAwaitsMaintenance, RepairAwaitsWrite,
     MarkedLeaderWouldSend, TooManyRemovalsFirst, RepairOfSoundCopy, RepairNeedsFullSnapshots, RepairWithoutWorker,
     RepairAwaitsScrub, RepairWithoutFillUp, RepairWithoutSoundCopies, RepairNeedsThreeReplicas, RepairNeedsLevel,
-    RepairRequestEnded, RepairAwaitsHeartbeat,
+    RepairRequestEnded, RepairAwaitsHeartbeat, RepairAwaitsMove,
 }

@@ -66,7 +66,7 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
         }
 
         return RemainingCopies.FindLastingObstacle(copy)
-            ?? MoveStartRule.FindObstacle(state, shard)
+            ?? (shard.IsMoving ? MessageCode.RepairAwaitsMove.With(shard.Id) : MoveStartRule.FindObstacle(state, shard))
             ?? RemainingCopies.FindObstacle(copy)
             ?? (RepairMoves.MustRemoveFirst(context, copy) ? RemovalFirst.FindLastingObstacle(context, copy) : null);
     }

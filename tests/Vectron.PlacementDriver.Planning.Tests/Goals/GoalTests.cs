@@ -229,6 +229,7 @@ public sealed class GoalTests
     public void Balance_IsReached_IfOnlyAWorseSpreadCouldEvenTheCounts()
     {
         fleet = new Fleet("a b c").CreateCollection().AddWorkers("a");
+        Apply(new UpdateSettings([new SettingValue("newcomer_wait_ms", 0)]));
 
         RunUntilReached(CheckBalance);
 

@@ -281,4 +281,33 @@ public sealed class UnaskedRepairTests
         scenario.Shard.Replicas.Should().Contain(Damaged);
         scenario.State.GetFinding("zone-spread")!.Outlook.Should().Contain("may hold writes");
     }
+
+    [Fact]
+    public void SurplusOfACancelledMove_IsNotTrimmedAtTheCostOfAnOutvotedCopy()
+    {
+        Cluster.Apply(new MoveReplica(1, scenario.Other, 4)).Message.Should().BeEmpty();
+        scenario.RunUntil(MovePhase.RemovalDue);
+        var otherIds = scenario.Shard.Replicas.Remove(Damaged);
+        CopyDifference[] differences = [.. otherIds.Select(id => new CopyDifference(id, Damaged))];
+        scenario.Scrub([new CopyFinding(Damaged, CopyVerdict.Stale, 60)], differences);
+        scenario.Request(Damaged, acceptsLoss: true).Message.Should().Contain("moves cancel");
+
+        Cluster.Apply(new CancelMove(1)).Message.Should().BeEmpty();
+        scenario.ShouldKeep(Damaged);
+
+        scenario.Request(Damaged, acceptsLoss: true).Message.Should().BeEmpty();
+        scenario.Scrub(differences: differences);
+        scenario.Run();
+        scenario.ShouldBeWhole();
+    }
+
+    [Fact]
+    public void UnverifiedOtherCopy_ThatLacksSomething_LeavesOnlyANewCollection()
+    {
+        Cluster.SetReasons(1, CopyReason.Gap, scenario.Other);
+
+        scenario.Scrub([RepairScenario.Lacking(Damaged)], [new CopyDifference(scenario.Other, Damaged)]);
+
+        scenario.Outlook.Should().Contain("into a new collection");
+    }
 }
