@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.StateMachine.Repairs;
 /// removes (<see cref="RemovalFirst"/>). Both need a <see cref="RepairConsent"/> and sound
 /// <see cref="RemainingCopies"/>, at the start and again at the removal.
 /// </summary>
-public static class RepairMoves
+internal static class RepairMoves
 {
     /// <summary>Whether the shard's move is to replace or remove a damaged copy.</summary>
     public static bool IsUnderWay(Shard shard) => shard.Move is { Kind: MoveKind.CopyRepair, IsRollBack: false };

@@ -1,6 +1,6 @@
 using System.Globalization;
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
-using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -55,8 +55,9 @@ public sealed class RandomClusterTests
         {
             if (shard.IsMoving)
             {
-                ShardTally.Of(fleet.State, shard).Health.Should().BeOneOf(
-                    [ShardHealth.NoMajority, ShardHealth.None], "only a lost majority may hold up a move:\n{0}", fleet.ExplainShard(shard.Id));
+                // A member whose removal is unconfirmed may still count for the majority.
+                GroupMajority.IsCertain(fleet.State, shard, replica => replica.IsLive).Should().BeFalse(
+                    "only a lost majority may hold up a move:\n{0}", fleet.ExplainShard(shard.Id));
                 fleet.Workers[shard.Id].HasQuorum(id => !fleet.Workers.DeadWorkers.Contains(id)).Should().BeFalse();
             }
 

@@ -45,6 +45,8 @@ public sealed class RestoreTests
         restored.Freeze!.Reason.Should().Be("it was restored from a backup: tape 7");
         restored.IncomingBackup.Should().BeNull();
         restored.Shards.Values.Should().NotContain(shard => shard.SearchCopies != null, "search-only workers may have missed writes since the backup");
+        restored.Shards.Values.Should().NotContain(
+            shard => shard.Scrub != null && shard.Scrub.ComparedRevision != 0, "workers may have restarted since");
         var comparable = backup.FeatureLevel < FeatureLevels.DecidingFields ? WithoutFilledFields(restored) : restored;
         DescribeContent(comparable, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
@@ -270,7 +272,14 @@ public sealed class RestoreTests
         .. state.AbsentWorkers.Values.Select(ToJson),
         .. state.Rerankers.Values.Select(ToJson),
         .. state.Collections.Values.Select(collection => $"{collection.Name} {collection.ReplicationFactor} {string.Join(',', collection.Routes.ShardIds)}"),
-        .. state.Shards.Values.Select(shard => ToJson(shard with { Epoch = shard.Epoch - epochOffset, Published = null, Reported = null, SearchCopies = null })),
+        .. state.Shards.Values.Select(shard => ToJson(shard with
+        {
+            Epoch = shard.Epoch - epochOffset,
+            Published = null,
+            Reported = null,
+            SearchCopies = null,
+            Scrub = shard.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,
+        })),
         .. state.SettingsHistory.Select(ToJson),
         ToJson(state.Settings),
         ToJson(state.Pauses),
