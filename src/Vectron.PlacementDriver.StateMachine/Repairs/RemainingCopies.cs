@@ -24,16 +24,16 @@ internal static class RemainingCopies
     {
         var shard = damaged.Shard;
         Replica[] others = [.. List(damaged)];
-        if (others.Length == 0 || others.Any(IsDamagedToo) || HaveDifference(shard, others))
+        if (others.All(IsBeyondProof) || others.Any(other => other.IsMarked) || HaveDifference(shard, others))
         {
             return MessageCode.RepairWithoutSoundCopies.With(shard.Id, shard.Collection);
         }
 
         return FindFirst(others, MessageCode.RepairNeedsFullSnapshots, other => other.Worker?.HasFullSnapshots == false);
 
-        // No scrub proves an unverified copy that lacks something.
-        bool IsDamagedToo(Replica other) => other.IsMarked
-            || (other.Reason > CopyReason.Doubt && shard.Scrub?.Lacks(other.WorkerId, damaged.WorkerId) == true);
+        // No scrub proves an unverified copy that lacks something. Only beside a proven one can it be confirmed.
+        bool IsBeyondProof(Replica other) =>
+            other.Reason > CopyReason.Doubt && shard.Scrub?.Lacks(other.WorkerId, damaged.WorkerId) == true;
     }
 
     /// <summary>Explains that no fresh scrub has compared all copies; null if one has.</summary>

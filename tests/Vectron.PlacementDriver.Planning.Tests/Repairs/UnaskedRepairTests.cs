@@ -302,11 +302,12 @@ public sealed class UnaskedRepairTests
     }
 
     [Fact]
-    public void UnverifiedOtherCopy_ThatLacksSomething_LeavesOnlyANewCollection()
+    public void OtherCopies_ThatAreAllUnverifiedAndLackSomething_LeaveOnlyANewCollection()
     {
-        Cluster.SetReasons(1, CopyReason.Gap, scenario.Other);
+        ulong[] otherIds = [scenario.Other, scenario.Shard.LeaderId];
+        Cluster.SetReasons(1, CopyReason.Gap, otherIds);
 
-        scenario.Scrub([RepairScenario.Lacking(Damaged)], [new CopyDifference(scenario.Other, Damaged)]);
+        scenario.Scrub([RepairScenario.Lacking(Damaged)], [.. otherIds.Select(id => new CopyDifference(id, Damaged))]);
 
         scenario.Outlook.Should().Contain("into a new collection");
     }
