@@ -48,6 +48,22 @@ public sealed partial class PlacementDriverAdmin
             cancellationToken);
 
     /// <summary>
+    /// Drains workers together, and has their ids retired once they are empty. The call carries an idempotency key.
+    /// </summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<DecommissionWorkersResponse>> DecommissionWorkersAsync(
+        DecommissionWorkersRequest request,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(WorkerService.WorkerServiceClient.DecommissionWorkers),
+            CallKind.Write,
+            static (node, message, options) => node.Workers.DecommissionWorkersAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>
     /// Declares that a worker which is refused for no longer announcing <c>has_data</c> still has its data, so that it
     /// may register again. The call carries an idempotency key.
     /// </summary>

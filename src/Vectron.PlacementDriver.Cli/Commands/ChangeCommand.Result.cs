@@ -47,6 +47,9 @@ internal sealed partial record ChangeCommand
         /// </summary>
         public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
 
+        /// <summary>Says whether the wait has found anything left to do.</summary>
+        public Func<bool> HasSeenWork { get; init; } = () => false;
+
         /// <summary>Whether there is anything for <c>--wait</c> to do.</summary>
         public bool CanWait => CountRemaining is not null || Poll is not null;
     }

@@ -197,7 +197,8 @@ internal sealed partial record ChangeCommand
         }
 
         var (code, message) = await WaitIfAskedAsync(session, result, waited: TimeSpan.Zero, cancellationToken);
-        return Show(session, code, new ChangeReport(message) { Changed = false }.With(requests.Single()));
+        var report = new ChangeReport(message) { Changed = false, HasSeenWork = result.HasSeenWork() };
+        return Show(session, code, report.With(requests.Single()));
     }
 
     private async Task<ExitCode> SimulateAsync(Session session, CancellationToken cancellationToken)
@@ -317,9 +318,11 @@ internal sealed partial record ChangeCommand
             var (code, message) = await WaitIfAskedAsync(session, result, waited, cancellationToken);
             if (code != ExitCode.Done)
             {
-                return (code, report with { Message = message });
+                return (code, report with { Message = message, HasSeenWork = result.HasSeenWork() });
             }
 
+            // A request that changes nothing may still wait for work that began earlier.
+            report = report with { HasSeenWork = report.HasSeenWork || result.HasSeenWork() };
             messages.Add(message);
             report = report with { Message = string.Join("; ", messages) };
         }

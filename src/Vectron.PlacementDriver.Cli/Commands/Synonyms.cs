@@ -52,6 +52,7 @@ internal static class Synonyms
 
         // Translate the other verbs.
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|disk-sound|confirm)", "worker $1"),
+        ("workers decommission", "worker decommission"),
         ("worker uncordon", "worker undrain"),
         ("(members|worker) (?:delete|rm)", "$1 remove"),
         ("collections (?:remove|rm)", "collections delete"),

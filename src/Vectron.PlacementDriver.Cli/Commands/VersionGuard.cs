@@ -17,6 +17,7 @@ internal static class VersionGuard
     private static readonly Version OldestRelease = new(2, 0, 0);
     private static readonly Version OldestReleaseWithGoals = new(3, 0, 0);
     private static readonly Version OldestReleaseWithRepairs = new(3, 0, 0);
+    private static readonly Version OldestReleaseWithDecommissions = new(3, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -71,18 +72,28 @@ internal static class VersionGuard
     public static async Task CheckRepairsAsync(Session session, CancellationToken cancellationToken)
     {
         await CheckClusterAsync(session, cancellationToken);
-        var status = await session.FetchNodesAsync(cancellationToken);
-        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithRepairs)) is { } node)
-        {
-            throw Refuse(
-                $"node {node.NodeId} runs {node.Version}, but repairs need {OldestReleaseWithRepairs} or later");
-        }
+        await RequireReleaseAsync(session, OldestReleaseWithRepairs, "repairs", cancellationToken);
     }
+
+    /// <summary>Checks that every node knows decommissions.</summary>
+    /// <exception cref="RefusedException">A member that has answered does not.</exception>
+    public static Task CheckDecommissionsAsync(Session session, CancellationToken cancellationToken) =>
+        RequireReleaseAsync(session, OldestReleaseWithDecommissions, "decommissions", cancellationToken);
 
     /// <summary>Refuses a wait, because of a node that cannot judge its goal.</summary>
     public static RefusedException RefuseWait(string cause) => Refuse(
         $"{cause}, but this --wait needs {OldestReleaseWithGoals} or later: "
         + "use the vectron-pd of that node's release until all nodes are upgraded");
+
+    private static async Task RequireReleaseAsync(
+        Session session, Version oldest, string features, CancellationToken cancellationToken)
+    {
+        var status = await session.FetchNodesAsync(cancellationToken);
+        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, oldest)) is { } node)
+        {
+            throw Refuse($"node {node.NodeId} runs {node.Version}, but {features} need {oldest} or later");
+        }
+    }
 
     // The node that answered first may be joining, and a cluster that has just started may still raise its level.
     private static async Task WaitForLevelAsync(Session session, CancellationToken cancellationToken)

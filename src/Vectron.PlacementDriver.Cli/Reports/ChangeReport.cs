@@ -24,6 +24,10 @@ internal sealed record ChangeReport(string Message) : MessageReport(Message)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ulong? WorkerId { get; init; }
 
+    /// <summary>The ids of the decommissioned workers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ulong>? WorkerIds { get; init; }
+
     /// <summary>The end of the worker's maintenance; 0 if it was ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? MaintenanceUntilUnixMs { get; init; }
@@ -72,6 +76,9 @@ internal sealed record ChangeReport(string Message) : MessageReport(Message)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ulong? LeaderNodeId { get; init; }
 
+    /// <summary>Whether the command has waited for work, so that the cluster has changed in any case.</summary>
+    internal bool HasSeenWork { get; init; }
+
     /// <summary>Adds what a request that the driver has accepted was about.</summary>
     public ChangeReport With(DryRunRequest change) => change switch
     {
@@ -109,7 +116,7 @@ internal sealed record ChangeReport(string Message) : MessageReport(Message)
     {
         base.Render(console);
         var saysSoAlready = Message.StartsWith("nothing ", StringComparison.Ordinal);
-        if (Changed == false && Code is null && !saysSoAlready)
+        if (Changed == false && Code is null && !HasSeenWork && !saysSoAlready)
         {
             console.WriteLine("nothing changed");
         }

@@ -44,6 +44,9 @@ internal sealed record StatusReport(
     /// <summary>The number of shards in each health status, healthiest first.</summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
+    /// <summary>What the loss of each zone would stop now; empty unless there are several zones.</summary>
+    public ImmutableArray<StatusZone> Zones { get; init; } = [];
+
     /// <summary>
     /// Whether the cluster has shards, but none of them has a live replica. JSON then has the health "degraded", while
     /// the text for people calls it an outage.
@@ -98,6 +101,7 @@ internal sealed record StatusReport(
             ServesNoShard = ClusterVerdict.ServesNoShard(status.Health),
             WorkerHealth = ToStatusCounts(status.Health.Workers),
             ShardHealth = ToStatusCounts(status.Health.Shards),
+            Zones = [.. status.Health.Zones.Select(zone => new StatusZone(zone.Zone, zone.StoppedShards))],
         };
     }
 
@@ -110,6 +114,12 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"workers      {Workers}{FormatBreakdown(WorkerHealth)}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated($"shards       {DescribeShards()}");
+        if (!Zones.IsEmpty)
+        {
+            var counts = string.Join(", ", Zones.Select(zone => $"{zone.Zone}: {zone.StoppedShards}"));
+            console.MarkupLineInterpolated($"zones        shards that a zone's loss would stop now: {counts}");
+        }
+
         console.MarkupLineInterpolated($"revision     {DescribeRevision()}");
         RenderFindings(console);
     }
@@ -157,6 +167,9 @@ internal sealed record StatusReport(
         /// <summary>Whether another finding names the cause, so that only the JSON lists this one.</summary>
         internal bool HasCommonCause { get; init; }
     }
+
+    /// <summary>A zone, and the number of shards that would lose their majority without it.</summary>
+    internal sealed record StatusZone(string Zone, int StoppedShards);
 
     /// <summary>The number of workers or shards with one status.</summary>
     internal sealed record StatusCount(string Status, int Count);

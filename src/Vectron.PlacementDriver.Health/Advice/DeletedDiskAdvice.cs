@@ -18,6 +18,6 @@ public static class DeletedDiskAdvice
 
     /// <summary>Returns the advice for an id, or for a placeholder.</summary>
     public static AdviceText For(string workerId) =>
-        "If its disk will be deleted, run " + ShellCommand.Of("worker disk-lost", workerId) + " once it has stopped, "
+        "If its disk will be deleted, run " + ShellCommand.Of("worker decommission", workerId) + " to retire its id, "
         + "or a new worker at its address inherits its id and may stay idle";
 }

@@ -28,6 +28,13 @@ internal static class GroupMajority
     private static (bool WithChangingMember, bool WithoutChangingMember) Evaluate(
         PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> isSelected)
     {
+        // A learner is promoted only while a majority of the larger group can be relied on.
+        if (shard.LearnerId is not null)
+        {
+            var hasMajorityOfVoters = snapshot.IsMajority(shard, isSelected);
+            return (WithChangingMember: hasMajorityOfVoters, WithoutChangingMember: hasMajorityOfVoters);
+        }
+
         var changingId = shard.Move switch
         {
             { Phase: MovePhase.Adding } move => move.TargetId,

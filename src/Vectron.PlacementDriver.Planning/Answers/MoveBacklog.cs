@@ -86,7 +86,7 @@ internal sealed class MoveBacklog
 
     private bool CanGetReplica(HealthContext context, Shard shard) =>
         (shard.IsMoving || MoveStartRule.FindObstacle(snapshot, shard) is null)
-        && snapshot.CountLiveReplicas(shard) > shard.Replicas.Length / 2
+        && snapshot.HasLiveMajority(shard)
         && context.HasSpareWorker(shard);
 
     private void AddReplacements(Shard shard)

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -5,7 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Answers;
 
-/// <summary>Finds out which limits on concurrent moves hold up the moves that have not started.</summary>
+/// <summary>Finds out which limits on concurrent moves hold up the remaining moves.</summary>
 internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
 {
     // Raising a setting helps little unless it holds up this share of the moves.
@@ -17,6 +18,8 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
 
     /// <summary>The number of moves that have not started.</summary>
     public int WaitingCount { get; private set; }
+
+    private IMoveSlots Slots => running.Slots;
 
     public void AddWaitingMove(Shard shard, ulong sourceId)
     {
@@ -38,43 +41,52 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
     /// <summary>Returns each setting whose slots are used up, as NAME=VALUE.</summary>
     public IEnumerable<string> FindExhaustedSettings()
     {
-        if (WaitingCount == 0)
-        {
-            yield break;
-        }
-
         var settings = snapshot.Settings;
-        if (running.UsedSlots >= settings.MaxMoves)
+        var obstacles = snapshot.MovingShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Move!.Phase == MovePhase.Starting)
+            .Select(shard => MoveObstacle.Find(snapshot, shard)?.Code)
+            .ToArray();
+        if (WaitingCount > 0 && Slots.UsedCount >= settings.MaxMoves)
         {
             yield return InvariantText.Of($"max_moves={settings.MaxMoves}");
         }
 
-        if (AreManyWaitingFor(waitingByLeader, id => running.CountSlotsOfLeader(id) >= settings.MaxMovesPerLeader))
+        if (AreManyWaitingFor(waitingByLeader, Slots.IsHeldByLeaderLimit) || HoldsManyUp(MessageCode.TooManyNewVoters))
         {
             yield return InvariantText.Of($"max_moves_per_leader={settings.MaxMovesPerLeader}");
         }
 
-        if (AreManyWaitingFor(waitingBySource, IsWorkerFull) || AreMostTargets(target => IsWorkerFull(target.Id)))
+        if (AreManyWaitingFor(waitingByLeader, id => Slots.CountRoomOfLeader(id) <= 0 && IsWorkerFull(id))
+            || AreManyWaitingFor(waitingBySource, IsWorkerFull)
+            || AreMostTargets(target => IsWorkerFull(target.Id))
+            || HoldsManyUp(MessageCode.TooManyCopiesOfWorker))
         {
             yield return InvariantText.Of($"max_moves_per_worker={settings.MaxMovesPerWorker}");
         }
 
-        if (AreMostTargets(target => running.CountIntoZone(target.Location) >= settings.MaxMovesPerZone))
+        if (AreMostTargets(target => Slots.CountRoomInZone(target.Location) <= 0)
+            || HoldsManyUp(MessageCode.TooManyCopiesIntoZone))
         {
             yield return InvariantText.Of($"max_moves_per_zone={settings.MaxMovesPerZone}");
         }
+
+        // A move that has started may wait for a limit too.
+        bool HoldsManyUp(MessageCode limit) =>
+            IsLargeShare(obstacles.Count(code => code == limit), WaitingCount + obstacles.Length);
     }
 
-    // More moves can run than the setting says, because slow repairs get extra slots, and the route grace needs none.
+    private static bool IsLargeShare(long count, long total) => count > 0 && count * 100 >= total * MinHeldUpPercent;
+
+    // More moves can run than the setting says, because a move needs a slot only for a part of its time.
     private static int CountWaves(SortedDictionary<ulong, int> waiting, Func<ulong, int> countRunning, int setting) =>
         waiting.Select(entry => entry.Value / Math.Max(setting, countRunning(entry.Key))).DefaultIfEmpty(0).Max();
 
-    private bool IsWorkerFull(ulong id) => running.CountSlotsOfWorker(id) >= snapshot.Settings.MaxMovesPerWorker;
+    private bool IsWorkerFull(ulong id) => Slots.CountRoomOfWorker(id) <= 0 && !Slots.IsHeldByLeaderLimit(id);
 
     private bool AreManyWaitingFor(SortedDictionary<ulong, int> waitingByWorker, Func<ulong, bool> isFull)
     {
         var heldUpCount = waitingByWorker.Where(entry => isFull(entry.Key)).Sum(entry => (long)entry.Value);
-        return heldUpCount * 100 >= (long)WaitingCount * MinHeldUpPercent;
+        return IsLargeShare(heldUpCount, WaitingCount);
     }
 
     // The waiting moves have no targets yet, so the targets of the moves in progress stand in for them.
@@ -85,6 +97,6 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
             .OfType<Worker>()
             .DistinctBy(target => target.Id)
             .ToArray();
-        return targets.Count(isFull) > targets.Length / 2;
+        return WaitingCount > 0 && targets.Count(isFull) > targets.Length / 2;
     }
 }

@@ -85,7 +85,7 @@ internal static class OperatorObstacle
     };
 
     private static bool HasRetiredHalf(PlacementSnapshot snapshot, Shard shard) =>
-        2 * shard.Replicas.Count(id => snapshot.Workers[id].IsRetired) >= shard.Replicas.Length;
+        !snapshot.IsMajority(shard, static replica => !replica.IsDiskLost);
 
     // Whether a worker is refused only for now.
     private static bool MayGetTarget(PlacementSnapshot snapshot, Wait wait)

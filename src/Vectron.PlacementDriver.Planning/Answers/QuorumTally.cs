@@ -45,24 +45,24 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     /// <summary>Whether a shard can rely on a replica while other workers are stopped.</summary>
     public static bool CanRelyOn(in Replica replica) => replica.KeepsUp || IsExpectedToStart(replica);
 
+    /// <summary>Whether a shard has a majority, or is about to get its first one, and would lose it.</summary>
+    public bool WouldLoseQuorum(Shard shard) =>
+        !GroupMajority.IsCertain(snapshot, shard, countsAfterStop) && HasQuorumToLose(shard);
+
     public void Add(Shard shard)
     {
-        // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no
-        // majority to lose, and the stop would be allowed.
-        var hasMajorityNow = GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive);
-        var isStarting = IsStarting(shard);
-        if (!hasMajorityNow && !isStarting)
+        if (!HasQuorumToLose(shard))
         {
             AlreadyWithoutQuorum.Add(shard.Id);
             return;
         }
 
-        if (isStarting)
+        if (IsStarting(shard))
         {
             Starting.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, countsAfterStop))
+        if (WouldLoseQuorum(shard))
         {
             LosingQuorum.Add(shard.Id);
         }
@@ -76,6 +76,11 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
     }
+
+    // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no majority to
+    // lose, and the stop would be allowed.
+    private bool HasQuorumToLose(Shard shard) =>
+        GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive) || IsStarting(shard);
 
     // A new shard's replicas count before they report. Otherwise every creation would interrupt a rolling restart.
     private static bool IsExpectedToStart(in Replica replica)

@@ -33,7 +33,7 @@ internal static class WaitExplainer
             WaitReason.GracePeriod => ExplainGracePeriod(snapshot, shard, workerId),
             WaitReason.NotIntact => ExplainNotIntact(shard, workerId),
             WaitReason.NeedsOperator => ExplainRunningReplica(snapshot, shard),
-            WaitReason.Repair or WaitReason.Disputed => Wording.ToSentence(wait.Obstacle!),
+            WaitReason.Repair or WaitReason.Disputed or WaitReason.Learner => Wording.ToSentence(wait.Obstacle!),
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
             WaitReason.LeaderIndex => Wording.ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),

@@ -13,7 +13,7 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        var isDrained = worker is { IsDraining: true, IsServing: true, Shards.IsEmpty: true };
+        var isDrained = worker is { IsDraining: true, IsDecommissioning: null, IsServing: true, Shards.IsEmpty: true };
         if (!isDrained)
         {
             return null;
@@ -35,5 +35,5 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
     private static AdviceText AdviseToReuse(string id, bool canReturn) => canReturn
         ? "If you want to reuse the worker instead, run " + ShellCommand.Of("worker undrain", id)
         : "If you want to reuse the worker instead, stop it, empty its data directory, "
-            + "run " + ShellCommand.Of("worker disk-lost", id) + ", and start it";
+            + "run " + ShellCommand.Of("worker decommission", id) + ", and start it";
 }

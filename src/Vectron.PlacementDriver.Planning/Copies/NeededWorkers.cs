@@ -59,12 +59,8 @@ public static class NeededWorkers
         return replica.State.GetReplicas(replica.Shard).Any(IsExpectedBack, exceptId: replica.WorkerId);
     }
 
-    private static bool AreOthersMajority(Replica replica)
-    {
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
-        return 2 * othersTakingPart > replica.Shard.Replicas.Length;
-    }
+    private static bool AreOthersMajority(Replica replica) =>
+        replica.State.IsMajority(replica.Shard, other => other.WorkerId != replica.WorkerId && other.TakesPart);
 
     // A replica is expected back only if its worker is away or has just restarted. Waiting for a replica that is
     // dead, or cut off or removed from its group, could pause the scrub for good.

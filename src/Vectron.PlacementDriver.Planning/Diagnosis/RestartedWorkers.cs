@@ -14,18 +14,12 @@ internal static class RestartedWorkers
         + "see docs/reference/disasters.md#all-workers-are-down";
 
     /// <summary>Whether any replica of the shard cannot start before the freeze ends.</summary>
-    public static bool HoldReplica(PlacementSnapshot state, Shard shard) => CountWaitingReplicas(state, shard) > 0;
+    public static bool HoldReplica(PlacementSnapshot state, Shard shard) =>
+        state.Freeze is { } freeze && state.GetReplicas(shard).Any(replica => IsWaiting(replica, freeze.SinceUnixMs));
 
     /// <summary>Whether the shard cannot have a majority before the freeze ends.</summary>
-    public static bool BlockMajority(PlacementSnapshot state, Shard shard)
-    {
-        var otherCount = shard.Replicas.Length - CountWaitingReplicas(state, shard);
-        return otherCount <= shard.Replicas.Length / 2;
-    }
-
-    private static int CountWaitingReplicas(PlacementSnapshot state, Shard shard) => state.Freeze is { } freeze
-        ? state.GetReplicas(shard).Count(replica => IsWaiting(replica, freeze.SinceUnixMs))
-        : 0;
+    public static bool BlockMajority(PlacementSnapshot state, Shard shard) =>
+        state.Freeze is { } freeze && !state.IsMajority(shard, replica => !IsWaiting(replica, freeze.SinceUnixMs));
 
     private static bool IsWaiting(Replica replica, long frozenSinceUnixMs)
     {

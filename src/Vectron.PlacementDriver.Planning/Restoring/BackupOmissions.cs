@@ -18,5 +18,10 @@ public static class BackupOmissions
         {
             yield return "which shards' groups may have members that the driver does not know";
         }
+
+        if (formatLevel < FeatureLevels.Learners && shards.Any(shard => shard.StartedAsLearners is not null))
+        {
+            yield return "which replicas are learners, or began as such";
+        }
     }
 }

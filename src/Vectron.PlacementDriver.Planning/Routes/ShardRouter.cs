@@ -32,7 +32,9 @@ public static class ShardRouter
         var shard = snapshot.Shards[shardId];
 
         // Fast path: if no replica can outrank the leader, there is no need to build the whole route.
-        if (!HasEpochsReportedAfterRestore(shard) && RouteRanking.FindLeaderIfBestRanked(snapshot, shard) is { } leader)
+        if (!HasEpochsReportedAfterRestore(shard)
+            && RouteRanking.FindLeaderIfBestRanked(snapshot, shard) is { } leader
+            && !IsAtPreviousEpoch(shard, leader))
         {
             return new ShardRoute(shard, leader);
         }
@@ -94,10 +96,11 @@ public static class ShardRouter
     // True only during the freeze after a restore. Routes then use the epochs that workers report, not the backup's.
     private static bool HasEpochsReportedAfterRestore(Shard shard) => shard.ReportedEpochs is not null;
 
-    // If another replica stands in for the leader, gateways must get that replica's id and the epoch that it knows.
+    // Gateways must get the route leader's id and the epoch that it knows. Even the shard's leader may lack the newest
+    // one, if it has taken over from the worker that was sent it.
     private static Shard WithRouteLeader(Shard shard, Worker? routeLeader)
     {
-        if (routeLeader is null || routeLeader.Id == shard.LeaderId)
+        if (routeLeader is null)
         {
             return shard;
         }
@@ -109,7 +112,7 @@ public static class ShardRouter
         }
 
         // Without a published membership, gateways get the current epoch.
-        return shard with { LeaderId = routeLeader.Id, Published = null };
+        return routeLeader.Id == shard.LeaderId ? shard : shard with { LeaderId = routeLeader.Id, Published = null };
     }
 
     // When a move adds or removes a member, the shard gets a new epoch. A worker learns it with its next heartbeat.

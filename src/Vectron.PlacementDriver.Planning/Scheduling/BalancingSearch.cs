@@ -66,7 +66,13 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate source, I
             var keepsSpare = planning.Health.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard);
             if (IsBusy(shard))
             {
-                busyShards = new BusyShards(Exist: true, AnyKeepsSpare: busyShards.AnyKeepsSpare || keepsSpare);
+                // A shard that has nowhere to go is no reason to wait.
+                var isNews = !busyShards.Exist || (keepsSpare && !busyShards.AnyKeepsSpare);
+                if (isNews && targets.HasTarget(shard))
+                {
+                    busyShards = new BusyShards(Exist: true, AnyKeepsSpare: keepsSpare);
+                }
+
                 continue;
             }
 

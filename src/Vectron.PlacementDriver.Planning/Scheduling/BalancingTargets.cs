@@ -36,18 +36,19 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate source, 
             MovesLeader: shard.LeaderId == source.Id);
     }
 
+    /// <summary>Whether the source's replica could move once the shard is no longer busy.</summary>
+    public bool HasTarget(Shard shard) =>
+        FindLeastLoaded(shard, planning.Health.GetSpread(shard.Collection)) is not null;
+
+    private Candidate? FindLeastLoaded(Shard shard, CollectionSpread spread) => planning.Targets.FindForBalancing(
+        shard, source, goal.NeedsLighterTarget, candidate => CanReceive(shard, spread, candidate));
+
+    private bool CanReceive(Shard shard, CollectionSpread spread, Candidate target) =>
+        spread.GetExcess(target.Id) <= spread.GetExcess(source.Id) - goal.MinExcessGap && IsAllowed(shard, target);
+
     private Candidate? ChooseTarget(Shard shard, CollectionSpread spread)
     {
-        if (!planning.CanPlanMove(shard))
-        {
-            return null;
-        }
-
-        var maxExcess = spread.GetExcess(source.Id) - goal.MinExcessGap;
-        bool CanReceive(Candidate candidate) =>
-            spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
-
-        var leastLoaded = planning.Targets.FindForBalancing(shard, source, goal.NeedsLighterTarget, CanReceive);
+        var leastLoaded = planning.CanPlanMove(shard) ? FindLeastLoaded(shard, spread) : null;
         if (leastLoaded is null)
         {
             return null;
@@ -56,7 +57,11 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate source, 
         if (IsAtMoveLimit(shard, leastLoaded) || goal.MayPreferAnotherTarget(spread, leastLoaded))
         {
             return planning.Targets.FindBestRanked(
-                shard, source.Id, leastLoaded, getRank: candidate => GetRank(shard, spread, candidate), CanReceive);
+                shard,
+                source.Id,
+                leastLoaded,
+                getRank: candidate => GetRank(shard, spread, candidate),
+                isAcceptable: candidate => CanReceive(shard, spread, candidate));
         }
 
         return leastLoaded;

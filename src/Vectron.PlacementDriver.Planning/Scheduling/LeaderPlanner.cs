@@ -132,7 +132,7 @@ public static class LeaderPlanner
         var replica = snapshot.GetReplica(shard, workerId);
         var isOutsider = replica.OutsideSinceUnixMs is not null;
         return !isOutsider
-            && !replica.IsBehind
+            && replica is { IsBehind: false, IsLearner: false }
             && replica.Health.Allows(Permission.Lead)
             && !IsOutrankedByBetterCopy(snapshot, shard, workerId);
     }

@@ -15,20 +15,22 @@ internal sealed partial class MovePlanning
     /// <summary>Whether any move is throttled. Balancing then waits, as that move will change the balance.</summary>
     public bool HasThrottledMoves => ThrottledMoveCount > 0;
 
+    private IMoveSlots Slots => Context.InFlight.Slots;
+
     // Balancing and other optional moves stop at half of the cluster's limit, to leave room for necessary moves.
     private bool IsHalfOfClusterLimitReached =>
-        !IsForecast && Context.InFlight.UsedSlots >= (Snapshot.Settings.MaxMoves + 1) / 2;
+        !IsForecast && Slots.UsedCount >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
     public bool IsClusterLimitReached(MoveKind kind) =>
-        !IsForecast && Context.InFlight.FindReachedLimit(kind) is not null;
+        !IsForecast && Slots.FindReachedLimit(kind) is not null;
 
     /// <summary>
     /// Whether any concurrency limit delays one move: that of the cluster, the shard's leader, the source or, if one is
     /// given, the target.
     /// </summary>
     public bool IsAtAnyMoveLimit(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
-        !IsForecast && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
+        !IsForecast && Slots.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
 
     /// <summary>
     /// Whether two workers may exchange replicas. The caller has checked each of the two moves on its own. This method
@@ -41,9 +43,7 @@ internal sealed partial class MovePlanning
             return true;
         }
 
-        var moves = Context.InFlight;
-        var settings = Snapshot.Settings;
-        var hasRoom = moves.UsedSlots + MovesPerSwap <= settings.MaxMoves
+        var hasRoom = Slots.UsedCount + MovesPerSwap <= Snapshot.Settings.MaxMoves
             && CanTakePartInSwap(firstWorker)
             && CanTakePartInSwap(secondWorker);
         if (!hasRoom)
@@ -52,17 +52,15 @@ internal sealed partial class MovePlanning
         }
 
         var haveSameLeader = firstShard.LeaderId == secondShard.LeaderId;
-        return !haveSameLeader
-            || moves.CountSlotsOfLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
+        return !haveSameLeader || Slots.CountRoomOfLeader(firstShard.LeaderId) >= MovesPerSwap;
     }
 
-    private bool CanTakePartInSwap(Worker worker) =>
-        Context.InFlight.CountSlotsOfWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
-        && HasZoneRoomForBothMoves(worker);
-
     // This is cautious: both moves enter the same zone only if the two workers of the swap share it.
-    private bool HasZoneRoomForBothMoves(Worker worker) =>
-        Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
+    private bool CanTakePartInSwap(Worker worker) =>
+        Slots.CountRoomOfWorker(worker.Id) >= MovesPerSwap && Slots.CountRoomInZone(worker.Location) >= MovesPerSwap;
+
+    private bool IsAtRemovalLimit(Shard shard, MoveKind kind, ulong sourceId) =>
+        !IsForecast && Slots.FindLimitOnRemoval(kind, shard.LeaderId, sourceId) is not null;
 
     private Wait RecordWaitForLimit(Shard shard)
     {

@@ -49,7 +49,7 @@ internal sealed partial class MovePlanning
 
     private Wait ExplainReplicaNotLive(Shard shard, Replica replica)
     {
-        if (Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2)
+        if (!Snapshot.HasLiveMajority(shard))
         {
             return new Wait(WaitReason.NoMajority, shard);
         }
@@ -60,6 +60,11 @@ internal sealed partial class MovePlanning
 
     private Wait? FindWaitToStart(Shard shard, MoveKind kind, ulong sourceId, bool hasTarget)
     {
+        if (Learners.FindObstacleToStart(Snapshot, shard, sourceId, hasTarget) is { } learnerObstacle)
+        {
+            return new Wait(WaitReason.Learner, shard, sourceId, kind) { Obstacle = learnerObstacle.ToString() };
+        }
+
         // The source replica must stay if its replacement might be empty. A copy repair has stricter checks of its own.
         if (kind != MoveKind.CopyRepair && !Snapshot.CopyRules.MayReplace(Snapshot, shard, kind, sourceId, target: null))
         {

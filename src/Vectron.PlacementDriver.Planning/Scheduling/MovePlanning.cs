@@ -119,7 +119,7 @@ internal sealed partial class MovePlanning
             return wait;
         }
 
-        if (IsAtAnyMoveLimit(shard, kind, sourceId))
+        if (IsAtRemovalLimit(shard, kind, sourceId))
         {
             return RecordWaitForLimit(shard);
         }

@@ -66,7 +66,7 @@ internal sealed partial class TargetChoice(
     }
 
     private bool IsReliable(Candidate candidate) => !FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
-        && !planning.Context.InFlight.IsSlowTarget(candidate.Id)
+        && !planning.Context.InFlight.Slots.IsSlowTarget(candidate.Id)
         && !HasJustChanged(snapshot, candidate.Worker);
 
     private Candidate? FindAllowed(Standard standard) =>
@@ -80,7 +80,7 @@ internal sealed partial class TargetChoice(
     private MoveSearchResult WaitOrAcceptMoreNeighbours(Candidate busyTarget)
     {
         var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
-        var acceptsMoreNeighbours = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id);
+        var acceptsMoreNeighbours = isReplicaMissing && planning.Context.InFlight.Slots.IsSlowTarget(busyTarget.Id);
         if (acceptsMoreNeighbours && Find(other => IsReliable(other) && IsFree(other)) is { } target)
         {
             return MoveSearchResult.Found(shard, target);

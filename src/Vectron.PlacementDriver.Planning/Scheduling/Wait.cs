@@ -19,6 +19,6 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
     /// </summary>
     public Neighbours? NeighbourLimit { get; init; }
 
-    /// <summary>For <see cref="WaitReason.Repair"/> and <see cref="WaitReason.Disputed"/>: the explanation.</summary>
+    /// <summary>The explanation, for the reasons that do not imply one, such as <see cref="WaitReason.Repair"/>.</summary>
     public string? Obstacle { get; init; }
 }

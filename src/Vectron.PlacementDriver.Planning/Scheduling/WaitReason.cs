@@ -36,6 +36,9 @@ internal enum WaitReason
     /// <summary>The move would erase a damaged copy that may hold writes that the others have lost.</summary>
     Disputed,
 
+    /// <summary>The shard was left with a learner, which must first get its vote or leave.</summary>
+    Learner,
+
     /// <summary>The existing copy is kept because its replacement might be empty (<see cref="CopyRules"/>).</summary>
     CopyKept,
 

@@ -56,15 +56,16 @@ public readonly record struct ShardTally(
     /// <summary>Whether enough replicas are live to commit an entry.</summary>
     internal bool HasLiveMajority => LiveCount >= Majority;
 
-    // A pending member is a worker that a move is adding. It is not counted until the shard's leader reports it as a
-    // member, because the old members alone must commit the membership change.
-    private int VoterCount => HasPendingMember ? Shard.Replicas.Length - 1 : Shard.Replicas.Length;
-
-    private bool HasPendingMember => FindPendingMember(Shard) != 0;
+    /// <summary>The number of replicas that the majority is taken from.</summary>
+    /// <remarks>
+    /// A pending member is not counted. That is a learner, or a worker that a move is adding: until the shard's leader
+    /// reports it as a member, the old members alone must commit the change.
+    /// </remarks>
+    public int VoterCount => Shard.Move is { Phase: MovePhase.Adding } ? Shard.Replicas.Length - 1 : Shard.VoterCount;
 
     // Returns 0 if the shard has no pending member.
     private static ulong FindPendingMember(Shard shard) =>
-        shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
+        shard.LearnerId ?? (shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0);
 
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)

@@ -41,7 +41,8 @@ public static class ChangeWarnings
     {
         var warnings = command switch
         {
-            DrainWorker drain => WarnAboutDrain(before, after, drain.WorkerId, cancellationToken),
+            DrainWorker drain => WarnAboutDrain(before, after, [drain.WorkerId], cancellationToken),
+            DecommissionWorkers workers => WarnAboutDrain(before, after, workers.WorkerIds, cancellationToken),
             DeclareDiskLost loss => WarnAboutLostDisk(after, loss.WorkerId),
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement => WarnAboutPlacement(before, after, placement.Name, cancellationToken),
@@ -52,15 +53,17 @@ public static class ChangeWarnings
     }
 
     private static List<string> WarnAboutDrain(
-        PlacementSnapshot before, PlacementSnapshot after, ulong workerId, CancellationToken cancellationToken)
+        PlacementSnapshot before, PlacementSnapshot after, ImmutableArray<ulong> workerIds, CancellationToken token)
     {
-        var forecast = new ChangeForecast(before, after, after.Workers[workerId].Shards, cancellationToken);
-        return forecast.GetWarnings(
-            SchedulingKind.Drain, planning => FindDrainProblemsAfterMoves(planning, workerId), cancellationToken);
+        var listedIds = workerIds.Distinct().Where(after.Workers.ContainsKey).ToArray();
+        var shardIds = listedIds.SelectMany(id => after.Workers[id].Shards).ToImmutableSortedSet();
+        return new ChangeForecast(before, after, shardIds, token)
+            .GetWarnings(SchedulingKind.Drain, planning => FindDrainProblemsAfterMoves(planning, listedIds), token);
     }
 
-    private static IEnumerable<Finding> FindDrainProblemsAfterMoves(MovePlanning planning, ulong workerId) =>
-        new FindingBuilder(planning).BuildForWorkers(new DrainChecker(), [planning.Snapshot.Workers[workerId]]);
+    private static IEnumerable<Finding> FindDrainProblemsAfterMoves(MovePlanning planning, ulong[] workerIds) =>
+        new FindingBuilder(planning)
+            .BuildForWorkers(new DrainChecker(), [.. workerIds.Select(id => planning.Snapshot.Workers[id])]);
 
     private static IEnumerable<string> WarnAboutLostDisk(PlacementSnapshot snapshot, ulong workerId)
     {

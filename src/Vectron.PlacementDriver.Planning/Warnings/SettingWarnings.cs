@@ -94,8 +94,8 @@ public static class SettingWarnings
         "max_moves_per_worker" when IsFarBelow(Default.MaxMovesPerWorker, settings.MaxMovesPerWorker) =>
             DescribeManyCopies(),
         "max_reshapes" when IsFarBelow(Default.MaxReshapes, settings.MaxReshapes) => DescribeManyCopies(),
-        "max_moves_per_leader" when settings.MaxMovesPerLeader > Default.MaxMovesPerLeader =>
-            "each change of a shard's members can delay its leader's heartbeat by 10 s, "
+        "max_moves_per_leader" when settings.MaxMovesPerLeader > NewVoterLimit.Default =>
+            "if two workers have just failed, each new voter can stop its shard and block its leader for 5 s, "
             + "so that worker may count as silent, and clients' calls may fail",
         "load_tolerance_percent" when settings.LoadTolerancePercent < 10 =>
             "small changes of the load make replicas move, and each move copies a whole shard",

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health.Nodes;
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -9,6 +11,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport report)
 {
     private readonly Lazy<StateSummary> summary = new(() => StateSummary.Of(snapshot));
+    private readonly Lazy<ImmutableArray<ZoneLoss>> zoneLosses = new(() => ZoneLoss.Of(snapshot));
     private readonly Lazy<HealthFinding[]> addressFindings = new(() => CheckAddresses(snapshot));
 
     /// <summary>The state.</summary>
@@ -19,6 +22,9 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 
     /// <summary>The state's totals.</summary>
     public StateSummary Summary => summary.Value;
+
+    /// <summary>What the loss of each zone would stop.</summary>
+    public ImmutableArray<ZoneLoss> ZoneLosses => zoneLosses.Value;
 
     /// <summary>The findings about the workers' addresses.</summary>
     public IReadOnlyList<HealthFinding> AddressFindings => addressFindings.Value;

@@ -53,7 +53,15 @@ internal sealed class HealthMetrics
             "vectron.pd.limit.usage",
             ObserveLimits,
             description: "The share of each limit that is in use, by limit; 1 at the limit.");
+        meter.CreateObservableGauge(
+            "vectron.pd.zone.loss.shards",
+            ObserveZoneLosses,
+            unit: "{shard}",
+            "Shards that would lose their majority if a zone failed now, by zone.");
     }
+
+    private IEnumerable<Measurement<int>> ObserveZoneLosses() => reports.GetRecent(replication.Current).ZoneLosses
+        .Select(loss => new Measurement<int>(loss.StoppedShardCount, CreateTag("zone", loss.Zone)));
 
     private IEnumerable<Measurement<double>> ObserveLimits()
     {

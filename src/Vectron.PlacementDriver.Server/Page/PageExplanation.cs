@@ -53,7 +53,7 @@ internal sealed record PageExplanation(
             ShardHealth.Full => $"Serving with full redundancy: {replicaCounts.Describe()}.",
             ShardHealth.Reduced => $"Serving with reduced redundancy: {replicaCounts.Describe()}.",
             ShardHealth.NoMajority =>
-                $"No majority: too few replicas are live ({replicaCounts.LiveCount} of {shard.Replicas.Length}).",
+                $"No majority: too few replicas are live ({replicaCounts.LiveCount} of {shard.VoterCount}).",
             _ => "Unavailable: no replica is live.",
         };
     }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health.Verdicts;
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Diagnostics;
 
@@ -17,6 +18,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Retiring">The number of shards that belong to deleted collections.</param>
 /// <param name="Leaderless">The number of shards without a serving leader.</param>
 /// <param name="Replicas">The total number of replicas, excluding those of retiring and forming shards.</param>
+/// <param name="Zones">What the loss of each zone would stop.</param>
 internal sealed record PageHealth(
     string Status,
     bool ServesNoShard,
@@ -29,7 +31,8 @@ internal sealed record PageHealth(
     IReadOnlyDictionary<string, int> Shards,
     int Retiring,
     int Leaderless,
-    int Replicas)
+    int Replicas,
+    IReadOnlyList<ZoneLoss> Zones)
 {
     private const int MaxFindings = 30;
 
@@ -52,6 +55,7 @@ internal sealed record PageHealth(
             Shards: health.Shards.ToDictionary(count => count.Status, count => count.Count),
             Retiring: state.Summary.RetiringShardCount,
             Leaderless: state.Report.LeaderlessShardCount,
-            Replicas: state.Summary.ReplicaCount);
+            Replicas: state.Summary.ReplicaCount,
+            Zones: state.ZoneLosses);
     }
 }

@@ -3,11 +3,12 @@ using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>On the leader: finds workers and rerankers that have been silent for too long.</summary>
+/// <summary>On the leader: finds the workers and rerankers that are silent for too long, or are to be retired.</summary>
 internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     // Each check scans all workers, so check only once per second. This delay is small compared with the heartbeat
@@ -24,6 +25,7 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
         MarkWorkersUnhealthy,
         MarkWorkersDown,
         ForgetWorkers,
+        RetireDrainedWorkers,
         MarkRerankersSilent,
     }
 
@@ -68,6 +70,8 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
             case CommandKind.ForgetWorkers:
                 var forgettable = LivenessCheck.FindForgettable(snapshot, untilUnixMs, observedSinceUnixMs);
                 return forgettable.IsEmpty ? null : new ForgetWorkers(forgettable);
+            case CommandKind.RetireDrainedWorkers:
+                return RetireDrainedWorkers.IsDue(snapshot) ? new RetireDrainedWorkers() : null;
             case CommandKind.MarkRerankersSilent:
             default:
                 var silentRerankers = RerankerLivenessCheck.FindSilent(snapshot, untilUnixMs, observedSinceUnixMs);

@@ -73,6 +73,7 @@ internal static class AccessPolicy
                 ("SetMaintenance", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskLost", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskSound", new(Role.Operator, IsAudited: true)),
+                ("DecommissionWorkers", new(Role.Operator, IsAudited: true)),
                 ("DescribeWorkers", new(Viewers)),
                 ("DescribeCopies", new(Viewers)),
                 ("MarkCopies", new(Scrubbers, IsAudited: true)),

@@ -22,6 +22,7 @@ internal sealed class SimulatedCluster
         var random = new Random(scenario.Seed);
         var timings = GroupTimings.Realistic with
         {
+            CatchUpTime = scenario.CopyTime,
             InstallTime = scenario.InstallTime,
             LogLength = scenario.LogLength,
         };

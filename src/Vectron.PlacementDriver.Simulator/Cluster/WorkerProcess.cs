@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class WorkerProcess(
     int number, SimulatedWorker worker, Timeline timeline, Network network, Action<WorkerProcess> reportProblems)
 {
+    private static readonly TimeSpan HurriedInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RegistrationRetryDelay = TimeSpan.FromSeconds(1);
 
     // At startup, the real worker has this much time in total to register at any of the driver's addresses. If it
@@ -195,7 +196,29 @@ internal sealed class WorkerProcess(
 
         // As with a Go ticker, a heartbeat that is overdue is sent at once, and later heartbeats keep their times.
         var dueAt = GetNextHeartbeatTime(lastHeartbeatAt);
-        ScheduleInThisGeneration(dueAt - timeline.Elapsed, SendHeartbeat);
+        WaitForHeartbeat(lookAt: lastHeartbeatAt + HurriedInterval, dueAt);
+    }
+
+    // A prompt worker looks every second whether it should hurry.
+    private void WaitForHeartbeat(TimeSpan lookAt, TimeSpan dueAt)
+    {
+        if (!worker.Profile.IsPrompt || lookAt >= dueAt)
+        {
+            ScheduleInThisGeneration(dueAt - timeline.Elapsed, SendHeartbeat);
+            return;
+        }
+
+        ScheduleInThisGeneration(lookAt - timeline.Elapsed, () =>
+        {
+            if (worker.IsInHurry(timeline.GetUtcNow()))
+            {
+                SendHeartbeat();
+            }
+            else
+            {
+                WaitForHeartbeat(lookAt + HurriedInterval, dueAt);
+            }
+        });
     }
 
     private TimeSpan GetNextHeartbeatTime(TimeSpan lastHeartbeatAt)

@@ -25,6 +25,12 @@ internal sealed record Assignment
     /// <summary>The node id under which the worker must run the replica; null for the worker's own id.</summary>
     public ulong? NodeId { get; init; }
 
+    /// <summary>The node id of the replica that must have no vote; null for none.</summary>
+    public ulong? LearnerId { get; init; }
+
+    /// <summary>The node id of the replica that should lead; null for no preference.</summary>
+    public ulong? PreferredLeaderId { get; init; }
+
     /// <summary>The leader's worker id as known to the driver, or 0 if there is no leader.</summary>
     public ulong LeaderId { get; init; }
 

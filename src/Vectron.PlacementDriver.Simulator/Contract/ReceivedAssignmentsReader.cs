@@ -64,6 +64,8 @@ internal static class ReceivedAssignmentsReader
             Dimension = int.CreateSaturating(shardInfo.ReadNumber("dimension")),
             Distance = shardInfo.ReadString("distance"),
             NodeId = element.ReadOptionalNumber("node_id"),
+            LearnerId = element.ReadOptionalNumber("learner"),
+            PreferredLeaderId = shardInfo.ReadOptionalNumber("preferred_leader"),
             InitialMembers = element.ReadAddressesById("initial_members"),
             ShouldBootstrap = element.ReadBoolean("bootstrap"),
         };

@@ -72,14 +72,14 @@ internal sealed partial class ShardGroup
 
     private ulong[] FindLiveMembersWithLongestLog()
     {
-        var liveIds = Array.FindAll(memberIds, IsLive);
+        var liveIds = Array.FindAll(VoterIds, IsLive);
         if (liveIds.Length == 0)
         {
             return [];
         }
 
         // A member that is installing a snapshot is no candidate, but it refuses to vote for a shorter log.
-        var mostWrites = memberIds.Where(IsRunning).Max(nodeId => CountReceivedWrites(replicas[nodeId]));
+        var mostWrites = VoterIds.Where(IsRunning).Max(nodeId => CountReceivedWrites(replicas[nodeId]));
         return Array.FindAll(liveIds, nodeId => CountAppliedWrites(replicas[nodeId]) == mostWrites);
     }
 

@@ -74,13 +74,13 @@ internal sealed partial class ShardGroup(
 
     private bool HasLeader => Leader != NoLeader;
 
-    private int Majority => (Members.Count / 2) + 1;
+    private int Majority => ((Members.Count - Learners.Count) / 2) + 1;
 
-    // Every running member can vote, even before it has its first copy.
-    private bool HasQuorum => memberIds.Count(IsRunning) >= Majority;
+    // Every running voter counts, even before it has its first copy.
+    private bool HasQuorum => VoterIds.Count(IsRunning) >= Majority;
 
     // A commit needs more than a quorum: a leader, and a majority of members to confirm the entry.
-    private bool CanCommit => HasLeader && memberIds.Count(CanConfirmEntry) >= Majority;
+    private bool CanCommit => HasLeader && VoterIds.Count(CanConfirmEntry) >= Majority;
 
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member copies it from the others.
@@ -182,7 +182,10 @@ internal sealed partial class ShardGroup(
     /// <param name="address">The worker's Raft address.</param>
     /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
-    public GroupChangeResult TryAddMember(ulong nodeId, string address, ulong epoch, DateTimeOffset now)
+    public GroupChangeResult TryAddMember(ulong nodeId, string address, ulong epoch, DateTimeOffset now) =>
+        TryAdd(nodeId, address, epoch, isLearner: false, now);
+
+    private GroupChangeResult TryAdd(ulong nodeId, string address, ulong epoch, bool isLearner, DateTimeOffset now)
     {
         if (MayDriverForgetFormerMembers && formerMemberIds.Contains(nodeId))
         {
@@ -200,7 +203,7 @@ internal sealed partial class ShardGroup(
         }
 
         var requestedAt = GetRequestTime(epoch, now);
-        var problem = FindAdditionProblem(nodeId, requestedAt);
+        var problem = RecordRole(nodeId, isLearner) ?? FindAdditionProblem(nodeId, requestedAt);
         Members = Members.Add(nodeId, address);
         OnMembershipChanged(now);
         return new(IsCommitted: true, problem, IsReturn: HasWorkerLeftBefore(nodeId));
@@ -221,9 +224,12 @@ internal sealed partial class ShardGroup(
         formerMemberIds.Add(nodeId);
         replicas.GetValueOrDefault(nodeId)?.IndexAtRemoval = GetAppliedIndex(nodeId);
         Members = Members.Remove(nodeId);
+        var wasLearner = Learners.Contains(nodeId);
+        Learners = Learners.Remove(nodeId);
 
         // Check the removal first, because recording the loss lowers the number of replicas that the driver must keep.
-        var problem = FindRemovalProblem(nodeId, requestedAt);
+        // The floor counts voters. A stopped learner may still have the only copy that is left.
+        var problem = wasLearner && IsRunning(nodeId) ? null : FindRemovalProblem(nodeId, requestedAt);
         redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         OnMembershipChanged(now);
         return new(IsCommitted: true, problem);
@@ -237,7 +243,7 @@ internal sealed partial class ShardGroup(
             return;
         }
 
-        var candidates = Array.FindAll(memberIds, id => id != nodeId && IsLive(id));
+        var candidates = Array.FindAll(VoterIds, id => id != nodeId && IsLive(id));
         if (candidates.Length == 0)
         {
             return;
@@ -251,7 +257,7 @@ internal sealed partial class ShardGroup(
     /// <summary>Transfers leadership to a live member.</summary>
     public GroupChangeResult TryTransferLeadership(ulong targetId, DateTimeOffset now)
     {
-        if (!CanCommit || !IsLiveMember(targetId))
+        if (!CanCommit || !IsLiveMember(targetId) || Learners.Contains(targetId))
         {
             return new(IsCommitted: false);
         }

@@ -39,6 +39,18 @@ internal sealed partial class ShardGroups
         ulong shardId, ulong leader, ulong nodeId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(nodeId, address, epoch, now));
 
+    /// <summary>Like <see cref="TryAddMember"/>, but the member gets no vote.</summary>
+    public GroupChangeResult TryAddLearner(ulong shardId, ulong leader, ulong nodeId, string address, ulong epoch) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryAddLearner(nodeId, address, epoch, now));
+
+    /// <summary>Gives a learner its vote through the leader.</summary>
+    public GroupChangeResult TryPromote(ulong shardId, ulong leader, ulong nodeId, ulong epoch) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryPromote(nodeId, epoch, now));
+
+    /// <inheritdoc cref="ShardGroup.SetRunsAsLearner"/>
+    public string? SetRunsAsLearner(ulong shardId, ulong nodeId, bool runsAsLearner) =>
+        WithGroup(shardId, (group, _) => group.SetRunsAsLearner(nodeId, runsAsLearner));
+
     /// <summary>Sets <see cref="ShardGroup.WasDriverMisled"/>.</summary>
     public void RecordWrongMark(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDriverMisled = true);
 

@@ -86,7 +86,10 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>A shard's group; null before its first start.</summary>
     public GroupView? GetView(ulong shardId) => WithGroup<GroupView?>(
         shardId,
-        (group, _) => new GroupView(group.Leader, group.Members, group.ConfigChangeId, group.LastWriteIndex));
+        (group, _) => new GroupView(group.Leader, group.Members, group.ConfigChangeId, group.LastWriteIndex)
+        {
+            Learners = group.Learners,
+        });
 
     /// <summary>The health of a shard's group; null before its first start.</summary>
     public GroupHealth? GetHealth(ulong shardId) => WithGroup<GroupHealth?>(shardId, (group, _) => group.Health);

@@ -53,6 +53,15 @@ internal sealed record Scenario
     /// <summary>The numbers of the workers that cannot return, in spite of <see cref="CanRejoin"/>.</summary>
     public ImmutableArray<int> WithoutRejoin { get; init; } = [];
 
+    /// <summary>Whether workers hurry their heartbeats while their shards change.</summary>
+    public bool Prompt { get; init; }
+
+    /// <summary>Whether workers know members without a vote.</summary>
+    public bool Learners { get; init; }
+
+    /// <summary>Whether workers hand shards over to the leaders that the driver prefers.</summary>
+    public bool LeaderTransfer { get; init; }
+
     /// <summary>
     /// Whether the workers' snapshots contain vectors. If so, the workers report this capability. Snapshots of current
     /// Vectron workers contain no vectors, so a replica that joins after the log was compacted is empty.
@@ -102,6 +111,10 @@ internal sealed record Scenario
 
     /// <summary>How long a restarted worker takes to open a replica that has data.</summary>
     public TimeSpan OpenTime { get; init; }
+
+    /// <summary>How long a new member takes to get its first copy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public TimeSpan CopyTime { get; init; } = GroupTimings.Realistic.CatchUpTime;
 
     /// <summary>How long a replica takes to install a snapshot that contains vectors.</summary>
     public TimeSpan InstallTime { get; init; }
@@ -163,6 +176,9 @@ internal sealed record Scenario
             IsSearchOnly = isSearchOnly,
             SupportsSplits = CanSplit && !isSearchOnly,
             SupportsRejoin = CanRejoin && !WithoutRejoin.Contains(number),
+            IsPrompt = Prompt && !isSearchOnly,
+            SupportsLearners = Learners && !isSearchOnly,
+            TransfersLeadership = LeaderTransfer && !isSearchOnly,
             Zone = zone,
             ReportsDiskId = ReportsDiskIds,
             OpenTime = OpenTime,

@@ -86,6 +86,12 @@ internal static class ScenarioFile
                 "forgets_index is true, so full_snapshots must be true and specification_only must be false");
         }
 
+        if (scenario.SpecificationOnly && (scenario.Prompt || scenario.Learners || scenario.LeaderTransfer))
+        {
+            throw new FormatException(
+                "specification_only is true, so prompt, learners and leader_transfer must be false");
+        }
+
         ValidateRejoin(scenario);
         foreach (var step in scenario.Steps)
         {

@@ -6,7 +6,13 @@ internal enum PendingChangeKind
     /// <summary>Add a voter.</summary>
     Add,
 
-    /// <summary>Remove a voter.</summary>
+    /// <summary>Add a member without a vote.</summary>
+    AddLearner,
+
+    /// <summary>Give a learner its vote.</summary>
+    Promote,
+
+    /// <summary>Remove a member.</summary>
     Remove,
 
     /// <summary>Transfer leadership.</summary>

@@ -17,6 +17,9 @@ internal sealed class RunningReplica(Assignment assignment, ulong nodeId, ulong 
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 
+    /// <summary>The leader that a prompt worker saw when it last looked; 0 for none.</summary>
+    public ulong LastSeenLeaderId { get; set; }
+
     /// <summary>When the replica will have rebuilt its search index from its disk; null once that is done.</summary>
     public DateTimeOffset? OpensAt { get; set; }
 

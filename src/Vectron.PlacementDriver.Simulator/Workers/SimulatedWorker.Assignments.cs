@@ -35,6 +35,7 @@ internal sealed partial class SimulatedWorker
         }
 
         highestAssignmentsEpoch = response.AssignmentsEpoch;
+        HurryIfListChanged(response.Message);
         ApplyAssignments(ReceivedAssignmentsReader.Read(response.Message).Items);
     }
 
@@ -57,6 +58,7 @@ internal sealed partial class SimulatedWorker
             var isRunning = TryUpdateOrStartReplica(assignment);
             if (isRunning)
             {
+                UpdateLearnerMark(assignment, runningReplicas[assignment.ShardId].NodeId);
                 StartCopyingIfSearchOnly(assignment);
                 groups.RecordEpochSeen(assignment.ShardId, assignment.Epoch);
                 groups.SetOrigins(assignment.ShardId, assignment.Origins, assignment.Range);

@@ -13,9 +13,10 @@ internal sealed partial class SimulatedWorker
 
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
+        heartbeat.ShardMembership.AddRange(CollectMembership(TakeOwedReports()));
         if (IsTimeToCollectMembership(now))
         {
-            unsentMemberships = CollectMembership();
+            unsentMemberships = CollectMembership(runningReplicas.Keys);
             if (!unsentMemberships.IsEmpty)
             {
                 membershipCollectedAt = now;
@@ -35,10 +36,10 @@ internal sealed partial class SimulatedWorker
     private bool IsTimeToCollectMembership(DateTimeOffset now) =>
         membershipCollectedAt is null || now - membershipCollectedAt.Value >= Profile.MembershipReportInterval;
 
-    private ImmutableArray<ShardMembershipInfo> CollectMembership()
+    private ImmutableArray<ShardMembershipInfo> CollectMembership(IEnumerable<ulong> shardIds)
     {
         var memberships = ImmutableArray.CreateBuilder<ShardMembershipInfo>();
-        foreach (var shardId in runningReplicas.Keys)
+        foreach (var shardId in shardIds)
         {
             var group = FindGroupIfLeader(shardId);
             if (group is not null && !groups.IsHanging(shardId, Id))
@@ -47,7 +48,8 @@ internal sealed partial class SimulatedWorker
                 {
                     ShardId = shardId,
                     ConfigChangeId = group.ConfigChangeId,
-                    NodeIds = { group.Members.Keys },
+                    NodeIds = { group.Members.Keys.Where(group.HasVoter) },
+                    LearnerIds = { group.Learners },
                 });
             }
         }
@@ -59,5 +61,6 @@ internal sealed partial class SimulatedWorker
     {
         unsentMemberships = [];
         membershipCollectedAt = null;
+        owedReportsByShardId.Clear();
     }
 }

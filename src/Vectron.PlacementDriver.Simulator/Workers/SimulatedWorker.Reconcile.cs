@@ -17,6 +17,9 @@ internal sealed partial class SimulatedWorker
     // How long the worker waits for a group to commit a change.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ChangeDuration = TimeSpan.FromMilliseconds(50);
+
+    // A real leader is blocked for this long by a new voter that costs its group the majority.
+    private static readonly TimeSpan BlockedDuration = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     // ApplyAssignments fills this queue from each list. The current shard stays at its head until no change is left.
@@ -61,8 +64,10 @@ internal sealed partial class SimulatedWorker
             var outcome = TryApplyChange(assignment, currentChange);
             if (outcome.IsCommitted)
             {
+                var addedVoter = currentChange.Kind is PendingChangeKind.Add or PendingChangeKind.Promote;
                 currentChange = null;
-                return ChangeDuration;
+                HurryAfterChange(assignment.ShardId, now);
+                return addedVoter && FindGroupIfLeader(assignment.ShardId) is null ? BlockedDuration : ChangeDuration;
             }
 
             if (!outcome.IsRejected && now < currentChange.Deadline)
@@ -74,9 +79,9 @@ internal sealed partial class SimulatedWorker
             // Abort the change. The next assignment list will request the change again.
             tally.CountFailedChange();
             failedTargets.Add(currentChange.TargetId);
-            if (outcome.IsRejected)
+            if (outcome.IsRejected || currentChange.Kind == PendingChangeKind.Promote)
             {
-                // Like the real worker, it removes no member after an addition that the group has refused.
+                // Like the real worker, it removes no member after a refused addition, or a failed promotion.
                 assignmentsToReconcile.Dequeue();
                 failedTargets.Clear();
             }
@@ -106,12 +111,23 @@ internal sealed partial class SimulatedWorker
             return FindTransfer(assignment, group, deadline);
         }
 
-        return FindAddition(assignment, group, deadline) ?? FindRemoval(assignment, group, deadline);
+        return FindAddition(assignment, group, deadline)
+            ?? FindRemoval(assignment, group, deadline)
+            ?? FindPreferredTransfer(assignment, group, deadline);
     }
+
+    private PendingChange? FindPreferredTransfer(Assignment assignment, GroupView group, DateTimeOffset deadline) =>
+        Profile.TransfersLeadership
+        && assignment.PreferredLeaderId is { } id
+        && id != group.Leader
+        && group.HasVoter(id)
+        && !failedTargets.Contains(id)
+            ? new PendingChange(PendingChangeKind.Transfer, id, RaftAddress: "", deadline)
+            : null;
 
     private PendingChange? FindTransfer(Assignment assignment, GroupView group, DateTimeOffset deadline)
     {
-        var assignedMembers = assignment.Replicas.Where(group.Members.ContainsKey);
+        var assignedMembers = assignment.Replicas.Where(group.HasVoter);
         var newLeaderId = assignedMembers.FirstOrDefault(id => !failedTargets.Contains(id), NoWorker);
         if (newLeaderId == NoWorker)
         {
@@ -125,6 +141,12 @@ internal sealed partial class SimulatedWorker
     {
         foreach (var replicaId in assignment.Replicas)
         {
+            var isLearner = Profile.SupportsLearners && assignment.LearnerId == replicaId;
+            if (group.Learners.Contains(replicaId) && !isLearner)
+            {
+                return new PendingChange(PendingChangeKind.Promote, replicaId, RaftAddress: "", deadline);
+            }
+
             var isMember = group.Members.ContainsKey(replicaId);
             if (isMember || failedTargets.Contains(replicaId))
             {
@@ -134,7 +156,8 @@ internal sealed partial class SimulatedWorker
             // The worker looks up even a new member's address in InitialMembers, and skips a replica that has none.
             if (assignment.InitialMembers.TryGetValue(replicaId, out var address))
             {
-                return new PendingChange(PendingChangeKind.Add, replicaId, address, deadline);
+                var kind = isLearner ? PendingChangeKind.AddLearner : PendingChangeKind.Add;
+                return new PendingChange(kind, replicaId, address, deadline);
             }
         }
 
@@ -161,10 +184,13 @@ internal sealed partial class SimulatedWorker
         var outcome = pending.Kind switch
         {
             PendingChangeKind.Add => groups.TryAddMember(shardId, Id, targetId, pending.RaftAddress, assignment.Epoch),
+            PendingChangeKind.AddLearner =>
+                groups.TryAddLearner(shardId, Id, targetId, pending.RaftAddress, assignment.Epoch),
+            PendingChangeKind.Promote => groups.TryPromote(shardId, Id, targetId, assignment.Epoch),
             PendingChangeKind.Remove => groups.TryRemoveMember(shardId, Id, targetId, assignment.Epoch),
             _ => groups.TryTransferLeadership(shardId, Id, targetId),
         };
-        RecordProblemIfNew(outcome);
+        RecordProblemIfNew(outcome.Problem);
         if (outcome.IsReturn)
         {
             tally.CountReturn();
@@ -182,11 +208,14 @@ internal sealed partial class SimulatedWorker
     {
         switch (completed.Kind)
         {
-            case PendingChangeKind.Add:
+            case PendingChangeKind.Add or PendingChangeKind.AddLearner:
                 tally.CountAddedMember();
                 break;
             case PendingChangeKind.Remove:
                 tally.CountRemovedMember();
+                break;
+            case PendingChangeKind.Promote:
+                tally.CountPromotion();
                 break;
             case PendingChangeKind.Transfer:
                 unsentAcks.Add(new ShardLeaderTransferAck
@@ -200,9 +229,9 @@ internal sealed partial class SimulatedWorker
         }
     }
 
-    private void RecordProblemIfNew(GroupChangeResult outcome)
+    private void RecordProblemIfNew(string? problem)
     {
-        if (outcome.Problem is { } problem && !problems.Contains(problem))
+        if (problem is not null && !problems.Contains(problem))
         {
             problems.Add(problem);
         }

@@ -15,6 +15,9 @@ internal sealed class WorkerDisk
     /// <summary>The node id under which each shard last started. It outlasts the shard's directory.</summary>
     public Dictionary<ulong, ulong> NodeIdsByShardId { get; } = [];
 
+    /// <summary>The replicas that began as learners, and so must always start as such.</summary>
+    public HashSet<(ulong ShardId, ulong NodeId)> LearnerMarks { get; } = [];
+
     /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
@@ -29,6 +32,7 @@ internal sealed class WorkerDisk
     {
         Directories.Clear();
         NodeIdsByShardId.Clear();
+        LearnerMarks.Clear();
         OwnerId = 0;
         ReplacementCount++;
     }

@@ -16,6 +16,8 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
         get
         {
             var capabilities = AnnouncesDot ? RoleCapabilities.Insert(0, "dot") : RoleCapabilities;
+            capabilities = TransfersLeadership ? capabilities.Add("leader_transfer") : capabilities;
+            capabilities = SupportsLearners ? capabilities.Add("learner") : capabilities;
             return Rejoins ? capabilities.Add("rejoin") : capabilities;
         }
     }
@@ -31,6 +33,15 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
 
     /// <summary>Whether the worker announces <c>rejoin</c>, and runs replicas under their listed node ids.</summary>
     public bool Rejoins => SupportsRejoin && HasVectorsInSnapshots && SupportsNewerFields && !IsSearchOnly;
+
+    /// <summary>Whether the worker has change 17: it hurries its heartbeats while its shards change.</summary>
+    public bool IsPrompt { get; init; }
+
+    /// <summary>Whether the worker has change 18: it knows members without a vote.</summary>
+    public bool SupportsLearners { get; init; }
+
+    /// <summary>Whether the worker has change 19: it hands a shard over to its preferred leader.</summary>
+    public bool TransfersLeadership { get; init; }
 
     /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
     public bool SupportsSplits { get; init; }

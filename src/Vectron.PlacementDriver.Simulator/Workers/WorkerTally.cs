@@ -13,6 +13,7 @@ internal sealed class WorkerTally
     private int addedMembers;
     private int returns;
     private int removedMembers;
+    private int promotions;
     private int unsafeDeletions;
     private int doubleBootstraps;
 
@@ -43,6 +44,9 @@ internal sealed class WorkerTally
     /// <summary>Added members whose worker had been a member of that group before.</summary>
     public int Returns => returns;
 
+    /// <summary>Learners that got their votes.</summary>
+    public int Promotions => promotions;
+
     /// <summary>Members removed from groups.</summary>
     public int RemovedMembers => removedMembers;
 
@@ -69,6 +73,8 @@ internal sealed class WorkerTally
     public void CountAddedMember() => Interlocked.Increment(ref addedMembers);
 
     public void CountReturn() => Interlocked.Increment(ref returns);
+
+    public void CountPromotion() => Interlocked.Increment(ref promotions);
 
     public void CountRemovedMember() => Interlocked.Increment(ref removedMembers);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -116,6 +117,11 @@ public static class AssignmentList
             json.WriteNumber(",\"node_id\":"u8, node.Id);
         }
 
+        if (Learners.GetListedId(shard, workerId) is not 0 and var learnerId)
+        {
+            json.WriteNumber(",\"learner\":"u8, shard.GetNodeId(learnerId));
+        }
+
         WriteMemberAddresses(ref json, snapshot, shard);
         var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
         json.WriteBoolean(",\"bootstrap\":"u8, mustBootstrap);
@@ -136,20 +142,17 @@ public static class AssignmentList
         var prefix = "\""u8;
         foreach (var memberId in shard.Replicas.Sort())
         {
-            if (FindMember(snapshot, memberId) is { } worker)
+            // A worker that lost its disk becomes absent with its last replica, but a deleted shard may still list it.
+            if (snapshot.FindRaftAddress(memberId) is { } address)
             {
                 json.WriteNumber(prefix, shard.GetNodeId(memberId));
-                json.WriteString("\":"u8, worker.RaftAddress);
+                json.WriteString("\":"u8, address);
                 prefix = ",\""u8;
             }
         }
 
         json.Write("}"u8);
     }
-
-    // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still list it.
-    private static Worker? FindMember(PlacementSnapshot snapshot, ulong id) =>
-        snapshot.Workers.GetValueOrDefault(id) ?? snapshot.AbsentWorkers.GetValueOrDefault(id)?.Worker;
 
     // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
     // the leader_id field names.

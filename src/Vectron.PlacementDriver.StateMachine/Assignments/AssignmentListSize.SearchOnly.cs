@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Placement;
-using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -25,22 +24,10 @@ public static partial class AssignmentListSize
     }
 
     /// <summary>Whether the list stays within <see cref="MaxBytes"/> if it grows by so many bytes.</summary>
-    internal static bool HasSearchOnlyListRoom(PlacementDraft state, long addedBytes)
-    {
-        if (state.FeatureLevel < FeatureLevels.AnswerLimits)
-        {
-            return true;
-        }
+    internal static bool HasSearchOnlyListRoom(PlacementDraft state, long addedBytes) =>
+        state.FeatureLevel < FeatureLevels.AnswerLimits || state.AssignmentBytes.OfSearchOnly + addedBytes <= MaxBytes;
 
-        // Only the shards of a cluster that might fit are scanned, so the cost has a bound.
-        var leastBytes = state.ShardCount * EstimateSearchOnlyEntry("", []);
-        return leastBytes <= MaxBytes && EstimateSearchOnlyList(state.AllShards) + addedBytes <= MaxBytes;
-    }
-
-    private static long EstimateSearchOnlyList(IEnumerable<Shard> shards) =>
-        shards.Sum(shard => EstimateSearchOnlyEntry(shard.Collection, shard.Replicas));
-
-    // Such an entry has neither addresses nor node ids.
-    private static long EstimateSearchOnlyEntry(string collection, ImmutableArray<ulong> replicas) =>
+    /// <summary>An upper bound for a shard's entry, which has neither addresses nor node ids.</summary>
+    internal static long EstimateSearchOnlyEntry(string collection, ImmutableArray<ulong> replicas) =>
         EstimateEntry(CountJsonBytes(collection), replicas.Length, addressBytes: 0);
 }

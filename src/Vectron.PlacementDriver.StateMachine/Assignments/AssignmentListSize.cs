@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.StateMachine.Assignments;
 /// </summary>
 /// <remarks>
 /// This file finds the lists that are too large already. AssignmentListSize.Growth.cs decides whether a list has room
-/// for more shards.
+/// for more shards. The estimates serve levels below <see cref="FeatureLevels.CountedLists"/>, and those of memory.
 /// </remarks>
 public static partial class AssignmentListSize
 {
@@ -65,10 +65,10 @@ public static partial class AssignmentListSize
             .Where(worker => !worker.IsSearchOnly)
             .OrderByDescending(worker => worker.Shards.Count)
             .TakeWhile((worker, rank) => rank == 0 || !HasShortList(worker))
-            .Select(worker => (Worker: (Worker?)worker, Bytes: SumEntries(snapshot, worker)));
+            .Select(worker => (Worker: (Worker?)worker, Bytes: Measure(snapshot, worker)));
         if (workers.FirstOrDefault(worker => worker.IsSearchOnly) is { } searchOnly)
         {
-            sizes = sizes.Append((searchOnly, EstimateSearchOnlyList(snapshot.Shards.Values)));
+            sizes = sizes.Append((searchOnly, snapshot.AssignmentBytes.OfSearchOnly));
         }
 
         return sizes.DefaultIfEmpty().MaxBy(size => size.Bytes);
@@ -92,11 +92,15 @@ public static partial class AssignmentListSize
     {
         if (worker.IsSearchOnly)
         {
-            return EstimateSearchOnlyList(snapshot.Shards.Values) <= AnswerLimit.ClientBytes;
+            return snapshot.AssignmentBytes.OfSearchOnly <= AnswerLimit.ClientBytes;
         }
 
-        return HasShortList(worker) || SumEntries(snapshot, worker) <= AnswerLimit.ClientBytes;
+        return HasShortList(worker) || snapshot.GetListBytes(worker.Id) <= MaxBytes;
     }
+
+    // The size that counts against the limit at the state's feature level.
+    private static long Measure(IPlacementState state, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.CountedLists ? state.GetListBytes(worker.Id) : SumEntries(state, worker);
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
 
@@ -161,7 +165,8 @@ public static partial class AssignmentListSize
         return state.FeatureLevel >= FeatureLevels.Rejoins ? FieldBytes + (BytesPerReplica * replicaCount) : 0;
     }
 
-    private static int CountJsonBytes(string name) =>
+    /// <summary>The length of a name in a list.</summary>
+    internal static int CountJsonBytes(string name) =>
         CanonicalJsonWriter.MayNeedEscaping(name)
             ? JsonEncodedText.Encode(name).EncodedUtf8Bytes.Length
             : name.Length;

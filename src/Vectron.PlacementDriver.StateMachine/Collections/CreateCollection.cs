@@ -214,9 +214,16 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return MessageCode.SearchOnlyListFull.With(Name, searchOnly.Id, draft.ShardCount);
         }
 
-        var worker = AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets);
+        var worker = draft.FeatureLevel >= FeatureLevels.CountedLists
+            ? ListRoom.FindWorkerOverLimit(draft, SketchShards(draft, replicaSets))
+            : AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets);
         return worker is null ? null : MessageCode.ListTooLong.With(Name, worker.Id, worker.Shards.Count);
     }
+
+    // The shards have no ids yet, so they are measured with the longest.
+    private IEnumerable<Shard> SketchShards(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets) =>
+        KeyRange.SplitWhole(replicaSets.Length)
+            .Zip(replicaSets, (range, replicaSet) => CreateShard(uint.MaxValue, range, replicaSet, draft));
 
     private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
     {

@@ -45,6 +45,8 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(RemoveWorker), "removeWorker")]
 [JsonDerivedType(typeof(DeclareDiskLost), "declareDiskLost")]
 [JsonDerivedType(typeof(DeclareDiskSound), "declareDiskSound")]
+[JsonDerivedType(typeof(DecommissionWorkers), "decommissionWorkers")]
+[JsonDerivedType(typeof(RetireDrainedWorkers), "retireDrainedWorkers")]
 [JsonDerivedType(typeof(MarkCopies), "markCopies")]
 [JsonDerivedType(typeof(ConfirmCopies), "confirmCopies")]
 [JsonDerivedType(typeof(RecordScrub), "recordScrub")]

@@ -48,9 +48,9 @@ internal static class CutOffReplicas
         }
 
         var workerId = replica.WorkerId;
-        var completeCount = replica.State.GetReplicas(replica.Shard)
-            .Count(other => other.WorkerId != workerId && other.IsComplete);
-        return completeCount > replica.Shard.Replicas.Length / 2 ? CopyReason.Gap : CopyReason.Doubt;
+        return replica.State.IsMajority(replica.Shard, other => other.WorkerId != workerId && other.IsComplete)
+            ? CopyReason.Gap
+            : CopyReason.Doubt;
     }
 
     /// <summary>The value of <see cref="Worker.LeaderlessReportUnixSeconds"/> after a worker's heartbeat.</summary>

@@ -70,7 +70,7 @@ internal static class MembershipAdoption
     {
         if (shard.Reported is { } group)
         {
-            shard = Adopt(draft, shard, group);
+            shard = AdoptLearner(Adopt(draft, shard, group), group);
             if (MatchesReplicas(shard, group) && shard.ClaimedById is null)
             {
                 return shard with { IsGroupUnverified = null };
@@ -80,6 +80,20 @@ internal static class MembershipAdoption
         return draft.FeatureLevel >= FeatureLevels.VerifiedGroups
             ? GroupVerification.Require(draft, CancelStartUnderOldNodeId(draft, shard))
             : shard;
+    }
+
+    // The group knows best which of its members votes. Only a promotion that was already ordered still stands.
+    private static Shard AdoptLearner(Shard shard, ReportedGroup group)
+    {
+        if (group.LearnerId is { } learnerId && shard.Replicas.Contains(learnerId))
+        {
+            var isBeingPromoted = shard.Move is { Phase: MovePhase.Removing } move && move.TargetId == learnerId;
+            var withStart = Learners.WithStart(shard, learnerId);
+            return isBeingPromoted ? withStart : withStart with { LearnerId = learnerId };
+        }
+
+        var wasPromoted = shard.LearnerId is { } listedId && group.Members.Contains(listedId);
+        return wasPromoted && group.LearnerId is null ? shard with { LearnerId = null } : shard;
     }
 
     // Leaves out the members that cannot be adopted. If the members change, any move in progress is dropped, and the
@@ -114,7 +128,7 @@ internal static class MembershipAdoption
 
         foreach (var host in shard.Hosts.Where(host => !members.Contains(host)))
         {
-            updated = AddFormerMember(draft, updated.WithoutRepairRecords(host), host);
+            updated = AddFormerMember(draft, Learners.Forget(updated, host).WithoutRepairRecords(host), host);
         }
 
         // If the reported leader could not be adopted, later heartbeats will show who leads.
@@ -175,6 +189,12 @@ internal static class MembershipAdoption
             shard = FormerReplica.Forget(draft, shard, workerId).WithNode(new ReplicaNode(nodeId));
             shard = FormerHostLedger.Remove(shard, workerId);
             AddHistoryEntry(draft, shard, MessageCode.NodeIdAdopted.With(shard.Id, workerId, nodeId));
+        }
+
+        // The unknown move may have started the replica as a learner.
+        if (draft.FeatureLevel >= FeatureLevels.Learners && draft.FindWorker(workerId)!.SupportsLearners)
+        {
+            shard = Learners.WithStart(shard, workerId);
         }
 
         // The removal rules readily give up a newcomer's copy. That is safe here only if a snapshot can rebuild the

@@ -70,7 +70,10 @@ internal static class ReportedMembers
     /// <summary>Splits a member list into worker ids and node ids.</summary>
     public static ReportedGroup ToGroup(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
     {
-        var group = new ReportedGroup(senderId, [.. report.Members.Select(nodeId => GetWorkerId(draft, nodeId))]);
+        var group = new ReportedGroup(senderId, [.. report.Members.Select(nodeId => GetWorkerId(draft, nodeId))])
+        {
+            LearnerId = report.Learners is [var learner, ..] ? GetWorkerId(draft, learner) : null,
+        };
         return group.Members.SequenceEqual(report.Members) ? group : group with { NodeIds = report.Members };
     }
 

@@ -1,3 +1,5 @@
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -19,8 +21,19 @@ internal static class Level12Upgrade
             draft.SetFreeze(freeze with { IsForRestore = true });
         }
 
+        ConvertSettings(draft);
         ConvertShards(draft);
         ConvertWorkers(draft);
+    }
+
+    private static void ConvertSettings(PlacementDraft draft)
+    {
+        var wasSet = draft.SettingsHistory
+            .Any(revision => revision.Changes.Any(change => change.Name == NewVoterLimit.SettingName));
+        if (!wasSet && draft.Settings.MaxMovesPerLeader == ClusterSettings.Default.MaxMovesPerLeader)
+        {
+            draft.SetCluster(draft.Identity, draft.Settings with { MaxMovesPerLeader = NewVoterLimit.Default });
+        }
     }
 
     private static void ConvertShards(PlacementDraft draft)

@@ -145,6 +145,24 @@ internal static partial class EnglishMessages
             + "vectors, so the old one stays. Run {2:vectron-pd scrub NAME}; after a clean scrub, the move goes on. "
             + "If it does not, 'vectron-pd doctor' says why"),
         (MessageCode.RemovalAwaitsUptime, "worker {0} has started recently, so the removal waits for up to {1} s more"),
+        (MessageCode.TooManyCopiesOfWorker, "worker {0} has reached its limit on concurrent copies ({1})"),
+        (MessageCode.TooManyCopiesIntoZone, "zone '{0}' has reached its limit on concurrent copies ({1})"),
+        (MessageCode.TooManyNewVoters,
+            "the leader, worker {0}, was just sent as many new voters as one answer may bring ({1})"),
+        (MessageCode.PromotionAwaitsLearner, "the learner on worker {0} gets its vote only while it keeps up"),
+        (MessageCode.PromotionAwaitsMajority, "the learner on worker {0} gets its vote only if a majority of the "
+            + "larger group can be relied on, which now holds for {1} of {2}"),
+        (MessageCode.ShardHasLearner, "shard {0} has a learner on worker {1}, which must first get its vote or leave"),
+        (MessageCode.LearnerPromoted, "the learner of shard {0} on worker {1} has got its vote"),
+        (MessageCode.RegistrationWithoutLearner, "worker {0} must announce the capability 'learner', because shard "
+            + "{1} depends on that. Start the build that has it, and drain the worker before you go back"),
+        (MessageCode.ListOfMemberFull,
+            "a new member of shard {1} would make the assignment list of worker {0} too long"),
+        (MessageCode.DrainDoesNotFit, "worker {0} cannot be drained: the assignment lists of the other workers have "
+            + "no room for {1} of the {2} replicas that must move. Add a worker first"),
+        (MessageCode.WorkerDecommissioning, "worker {0} is being decommissioned (replicas to move: {1})"),
+        (MessageCode.WorkerDecommissioned, "it was decommissioned"),
+
         // A sentence fragment that says what is being waited for.
         (MessageCode.NextHeartbeat, "the next heartbeat"),
     ];

@@ -243,4 +243,8 @@ internal enum MessageCode
     MarkedLeaderWouldSend, TooManyRemovalsFirst, RepairOfSoundCopy, RepairNeedsFullSnapshots, RepairWithoutWorker,
     RepairAwaitsScrub, RepairWithoutFillUp, RepairWithoutSoundCopies, RepairNeedsThreeReplicas, RepairNeedsLevel,
     RepairRequestEnded, RepairAwaitsHeartbeat, RepairAwaitsMove,
+    TooManyCopiesOfWorker, TooManyCopiesIntoZone, TooManyNewVoters,
+    PromotionAwaitsLearner, PromotionAwaitsMajority, ShardHasLearner, LearnerPromoted, RegistrationWithoutLearner,
+    ListOfMemberFull, DrainDoesNotFit,
+    WorkerDecommissioning, WorkerDecommissioned,
 }

@@ -48,6 +48,18 @@ internal static class FinalRemovalReview
     private static MoveVerdict? EvaluateOtherDeadReplica(
         IPlacementState state, Shard shard, ShardMove move, ulong deadId)
     {
+        // Only a move that has seen its learner catch up may promote it, so a learner's removal always comes first.
+        if (shard.LearnerId == move.SourceId)
+        {
+            return null;
+        }
+
+        // A dead learner can never replace the source, even if that is dead too.
+        if (shard.LearnerId == deadId)
+        {
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId), deadId);
+        }
+
         if (state.IsDead(shard, move.SourceId))
         {
             // The source is dead too, so keeping it would gain nothing.

@@ -60,6 +60,13 @@ internal static class GroupReadiness
     public static CodedMessage? FindObstacleToRemoving(
         IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
     {
+        // A learner's removal changes no majority, so the voters only have to commit it.
+        if (shard.LearnerId == move.SourceId)
+        {
+            return state.CopyRules.FindObstacleToLeaving(state, shard, move)
+                ?? FindParticipationObstacle(state, shard, move);
+        }
+
         var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
 
         // A repair that removes first needs all other members, which says more than a count of the live ones.

@@ -59,7 +59,9 @@ internal static class MembershipConfirmation
         return true;
     }
 
-    // The source cannot confirm its own removal.
+    // The source cannot confirm its own removal. A promotion that came with the removal must have happened too.
     private static bool ConfirmsSourceLeft(ShardMove move, ulong leaderId, ShardMembershipReport membership) =>
-        leaderId != move.SourceId && !membership.Members.Contains(move.SourceId);
+        leaderId != move.SourceId
+        && !membership.Members.Contains(move.SourceId)
+        && membership.Learners?.Contains(move.TargetId) != true;
 }

@@ -20,4 +20,7 @@ public enum MoveAction
 
     /// <summary>End the move, because it is no longer needed. The shard's Raft group has not changed.</summary>
     Cancel,
+
+    /// <summary>Begin the phase anew, because the move only waits for other moves. That is no failed attempt.</summary>
+    Prolong,
 }

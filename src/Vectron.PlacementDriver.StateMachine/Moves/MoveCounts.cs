@@ -17,6 +17,9 @@ internal sealed class MoveCounts(IPlacementState state)
     /// <summary>Whether a move can wait for those that replace dead replicas or drain a worker.</summary>
     public static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule or MoveKind.CopyRepair;
 
+    /// <summary>Whether a move replaces a dead replica, or adds a missing one.</summary>
+    public static bool IsRepair(MoveKind? kind) => kind is MoveKind.Repair or MoveKind.FillUp;
+
     public WorkerCounts GetWorkerCounts(ulong workerId) => countsByWorker.GetValueOrDefault(workerId);
 
     public LeaderCounts GetLeaderCounts(ulong leaderId) => countsByLeader.GetValueOrDefault(leaderId);
@@ -103,7 +106,7 @@ internal sealed class MoveCounts(IPlacementState state)
 
     /// <summary>
     /// The moves of the shards that one worker leads. Each optional move that is well under way earns the leader an
-    /// extra slot in <see cref="MoveSlots"/>.
+    /// extra slot in <see cref="Level12SlotCheck"/>.
     /// </summary>
     internal record struct LeaderCounts(int Moves, int OptionalMoves, int OptionalMovesWellUnderWay);
 }

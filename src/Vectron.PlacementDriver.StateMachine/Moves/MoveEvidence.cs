@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
@@ -19,12 +20,35 @@ internal static class MoveEvidence
     /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
+        var takesStepsLast = draft.FeatureLevel >= FeatureLevels.CopyLimits;
+        var steps = new List<(Shard Shard, bool IsLeader)>();
         foreach (var id in worker.MovingShards)
         {
-            if (draft.FindShard(id) is { IsMoving: true } shard)
+            if (draft.FindShard(id) is not { IsMoving: true } shard)
             {
-                ApplyReport(draft, shard, worker, ShardReport.Of(heartbeat, id));
+                continue;
             }
+
+            // The state and the worker itself must agree that the worker leads.
+            var isLeader = shard.LeaderId == worker.Id && draft.GetReplica(shard, worker).ClaimsToLead;
+            ApplyReport(draft, shard, worker, ShardReport.Of(heartbeat, id), isLeader);
+            if (takesStepsLast)
+            {
+                steps.Add((shard, isLeader));
+            }
+            else
+            {
+                TakeDueStep(draft, id, worker.Id, isLeader);
+            }
+        }
+
+        // The reports have freed their slots by now. Repairs get those first, and then the oldest moves.
+        var mostUrgentFirst = steps
+            .OrderByDescending(step => MoveCounts.IsRepair(step.Shard.Move!.Kind))
+            .ThenBy(step => step.Shard.Move!.StartedUnixMs);
+        foreach (var (shard, isLeader) in mostUrgentFirst)
+        {
+            TakeDueStep(draft, shard.Id, worker.Id, isLeader);
         }
     }
 
@@ -79,10 +103,8 @@ internal static class MoveEvidence
         return move with { SentVectors = !isDamaged && CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
     }
 
-    private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
+    private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report, bool isLeader)
     {
-        // The state and the worker itself must agree that the worker leads.
-        var isLeader = shard.LeaderId == worker.Id && draft.GetReplica(shard, worker).ClaimsToLead;
         if (isLeader && report.Membership is { } membership)
         {
             // This must precede RecordEvidence, because it relies on the epoch from the leader's earlier heartbeats.
@@ -93,11 +115,10 @@ internal static class MoveEvidence
         RecordEvidence(draft, shard.Id, worker.Id, report, isLeader);
         if (report.IsRunning)
         {
+            TargetCatchUp.NoteEndOfCopy(draft, shard.Id, worker.Id);
             TargetCatchUp.Track(draft, shard.Id, worker.Id);
             TargetCatchUp.SetGoalForMembers(draft, shard.Id);
         }
-
-        TakeDueStep(draft, shard.Id, worker.Id, isLeader);
     }
 
     private static void RecordEvidence(

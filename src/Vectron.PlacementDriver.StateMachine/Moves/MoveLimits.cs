@@ -28,4 +28,14 @@ internal static class MoveLimits
     /// <summary>The timeout of a move phase after the given number of attempts, in milliseconds.</summary>
     public static long GetPhaseTimeoutMs(IPlacementState state, int attempts) =>
         state.Settings.MovePatienceMs << Math.Min(attempts, MaxTimeoutDoublings);
+
+    /// <summary>The part of a limit that optional moves may use.</summary>
+    public static int LeaveRoomForRepairs(int setting) => Math.Max(setting * 3 / 4, 1);
+
+    /// <summary>
+    /// The limit for a repair. If stalled moves hold all of 4 slots, it gets a fifth. If it stalls too, the next gets a
+    /// sixth, and so on up to 8.
+    /// </summary>
+    public static int ExtendPastStalledMoves(int setting, int stalledCount) =>
+        Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
 }

@@ -33,19 +33,50 @@ internal static class MoveObstacle
 
         return move.Phase switch
         {
-            MovePhase.Starting => ObsoleteMoves.ExplainWhyObsolete(state, shard) ?? FindAddObstacle(state, shard, move),
+            MovePhase.Starting => ObsoleteMoves.ExplainWhyObsolete(state, shard)
+                ?? FindAddObstacle(state, shard, move)
+                ?? FindLimitOnAdding(state, shard, move),
             MovePhase.Adding => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
             MovePhase.CatchingUp => DescribeCatchUp(move),
             MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
                 ?? RemovalFirst.FindUnheardMember(state, shard, move)
                 ?? FindLeaderObstacle(state, shard)
-                ?? MovesInFlight.FindLimitOnRemoval(state, shard, move)
+                ?? FindLimitOnRemoving(state, shard, move)
                 ?? (move.RemovesFirst ? FindObstacleToReplacement(state, shard, move) : null),
 
             // The only phase left is Removing.
             _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
         };
+    }
+
+    /// <summary>Whether a starting target would be added now, if other moves left it room.</summary>
+    public static bool WaitsOnlyForRoom(IPlacementState state, Shard shard, ShardMove move) =>
+        FindAddObstacle(state, shard, move) is null && FindLimitOnAdding(state, shard, move) is not null;
+
+    // The callers of these two have checked that the leader and the target exist.
+    private static CodedMessage? FindLimitOnAdding(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.CopyLimits)
+        {
+            return null;
+        }
+
+        var addsVoter = shard.LearnerId != move.TargetId;
+        return (addsVoter ? NewVoterLimit.FindObstacle(state, state.FindWorker(shard.LeaderId)!) : null)
+            ?? CopyLimit.FindObstacle(state, shard, move, state.FindWorker(move.TargetId)!);
+    }
+
+    private static CodedMessage? FindLimitOnRemoving(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.CopyLimits)
+        {
+            return Level12Slots.FindLimitAfterGrace(state, shard, move);
+        }
+
+        return Learners.IsPromotedBy(shard, move)
+            ? NewVoterLimit.FindObstacle(state, state.FindWorker(shard.LeaderId)!)
+            : null;
     }
 
     // A list without the dead source would also make the leader remove every member that the state does not know.
@@ -117,25 +148,7 @@ internal static class MoveObstacle
             return MessageCode.WorkerShowsLaterState.With(leader.Id);
         }
 
-        var changesInProgress = CountMembershipChangesLedBy(state, leader);
-        return changesInProgress < state.Settings.MaxMovesPerLeader
-            ? null
-            : MessageCode.LeaderBusy.With(leader.Id, changesInProgress);
-    }
-
-    private static int CountMembershipChangesLedBy(IPlacementState state, Worker leader)
-    {
-        var count = 0;
-        foreach (var id in leader.MovingShards)
-        {
-            var shard = state.FindShard(id);
-            if (shard is { Move.Phase: MovePhase.Adding or MovePhase.Removing } && shard.LeaderId == leader.Id)
-            {
-                count++;
-            }
-        }
-
-        return count;
+        return state.FeatureLevel < FeatureLevels.CopyLimits ? Level12Slots.FindLimitOnChanges(state, leader) : null;
     }
 
     /// <summary>

@@ -24,7 +24,9 @@ internal static class MoveStartRule
     /// manual moves require an intact shard.
     /// </summary>
     internal static bool IsIntact(IPlacementState state, Shard shard) =>
-        shard.Replicas.Length == shard.ReplicationFactor && state.CountLiveReplicas(shard) == shard.Replicas.Length;
+        shard.Replicas.Length == shard.ReplicationFactor
+        && shard.LearnerId is null
+        && state.CountLiveReplicas(shard) == shard.Replicas.Length;
 
     /// <summary>Explains why a shard is not intact; null if the shard is intact.</summary>
     internal static CodedMessage? ExplainIfNotIntact(IPlacementState state, Shard shard)
@@ -32,6 +34,11 @@ internal static class MoveStartRule
         if (IsIntact(state, shard))
         {
             return null;
+        }
+
+        if (shard.LearnerId is { } learnerId)
+        {
+            return MessageCode.ShardHasLearner.With(shard.Id, learnerId);
         }
 
         var liveCount = state.CountLiveReplicas(shard);

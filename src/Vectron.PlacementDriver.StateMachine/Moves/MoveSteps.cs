@@ -41,6 +41,7 @@ internal static class MoveSteps
             DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
         };
         var updated = phase == MovePhase.Starting ? AssignToTarget(draft, shard, start.TargetId) : shard;
+        updated = Learners.WithTargetIfSupported(draft, updated, move);
         if (start.Kind == MoveKind.CopyRepair && !RepairConsent.IsRequested(shard))
         {
             updated = updated with { Repair = new CopyRepair(start.SourceId) };
@@ -106,7 +107,7 @@ internal static class MoveSteps
         }
     }
 
-    /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
+    /// <summary>Removes the source from the replicas, and gives the target its vote. This cannot be undone.</summary>
     public static void RemoveSource(PlacementDraft draft, Shard shard)
     {
         var sourceId = shard.Move!.SourceId;
@@ -114,6 +115,11 @@ internal static class MoveSteps
         // The source keeps its view until ReleaseSource. If B leaves [A, B, C], the views are those of [A, C, B].
         var updated = ShardLeadership.MoveViewToEnd(shard, sourceId);
         updated = updated.WithoutCopy(sourceId);
+        if (Learners.IsPromotedBy(shard, shard.Move))
+        {
+            updated = updated with { LearnerId = null };
+        }
+
         if (RepairMoves.IsUnderWay(shard))
         {
             updated = updated with { RepairedUnixMs = draft.ClockUnixMs };
@@ -126,7 +132,7 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var updated = ShardLeadership.RemoveLeavingView(shard);
+        var updated = Learners.Forget(ShardLeadership.RemoveLeavingView(shard), move.SourceId);
         updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
         if (move.IsRollBack)
         {
@@ -187,6 +193,7 @@ internal static class MoveSteps
         if (hasStartingTarget)
         {
             updated = FormerHostLedger.AddFormerTarget(draft, shard, move.TargetId, isBarred: barsTarget);
+            updated = Learners.Forget(updated, move.TargetId);
         }
 
         // Remember where an operator has put a replica, so that balancing does not move it away again.

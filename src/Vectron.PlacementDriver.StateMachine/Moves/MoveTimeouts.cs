@@ -101,6 +101,11 @@ public static class MoveTimeouts
             }
         }
 
+        if (move.IsOverdue(nowUnixMs) && MoveObstacle.WaitsOnlyForRoom(state, shard, move))
+        {
+            return new MoveVerdict(MoveAction.Prolong);
+        }
+
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxStartAttempts);
     }
 

@@ -19,7 +19,10 @@ internal static class RemovalRisk
 
         var isSourceLive = state.IsLive(shard, move.SourceId);
         return FindSourceObstacle(state, shard, move, isSourceLive)
-            ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive);
+            ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive)
+            ?? (Learners.IsPromotedBy(shard, move)
+                ? Learners.FindObstacleToPromotion(state, shard, move.TargetId)
+                : null);
     }
 
     private static CodedMessage? FindSourceObstacle(

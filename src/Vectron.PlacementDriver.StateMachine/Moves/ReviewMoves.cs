@@ -33,6 +33,9 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                 case MoveAction.Retry:
                     MoveSteps.Retry(draft, shard);
                     break;
+                case MoveAction.Prolong:
+                    MoveSteps.EnterPhase(draft, shard, shard.Move!.Phase);
+                    break;
                 case MoveAction.GiveUp:
                     MoveSteps.End(draft, shard, isCompleted: false, verdict.Reason!);
                     break;

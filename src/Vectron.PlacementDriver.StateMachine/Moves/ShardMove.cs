@@ -85,6 +85,10 @@ public sealed record ShardMove
     [SinceLevel(FeatureLevels.IndexedSnapshots)]
     public long? TargetAddedUnixMs { get; init; }
 
+    /// <summary>True once the added target has reported the other members' index; see <see cref="CopyLoad"/>.</summary>
+    [SinceLevel(FeatureLevels.CopyLimits)]
+    public bool? HasCopied { get; init; }
+
     /// <summary>
     /// When the source was taken out of the routes, by the cluster clock; otherwise null. <see cref="RouteGrace"/>
     /// takes the source out as soon as its removal is safe, so that cached routes expire before the source leaves.

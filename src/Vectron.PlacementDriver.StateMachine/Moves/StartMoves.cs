@@ -155,7 +155,8 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id);
         }
 
-        return LeaderIndexRule.FindObstacle(draft, shard, hasTarget);
+        return Learners.FindObstacleToStart(draft, shard, start.SourceId, hasTarget)
+            ?? LeaderIndexRule.FindObstacle(draft, shard, hasTarget);
     }
 
     private static CodedMessage? FindRepairRefusal(PlacementContext context, Shard shard, MoveStart start)
@@ -177,7 +178,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     // The deciders need a target. So for a removal, the limits on moves and the safety of copies are checked here.
     private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start)
     {
-        if (context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId) is { } limit)
+        if (context.InFlight.Slots.FindLimitOnRemoval(start.Kind, shard.LeaderId, start.SourceId) is { } limit)
         {
             return limit;
         }

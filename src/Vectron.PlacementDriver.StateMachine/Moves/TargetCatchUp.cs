@@ -41,6 +41,27 @@ internal static class TargetCatchUp
         }
     }
 
+    /// <summary>Records that the reporting worker's copy no longer counts against the limits, if that is so.</summary>
+    /// <remarks>That is often long before the leader confirms the addition.</remarks>
+    public static void NoteEndOfCopy(PlacementDraft draft, ulong shardId, ulong workerId)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CopyLimits
+            || draft.FindShard(shardId) is not { Move: { HasCopied: null } move } shard
+            || !draft.GetReplica(shard, workerId).IsCatchingUp)
+        {
+            return;
+        }
+
+        var othersIndex = move.GetHighestMemberIndex();
+        var hasCopied = othersIndex == 0
+            ? CopyProof.WasNeverWrittenTo(draft, shard)
+            : move.GetEvidence(workerId).AppliedIndex >= othersIndex;
+        if (hasCopied)
+        {
+            draft.Put(shard with { Move = move with { HasCopied = true } });
+        }
+    }
+
     /// <summary>Whether the move has no target, so that its goal only shows who has caught up after a restart.</summary>
     public static bool HasGoalForMembers(IPlacementState state, ShardMove move) =>
         move is { HasTarget: false, Phase: MovePhase.RemovalDue } && state.FeatureLevel >= FeatureLevels.RemovalGoals;

@@ -15,7 +15,12 @@ internal static class DrainCheck
     /// <returns>
     /// A message that explains why these replicas cannot move; null if every replica can be placed.
     /// </returns>
-    public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker)
+    public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker) =>
+        FindUnplaceableReplicas(draft, worker)
+        ?? (draft.FeatureLevel >= FeatureLevels.CountedLists ? DrainRoom.FindObstacle(draft, worker) : null);
+
+    /// <summary>Like <see cref="FindObstacle"/>, but judges each replica on its own.</summary>
+    public static CodedMessage? FindUnplaceableReplicas(PlacementDraft draft, Worker worker)
     {
         var context = new PlacementContext(draft, enforcesMoveLimits: false);
         var stuckCount = 0;

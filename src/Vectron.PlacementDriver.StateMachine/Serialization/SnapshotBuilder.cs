@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
@@ -162,7 +163,7 @@ internal sealed class SnapshotBuilder
                 KeysOldestFirst = ImmutableQueue.CreateRange(idempotencyKeysInOrder),
             },
         };
-        return state with { ListSizes = ListSizes.Of(state) };
+        return state with { ListSizes = ListSizes.Of(state), AssignmentBytes = AssignmentBytes.Of(state) };
     }
 
     private void AddWorker(Worker worker)

@@ -74,20 +74,21 @@ public sealed record ClusterSettings
     /// <summary>Maximum number of history entries, 1 to 100,000. The oldest are evicted first.</summary>
     public int HistoryKept { get; init; } = 10_000;
 
-    /// <summary>Maximum number of concurrent moves, 1 to 100,000.</summary>
+    /// <summary>Maximum number of moves that have yet to finish their copies, 1 to 100,000.</summary>
     public int MaxMoves { get; init; } = 256;
 
-    /// <summary>Maximum number of concurrent moves from or to one live worker, 1 to 1,000.</summary>
+    /// <summary>Maximum number of concurrent copies from or to one live worker, 1 to 1,000.</summary>
     public int MaxMovesPerWorker { get; init; } = 8;
 
     /// <summary>
-    /// Maximum number of concurrent moves among the shards that one worker leads, 1 to 16. Each membership change in
-    /// one of those shards delays the worker's heartbeat by up to 10 s. With more than two changes at once, the worker
-    /// may be silent for longer than <see cref="UnhealthyAfterMs"/>.
+    /// Maximum number of new voters in one answer to a leader, 1 to 16; see <see cref="Moves.NewVoterLimit"/>. The
+    /// raise to <see cref="FeatureLevels.CopyLimits"/> stores another default.
     /// </summary>
     public int MaxMovesPerLeader { get; init; } = 2;
 
-    /// <summary>Maximum number of concurrent moves into one zone, 1 to 100,000. Workers without a zone count as one zone.</summary>
+    /// <summary>
+    /// Maximum number of concurrent copies into one zone, 1 to 100,000. Workers without a zone count as one zone.
+    /// </summary>
     public int MaxMovesPerZone { get; init; } = 128;
 
     /// <summary>

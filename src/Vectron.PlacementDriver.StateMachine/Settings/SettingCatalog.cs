@@ -52,19 +52,20 @@ public static class SettingCatalog
             settings => settings.HistoryKept,
             (settings, value) => settings with { HistoryKept = (int)value }),
         new("max_moves", SettingUnit.Count, 1, 100_000,
-            "Maximum concurrent moves",
+            "Maximum concurrent moves that have yet to finish their copies",
             settings => settings.MaxMoves,
             (settings, value) => settings with { MaxMoves = (int)value }),
         new("max_moves_per_worker", SettingUnit.Count, 1, 1_000,
-            "Maximum concurrent moves from or to one live worker",
+            "Maximum concurrent copies from or to one live worker",
             settings => settings.MaxMovesPerWorker,
             (settings, value) => settings with { MaxMovesPerWorker = (int)value }),
-        new("max_moves_per_leader", SettingUnit.Count, 1, 16,
-            "Maximum concurrent moves of shards with the same leader",
+        new(NewVoterLimit.SettingName, SettingUnit.Count, 1, 16,
+            "Maximum new voters in one answer to a worker that leads shards",
             settings => settings.MaxMovesPerLeader,
-            (settings, value) => settings with { MaxMovesPerLeader = (int)value }),
+            (settings, value) => settings with { MaxMovesPerLeader = (int)value })
+        { RaisedDefault = NewVoterLimit.Default },
         new("max_moves_per_zone", SettingUnit.Count, 1, 100_000,
-            "Maximum concurrent moves into one zone",
+            "Maximum concurrent copies into one zone",
             settings => settings.MaxMovesPerZone,
             (settings, value) => settings with { MaxMovesPerZone = (int)value }),
         new("move_patience_ms", SettingUnit.Milliseconds, 1_000, 3_600_000,
@@ -142,8 +143,14 @@ public static class SettingCatalog
         DefineRouteGrace(RouteGrace.DefaultMs),
     ];
 
+    private static readonly ImmutableArray<SettingDefinition> WithFirstDefaults =
+        [.. All.Select(each => each with { RaisedDefault = null })];
+
     private static readonly ImmutableArray<SettingDefinition> WithShortRouteGrace =
-        [.. All.Select(each => each.Name == RouteGraceName ? DefineRouteGrace(RouteGrace.FormerDefaultMs) : each)];
+    [
+        .. WithFirstDefaults
+            .Select(each => each.Name == RouteGraceName ? DefineRouteGrace(RouteGrace.FormerDefaultMs) : each),
+    ];
 
     private static readonly ImmutableSortedDictionary<string, SettingDefinition> ByName =
         All.ToImmutableSortedDictionary(setting => setting.Name, setting => setting, StringComparer.Ordinal);
@@ -152,8 +159,12 @@ public static class SettingCatalog
     public static SettingDefinition? Find(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>Like <see cref="All"/>, but with the defaults that apply at a feature level.</summary>
-    public static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) =>
-        featureLevel >= FeatureLevels.LongRouteGrace ? All : WithShortRouteGrace;
+    public static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) => featureLevel switch
+    {
+        >= FeatureLevels.CopyLimits => All,
+        >= FeatureLevels.LongRouteGrace => WithFirstDefaults,
+        _ => WithShortRouteGrace,
+    };
 
     private static SettingDefinition DefineRouteGrace(long defaultMs) =>
         new(RouteGraceName, SettingUnit.Milliseconds, 0, 600_000,

@@ -40,9 +40,12 @@ public sealed record SettingDefinition(
     /// </summary>
     internal const long ResetToDerivedDefault = 0;
 
+    /// <summary>The default that the raise of the feature level has stored; null if the first one still holds.</summary>
+    internal long? RaisedDefault { get; init; }
+
     /// <summary>The value that the setting has if nobody has changed it.</summary>
     public long GetDefault(ClusterSettings settings) =>
-        DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.OfNewCluster);
+        DerivedDefault?.Invoke(settings) ?? RaisedDefault ?? Read(ClusterSettings.OfNewCluster);
 
     /// <summary>Whether setting this value would change the settings.</summary>
     internal bool IsChangedBy(ClusterSettings settings, long value)

@@ -51,7 +51,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
     private static bool CanTransferTo(PlacementDraft draft, Shard shard, ulong newLeaderId)
     {
         var isFollower = newLeaderId != shard.LeaderId && shard.Replicas.Contains(newLeaderId);
-        if (!isFollower)
+        if (!isFollower || shard.LearnerId == newLeaderId)
         {
             return false;
         }

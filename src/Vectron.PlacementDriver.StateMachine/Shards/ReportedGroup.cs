@@ -14,6 +14,10 @@ public sealed record ReportedGroup(ulong LeaderId, ImmutableArray<ulong> Members
     [SinceLevel(FeatureLevels.Rejoins)]
     public ImmutableArray<ulong>? NodeIds { get; init; }
 
+    /// <summary>The worker id of the member without a vote; null for none.</summary>
+    [SinceLevel(FeatureLevels.Learners)]
+    public ulong? LearnerId { get; init; }
+
     /// <summary>The node id of one of the <see cref="Members"/>.</summary>
     internal ulong GetNodeId(ulong workerId) => NodeIds is { } ids ? ids[Members.IndexOf(workerId)] : workerId;
 
@@ -21,6 +25,7 @@ public sealed record ReportedGroup(ulong LeaderId, ImmutableArray<ulong> Members
     public bool Equals(ReportedGroup? other) =>
         other is not null
         && LeaderId == other.LeaderId
+        && LearnerId == other.LearnerId
         && (NodeIds ?? Members).SequenceEqual(other.NodeIds ?? other.Members);
 
     /// <inheritdoc/>

@@ -53,6 +53,10 @@ public sealed partial record Shard
     [JsonIgnore]
     public int MemberCount => LeavingWorkerId == 0 ? Replicas.Length : Replicas.Length + 1;
 
+    /// <summary>How many of the <see cref="Replicas"/> have a vote.</summary>
+    [JsonIgnore]
+    public int VoterCount => LearnerId is { } id && IndexOfReplica(id) >= 0 ? Replicas.Length - 1 : Replicas.Length;
+
     /// <summary>Every worker that is assigned this shard: the replicas, plus any joining or leaving worker.</summary>
     [JsonIgnore]
     public ImmutableArray<ulong> Hosts
@@ -98,6 +102,9 @@ public sealed partial record Shard
 
         return false;
     }
+
+    /// <summary>Whether a host is among the <see cref="StartedAsLearners"/>.</summary>
+    internal bool BeganAsLearner(ulong workerId) => StartedAsLearners?.Contains(workerId) == true;
 
     /// <summary>A replica's entry in <see cref="ReportedEpochs"/>; 0 for none.</summary>
     internal ulong GetReportedEpoch(ulong workerId)

@@ -87,5 +87,9 @@ public sealed partial record Shard
         public long? RepairedUnixMs { get; init; }
 
         public ImmutableArray<ulong>? DisputedCopies { get; init; }
+
+        public ulong? LearnerId { get; init; }
+
+        public ImmutableArray<ulong>? StartedAsLearners { get; init; }
     }
 }

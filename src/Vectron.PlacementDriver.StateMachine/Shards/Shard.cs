@@ -358,4 +358,16 @@ public sealed partial record Shard
         get => Rare.DisputedCopies;
         init => Rare = Rare with { DisputedCopies = value };
     }
+
+    /// <summary>The host whose replica has no vote; null for none. See <see cref="Moves.Learners"/>.</summary>
+    [SinceLevel(FeatureLevels.Learners)]
+    public ulong? LearnerId { get => Rare.LearnerId; init => Rare = Rare with { LearnerId = value }; }
+
+    /// <summary>The hosts whose replicas began without a vote, ascending; null for none.</summary>
+    [SinceLevel(FeatureLevels.Learners)]
+    public ImmutableArray<ulong>? StartedAsLearners
+    {
+        get => Rare.StartedAsLearners;
+        init => Rare = Rare with { StartedAsLearners = value };
+    }
 }

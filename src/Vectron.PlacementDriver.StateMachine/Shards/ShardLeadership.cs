@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -91,7 +90,7 @@ internal static class ShardLeadership
     private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId)
     {
         var isFirstLeader = shard.LeaderId == NoLeader;
-        if (isFirstLeader || IsNamedByMajority(shard.LeaderViews, candidateId))
+        if (isFirstLeader || IsNamedByMajority(shard, candidateId))
         {
             return true;
         }
@@ -100,18 +99,11 @@ internal static class ShardLeadership
         return draft.GetReplica(shard, candidateId).ClaimsToLead && !DoesLeaderUpholdClaim(draft, shard);
     }
 
-    private static bool IsNamedByMajority(ImmutableArray<ulong> views, ulong candidateId)
+    private static bool IsNamedByMajority(Shard shard, ulong candidateId)
     {
-        var votes = 0;
-        foreach (var view in views)
-        {
-            if (view == candidateId)
-            {
-                votes++;
-            }
-        }
-
-        return votes > views.Length / 2;
+        var learnerPosition = shard.IndexOfMember(shard.LearnerId ?? NoLeader);
+        var views = learnerPosition < 0 ? shard.LeaderViews : shard.LeaderViews.RemoveAt(learnerPosition);
+        return views.AsSpan().Count(candidateId) > views.Length / 2;
     }
 
     private static bool DoesLeaderUpholdClaim(PlacementDraft draft, Shard shard) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -28,6 +29,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     /// <summary>The number of former hosts in all shards.</summary>
     public long FormerHostCount { get; private set; } = initialState.FormerHostCount;
 
+    /// <inheritdoc cref="Assignments.AssignmentBytes"/>
+    public AssignmentBytes AssignmentBytes { get; private set; } = initialState.AssignmentBytes;
+
     /// <summary>Whether a shard is active and has never had a leader.</summary>
     public static bool HasNeverHadLeader(Shard? shard) => shard is { Retiring: false, Bootstrapped: false };
 
@@ -43,6 +47,13 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     {
         FormerHostCount += (after?.FormerHosts.Length ?? 0) - (before?.FormerHosts.Length ?? 0);
         DamagedShards = AddOrRemove(DamagedShards, shardId, CopyDamage.MayNeedRepair(after));
+        if (before is null || after is null || AssignmentBytes.IsAffected(before, after))
+        {
+            AssignmentBytes = AssignmentBytes
+                .Add(draft, before is null ? [] : [before], sign: -1)
+                .Add(draft, after is null ? [] : [after], sign: 1);
+        }
+
         if (before is not null && after is not null && HasSameIndexedFields(before, after))
         {
             return;
@@ -72,6 +83,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     /// </summary>
     public void AddNew(Shard[] shards)
     {
+        AssignmentBytes = AssignmentBytes.Add(draft, shards, sign: 1);
         MisreplicatedShards = MisreplicatedShards.Union(shards.Where(IsMisreplicated).Select(shard => shard.Id));
         NeverLedShards = NeverLedShards.Union(shards.Where(HasNeverHadLeader).Select(shard => shard.Id));
         var shardIdsByHost = shards

@@ -53,6 +53,12 @@ public interface IPlacementState
     /// <summary>A worker by id; null when there is none.</summary>
     Worker? FindWorker(ulong id);
 
+    /// <summary>The Raft address of a worker, even of one that is no longer listed; null for an unknown id.</summary>
+    string? FindRaftAddress(ulong workerId);
+
+    /// <summary>The size of a worker's assignment list in bytes, unless the worker is search-only.</summary>
+    long GetListBytes(ulong workerId);
+
     /// <summary>A shard by id; null when there is none.</summary>
     Shard? FindShard(ulong id);
 

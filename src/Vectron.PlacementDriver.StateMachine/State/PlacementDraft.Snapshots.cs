@@ -80,6 +80,7 @@ internal sealed partial class PlacementDraft
         DamagedShards = hostIndex.DamagedShards,
         FormerHostCount = hostIndex.FormerHostCount,
         ListSizes = ListSizes,
+        AssignmentBytes = AssignmentBytes,
         NextWorkerId = NextWorkerId,
         NextShardId = NextShardId,
         AssignmentsEpoch = AssignmentsEpoch,

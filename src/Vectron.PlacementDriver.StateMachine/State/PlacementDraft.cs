@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
@@ -102,6 +103,8 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ListSizes ListSizes { get; private set; }
 
+    public AssignmentBytes AssignmentBytes => hostIndex.AssignmentBytes;
+
     public HistoryLedger History => history;
 
     public int WorkerCount => workers.Count;
@@ -142,6 +145,11 @@ internal sealed partial class PlacementDraft : IPlacementState
     public Worker? FindWorker(ulong id) => workers.GetValueOrDefault(id);
 
     public AbsentWorker? FindAbsentWorker(ulong id) => absentWorkers.GetValueOrDefault(id);
+
+    public string? FindRaftAddress(ulong workerId) =>
+        (FindWorker(workerId) ?? FindAbsentWorker(workerId)?.Worker)?.RaftAddress;
+
+    public long GetListBytes(ulong workerId) => AssignmentBytes.ByWorker.GetValueOrDefault(workerId);
 
     /// <summary>Finds the worker, listed or absent, that owns a Raft address.</summary>
     public Worker? FindByRaftAddress(string raftAddress)

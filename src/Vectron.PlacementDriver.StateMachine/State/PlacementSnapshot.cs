@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.History;
@@ -152,6 +153,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The sizes of the lists that clients fetch. They follow from the records, and are not stored.</summary>
     internal ListSizes ListSizes { get; init; }
 
+    /// <inheritdoc cref="Assignments.AssignmentBytes"/>
+    internal AssignmentBytes AssignmentBytes { get; init; } = AssignmentBytes.None;
+
     /// <summary>The id of the next new worker.</summary>
     public ulong NextWorkerId { get; init; } = 1;
 
@@ -197,6 +201,13 @@ public sealed record PlacementSnapshot : IPlacementState
 
     /// <inheritdoc/>
     public Worker? FindWorker(ulong id) => Workers.GetValueOrDefault(id);
+
+    /// <inheritdoc/>
+    public string? FindRaftAddress(ulong workerId) =>
+        (FindWorker(workerId) ?? AbsentWorkers.GetValueOrDefault(workerId)?.Worker)?.RaftAddress;
+
+    /// <inheritdoc/>
+    public long GetListBytes(ulong workerId) => AssignmentBytes.ByWorker.GetValueOrDefault(workerId);
 
     /// <inheritdoc/>
     public Shard? FindShard(ulong id) => Shards.GetValueOrDefault(id);

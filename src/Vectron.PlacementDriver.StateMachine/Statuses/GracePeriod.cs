@@ -38,11 +38,12 @@ internal static class GracePeriod
         }
 
         var declaredDeadUnixMs = deadReplica.DeathDeadlineUnixMs;
-        var memberGraceEnds =
-            shard.Replicas.Select(id => GetGraceEndUnixMs(state.GetReplica(shard, id), declaredDeadUnixMs));
+        var memberGraceEnds = shard.Replicas
+            .Where(id => id != shard.LearnerId)
+            .Select(id => GetGraceEndUnixMs(state.GetReplica(shard, id), declaredDeadUnixMs));
 
         // For example, of the times 10:01, 10:05 and Never, the first two make a majority, so the period ends at 10:05.
-        var majority = (shard.Replicas.Length / 2) + 1;
+        var majority = (shard.VoterCount / 2) + 1;
         var endUnixMs = memberGraceEnds.Order().ElementAt(majority - 1);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : LongAgo;
     }

@@ -62,4 +62,12 @@ public static class HealthOf
 
     /// <summary>Counts the replicas of a shard that are live.</summary>
     internal static int CountLiveReplicas(this IPlacementState state, Shard shard) => state.GetReplicas(shard).Count(replica => replica.IsLive);
+
+    /// <summary>Whether some replicas are a majority of a shard's voters.</summary>
+    internal static bool IsMajority(this IPlacementState state, Shard shard, Func<Replica, bool> isSelected) =>
+        state.GetReplicas(shard).Count(isSelected, exceptId: shard.LearnerId ?? 0) > shard.VoterCount / 2;
+
+    /// <summary>Whether a majority of a shard's voters is live.</summary>
+    internal static bool HasLiveMajority(this IPlacementState state, Shard shard) =>
+        state.IsMajority(shard, static replica => replica.IsLive);
 }

@@ -124,6 +124,9 @@ public readonly partial struct Replica
     /// <summary>Whether a move is about to remove the replica, so that routes avoid it.</summary>
     public bool IsLeaving => Shard.Move is { UnroutedSinceUnixMs: not null } move && move.SourceId == WorkerId;
 
+    /// <summary>Whether the replica has no vote, so that no majority counts it.</summary>
+    public bool IsLearner => Shard.LearnerId == WorkerId;
+
     /// <summary>Whether a move added the replica, and it was never proven.</summary>
     public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
 

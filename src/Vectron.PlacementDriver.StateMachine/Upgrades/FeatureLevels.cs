@@ -348,6 +348,18 @@ public static class FeatureLevels
     /// <summary>A draining worker that is silent outside maintenance counts as down after a minute.</summary>
     internal const int SilentDrains = 13;
 
+    /// <summary>The limits on moves count only copies, and the new voters in each answer to a leader.</summary>
+    internal const int CopyLimits = 13;
+
+    /// <summary>A move's target joins without a vote, if all workers of the move support that.</summary>
+    public const int Learners = 13;
+
+    /// <summary>An assignment list is measured by a running total of its bytes, in place of an estimate.</summary>
+    internal const int CountedLists = 13;
+
+    /// <summary>Workers can be drained together, and their ids are retired once they are empty.</summary>
+    internal const int Decommissions = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 12;
 

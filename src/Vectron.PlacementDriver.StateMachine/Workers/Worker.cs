@@ -280,6 +280,10 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.DecidingFields)]
     public long? ConfirmedRevision { get; init; }
 
+    /// <summary>True while the worker drains, if its id is to be retired once it is empty; otherwise null.</summary>
+    [SinceLevel(FeatureLevels.Decommissions)]
+    public bool? IsDecommissioning { get; init; }
+
     /// <summary>
     /// Whether the worker sends only the fields of the original specification. See <see cref="BasicWorkers"/>.
     /// </summary>
@@ -345,6 +349,9 @@ public sealed partial record Worker
 
     /// <summary>Whether the worker can erase its copy of a shard, and get a complete one under a new node id.</summary>
     internal bool SupportsRejoin => announcesRejoin && hasFullSnapshots;
+
+    /// <summary>Whether the worker knows members without a vote.</summary>
+    internal bool SupportsLearners => Capabilities.Contains(WorkerCapability.Learner);
 
     /// <summary>Whether some of the worker's replicas do not respond, although it sends heartbeats.</summary>
     [JsonIgnore]

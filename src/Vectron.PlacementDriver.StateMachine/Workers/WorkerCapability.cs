@@ -33,6 +33,11 @@ public static class WorkerCapability
     public const string Rejoin = "rejoin";
 
     /// <summary>
+    /// The worker runs the <c>learner</c> of an assignment as a member without a vote, and reports such members apart.
+    /// </summary>
+    public const string Learner = "learner";
+
+    /// <summary>
     /// The worker ranks the distance <c>dot</c> by the dot product. Vectron's workers use the Euclidean distance.
     /// </summary>
     public const string Dot = "dot";

@@ -9,7 +9,8 @@ public sealed class BashCompletionTests
 
     [LinuxTheory("runs a shell script")]
     [InlineData("vectron-pd wor", "worker", "workers")]
-    [InlineData("vectron-pd worker ", "confirm", "disk-lost", "disk-sound", "drain", "maintenance", "remove", "undrain")]
+    [InlineData("vectron-pd worker ", "confirm", "decommission",
+        "disk-lost", "disk-sound", "drain", "maintenance", "remove", "undrain")]
     [InlineData("vectron-pd worker drain --dr", "--dry-run")]
     [InlineData("vectron-pd scheduling pau", "pause")]
     [InlineData("vectron-pd nothing-like-it", "")]

@@ -19,7 +19,6 @@ public sealed class MoveBacklogTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData("max_moves")]
-    [InlineData("max_moves_per_leader")]
     [InlineData("max_moves_per_worker")]
     [InlineData("max_moves_per_zone")]
     public void Outlook_OfARepair_NamesOnlyTheExhaustedSetting(string setting)
@@ -34,17 +33,30 @@ public sealed class MoveBacklogTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Outlook_WhileStartedMovesWaitForTheirLeader_NamesThatSetting()
+    {
+        CreateCollections(3);
+        RaiseLimits();
+        Set("max_moves_per_leader", 1);
+
+        Start(new DrainWorker(3));
+        fleet.Workers.RunFor(15_000);
+
+        MoveProgress.Of(fleet.State).Outlook.Should().Match("*limited by max_moves_per_leader=1; *");
+    }
+
+    [Fact]
     public void Outlook_OfADrain_HasTheTimeAndIsTheSameInEveryReport()
     {
         CreateCollections(3);
         RaiseLimits();
-        Set("max_moves_per_worker", 5);
+        Set("max_moves_per_worker", 1);
 
         Start(new DrainWorker(3));
         fleet.Workers.RunUntil(() => Backlog?.EstimateMs() > 0);
 
         var outlook = MoveProgress.Of(fleet.State).Outlook;
-        outlook.Should().Match("*will take about *limited by max_moves_per_worker=5; *");
+        outlook.Should().Match("*will take about *limited by max_moves_per_worker=1; *");
         fleet.State.GetFinding("worker-draining")!.Outlook.Should().EndWith(outlook);
         fleet.DescribeMoveProgress().Should().Contain(outlook, Exactly.Once());
     }
@@ -65,6 +77,7 @@ public sealed class MoveBacklogTests(ITestOutputHelper output)
     public void Outlook_WhileRepairsArePaused_PromisesNothing()
     {
         CreateCollections(3);
+        Set("max_moves", 4);
         LoseDisk(3);
 
         Start(new PauseScheduling(SchedulingKind.Repair, ""));

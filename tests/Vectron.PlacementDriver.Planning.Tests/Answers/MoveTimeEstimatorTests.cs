@@ -47,7 +47,7 @@ public sealed class MoveTimeEstimatorTests
         fleet.Workers.RunUntil(() => MoveProgress.Of(fleet.State).RemainingMs >= 0);
 
         fleet.Workers.FallingBehind.UnionWith([2UL, 3UL, 4UL, 5UL, 6UL]);
-        fleet.RunMinutes(3);
+        fleet.RunMinutes(5);
 
         MoveProgress.Of(fleet.State).RemainingMs.Should().Be(-1);
     }

@@ -201,7 +201,7 @@ public sealed class PatientPlanningTests
 
         if (rebalances)
         {
-            cluster.Apply(MovePlanner.CreateRebalanceCommand(cluster.Current)!).Id.Should().BeInRange(1, 5, "the limits leave moves for later rounds");
+            cluster.Apply(MovePlanner.CreateRebalanceCommand(cluster.Current)!).Id.Should().Be(6);
         }
 
         workers.RunFor(600_000);

@@ -41,15 +41,13 @@ public sealed class RepairPriorityTests
     [Fact]
     public void Balancing_LeavesRoomOnEachWorker()
     {
-        var (cluster, workers) = MoveTestCluster.Create(12, MoveTestCluster.Settings with { ShardsPerCollection = 64 });
+        var (cluster, workers) = MoveTestCluster.Create(12, MoveTestCluster.Settings with { ShardsPerCollection = 96 });
         cluster.Register(13);
         workers.SendHeartbeat(13);
 
         var moves = MovePlanner.Plan(cluster.Current);
 
-        moves.Should().HaveCount(6, "a worker takes part in at most 8 moves");
-        var movesByLeader = moves.CountBy(move => cluster.Shard(move.ShardId).LeaderId);
-        movesByLeader.Select(entry => entry.Value).Should().OnlyContain(count => count <= 2);
+        moves.Should().HaveCount(18, "three moves may start for each of the 6 copies that are not kept for repairs");
     }
 
     [Theory]
@@ -66,9 +64,9 @@ public sealed class RepairPriorityTests
     }
 
     [Fact]
-    public void Balancing_MovesHaveAddedTheirTargets_AsManyAgainStart()
+    public void Balancing_MovesHaveAddedTheirTargets_AsManyAgainStartAtLevel12()
     {
-        var cluster = CreateClusterWithOneLeader(FeatureLevels.Newest);
+        var cluster = CreateClusterWithOneLeader(FeatureLevels.CopyLimits - 1);
         for (var round = 0; round < 3; round++)
         {
             StartPlannedMoves(cluster);
@@ -104,11 +102,19 @@ public sealed class RepairPriorityTests
     }
 
     [Theory]
-    [InlineData("a b c a b c", 1)]
-    [InlineData("a b c a b c c", 2)]
+    [InlineData("a b c a b c", 3)]
+    [InlineData("a b c a b c c", 6)]
     public void Repair_WaitsForABusyTargetOnlyIfTheFreeOnesAreInWorseZones(string locations, int expectedMoves)
     {
-        var fleet = new Fleet(locations).CreateCollection();
+        var fleet = new Fleet(locations).CreateCollection().CreateCollection("more").CreateCollection("most");
+        foreach (var shard in fleet.Shards)
+        {
+            // A copy also counts against its sender, so many workers must lead.
+            var leaderId = shard.Replicas.Order().ElementAt((int)shard.Id % 2);
+            fleet.Workers[shard.Id].TransferLeadership([leaderId], _ => true);
+        }
+
+        fleet.RunMinutes(1);
         fleet.Cluster.Apply(new UpdateSettings(
             [new SettingValue("max_moves_per_worker", 1), new SettingValue("max_moves_per_leader", 16)]));
         var stateAfterLoss = MovePlan.CreateHypotheticalState(fleet.State, drainingIds: [], downIds: [3]);

@@ -63,6 +63,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/SetMaintenance"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskLost"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskSound"] = "o",
+        [AdminPrefix + "WorkerService/DecommissionWorkers"] = "o",
         [AdminPrefix + "WorkerService/DescribeWorkers"] = "vsto",
         [AdminPrefix + "WorkerService/DescribeCopies"] = "vsto",
         [AdminPrefix + "WorkerService/MarkCopies"] = "so",

@@ -54,6 +54,7 @@ internal static class RepeatedCommands
         new(LoseWorker, typeof(MarkWorkersSuspect), typeof(MarkWorkersUnhealthy), typeof(MarkWorkersDown)),
         new(HangReplicas, typeof(MarkHungReplicas)),
         new(DropWorkers, typeof(RemoveWorker), typeof(DeclareDiskLost), typeof(ForgetWorkers)),
+        new(DecommissionWorker, typeof(DecommissionWorkers), typeof(RetireDrainedWorkers)),
         new(ServiceWorker, typeof(DrainWorker), typeof(UndrainWorker), typeof(SetWorkerMaintenance)),
         new(Scrub, typeof(MarkCopies), typeof(RequestRepairs), typeof(ConfirmCopies), typeof(RecordScrub)),
         new(ReplaceReranker, typeof(RegisterReranker), typeof(RecordRerankerHeartbeat), typeof(MarkRerankersSilent)),
@@ -167,6 +168,12 @@ internal static class RepeatedCommands
         var silent = cluster.Silence(cluster.AddWorker(3));
         cluster.Apply(new MarkWorkersDown([silent]));
         cluster.Apply(new ForgetWorkers([silent]));
+    }
+
+    private static void DecommissionWorker(RepeatingCluster cluster)
+    {
+        cluster.Apply(new DecommissionWorkers([cluster.AddWorker(1)]));
+        cluster.Apply(new RetireDrainedWorkers());
     }
 
     private static void ServiceWorker(RepeatingCluster cluster)

@@ -25,6 +25,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     [
         "SearchOnlyWorkerIds", "MovingShards", "MisreplicatedShards", "NeverLedShards", "DamagedShards", "Reshapes",
         "ListSizes",
+        "AssignmentBytes",
     ];
 
     // RetainedMemory.EstimateRest counts these.

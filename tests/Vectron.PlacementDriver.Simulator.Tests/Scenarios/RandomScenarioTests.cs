@@ -60,6 +60,23 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
+    public void Play_ManyLearnersUnderFaults_InvariantsHoldAndClusterRecovers() => PlayMany(
+        "learners",
+        fixedSeedCount: 6,
+        seed => RandomReturns.UnderFaults(seed, WorkerKind.FullSnapshots).WithOptionalChanges(),
+        scenario => RequirePromotion(PlayWithScrubsIfRequested(scenario)));
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyLearnersAcrossARestore_KeepTheirRoles() => PlayMany(
+        "learners across a restore",
+        fixedSeedCount: 8,
+        seed => (seed % 4 < 2 ? RandomReturns.AcrossRestore(seed) : RandomReturns.AcrossForcedRestore(seed))
+            .WithOptionalChanges(),
+        scenario => RequirePromotion(PlayWithOperator(scenario)));
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Play_ManyForcedRestores_NoMemberErasesItsCopy() =>
         PlayMany("forced restores", fixedSeedCount: 10, RandomReturns.AcrossForcedRestore, PlayWithOperator);
 
@@ -337,6 +354,9 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
 
     private static ScenarioVerdict PlayWithOperator(Scenario scenario) =>
         ScenarioVerdict.Play(scenario, hasOperator: true);
+
+    private static ScenarioVerdict RequirePromotion(ScenarioVerdict verdict) =>
+        verdict.Require(verdict.Report.Tally.Promotions > 0, "no learner was promoted");
 
     // A run without a return would prove nothing.
     private static ScenarioVerdict PlayReturns(Scenario scenario)

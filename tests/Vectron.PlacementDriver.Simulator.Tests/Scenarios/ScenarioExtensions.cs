@@ -26,4 +26,8 @@ internal static class ScenarioExtensions
         var step = new ScenarioStep { At = TimeSpan.Zero, Do = StepKind.Set, Setting = setting, Value = value };
         return scenario with { Steps = scenario.Steps.Insert(0, step) };
     }
+
+    /// <summary>The same scenario with learners. Every third seed also has prompt workers that hand over.</summary>
+    public static Scenario WithOptionalChanges(this Scenario scenario) =>
+        scenario with { Learners = true, Prompt = scenario.Seed % 3 == 0, LeaderTransfer = scenario.Seed % 3 == 0 };
 }

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
 
-/// <summary>Tests the limits on concurrent moves: in total, per leader, per worker and per zone.</summary>
+/// <summary>Tests the limits on concurrent moves of level 12: in total, per leader, per worker and per zone.</summary>
 public sealed class MoveLimitTests
 {
     // Shards 1 to 3 are on workers 1 to 3, and worker 2 leads shard 1. Workers 4 and 5 are empty and in zone "z". Shard
@@ -89,7 +89,7 @@ public sealed class MoveLimitTests
 
     private static TestCluster CreateCluster(ulong otherShardsLeader)
     {
-        var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 3 });
+        var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 3 }, featureLevel: 12);
         cluster.CreateCollection("docs");
         for (var number = 4; number <= 5; number++)
         {

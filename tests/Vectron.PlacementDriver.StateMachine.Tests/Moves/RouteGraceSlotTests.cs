@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
 
-/// <summary>Worker 1 is drained with a route grace of 32 s, while one limit allows a single move.</summary>
+/// <summary>At level 12, worker 1 is drained with a route grace of 32 s, while one limit allows a single move.</summary>
 public sealed class RouteGraceSlotTests
 {
     [Theory]
@@ -84,7 +84,7 @@ public sealed class RouteGraceSlotTests
         StalledMoves.IsStalled(fleet.State, fleet.Cluster.Shard(shardId).Move!).Should().BeFalse();
     }
 
-    private static Fleet StartDrain(string limit, int featureLevel = FeatureLevels.Newest)
+    private static Fleet StartDrain(string limit, int featureLevel = FeatureLevels.LongRouteGrace)
     {
         var fleet = new Fleet("a a a a a", featureLevel).CreateCollection();
         Set(fleet, limit, 1);

@@ -172,14 +172,14 @@ public sealed class DeciderTests
     [Fact]
     public void MoveLimitDecider_LimitReached_ReturnsThrottle()
     {
-        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { ShardsPerCollection = 1, MaxMovesPerWorker = 1 }));
+        cluster.Apply(UpdateSettings.ForAll(new ClusterSettings { ShardsPerCollection = 1, MaxMoves = 1 }));
         cluster.CreateCollection("more");
         cluster.Apply(TestCluster.Heartbeat(1) with { RunningShards = [1], Leaders = [new ShardLeaderReport(1, 1)] });
         cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.Drain, 1, 5, 1, CodedMessage.FromText("why"))])).IsAccepted.Should().BeTrue();
 
         var otherShard = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
         GetDecisions(5, otherShard, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
-            .Should().Be(new Decision("move-limits", Verdict.Throttle, "worker 5 has reached its limit on concurrent moves (1)"));
+            .Should().Be(new Decision("move-limits", Verdict.Throttle, "the cluster has reached its limit on concurrent moves (1)"));
     }
 
     [Fact]

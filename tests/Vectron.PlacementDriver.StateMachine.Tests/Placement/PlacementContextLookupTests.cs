@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -27,6 +28,7 @@ public sealed class PlacementContextLookupTests
         var shard = cluster.Shard(1);
         var shards = Enumerable.Range(1, shardCount).ToDictionary(id => (ulong)id, id => shard with { Id = (ulong)id });
         var state = cluster.Current with { Shards = cluster.Current.Shards.SetItems(shards) };
+        state = state with { AssignmentBytes = AssignmentBytes.Of(state) };
         var worker = cluster.Worker(1) with { Shards = [.. shards.Keys] };
         var request = new PlacementRequest(new PlacementContext(state), worker, shard);
         var decider = new AssignmentListSizeDecider();

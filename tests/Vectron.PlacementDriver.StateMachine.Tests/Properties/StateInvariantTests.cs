@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.Testing.Generators;
+using Vectron.PlacementDriver.Testing.VirtualTime;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Properties;
 
@@ -23,6 +24,7 @@ public sealed class StateInvariantTests
         var formerHostCount = after.Shards.Values.Sum(shard => shard.FormerHosts.Length);
         RequireInvariant(after.FormerHostCount == formerHostCount, "the number of former hosts is correct");
         RequireInvariant(after.ListSizes == ListSizes.Of(after), "the sizes of the lists are correct");
+        RequireInvariant(StateInvariants.HasRightListSizes(after), "the sizes of the assignment lists are correct");
         foreach (var worker in after.Workers.Values)
         {
             RequireInvariant(worker.IsRetired || after.WorkerIdsByRaftAddress[worker.RaftAddress] == worker.Id, "the address index maps each worker's address to its id");

@@ -75,6 +75,8 @@ internal static class SampleCommands
         ["RemoveWorker"] = new RemoveWorker(3),
         ["DeclareDiskLost"] = new DeclareDiskLost(3),
         ["DeclareDiskLostByForce"] = new DeclareDiskLost(3) { Force = true },
+        ["DecommissionWorkers"] = new DecommissionWorkers([3, 4]),
+        ["RetireDrainedWorkers"] = new RetireDrainedWorkers(),
         ["DeclareDiskSound"] = new DeclareDiskSound(3),
         ["RevokeName"] = new StateMachine.Access.RevokeName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
         ["RegisterReranker"] = new RegisterReranker(

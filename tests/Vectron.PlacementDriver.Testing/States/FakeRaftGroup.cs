@@ -13,6 +13,9 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
 
     public SortedSet<ulong> Members { get; } = [.. initialMembers];
 
+    /// <summary>The members that have no vote.</summary>
+    public SortedSet<ulong> Learners { get; } = [];
+
     public SortedSet<ulong> RunningWorkers { get; } = [];
 
     public ulong Leader { get; private set; }
@@ -20,7 +23,7 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
     public ulong ConfigChangeId { get; private set; } = 3;
 
     public bool HasQuorum(Func<ulong, bool> isLive) =>
-        Members.Count(id => RunningWorkers.Contains(id) && isLive(id)) > Members.Count / 2;
+        Members.Count(id => CanVote(id, isLive)) > (Members.Count - Learners.Count) / 2;
 
     /// <summary>If the leader is no longer live, elects the live member with the lowest id.</summary>
     public void ElectLeader(Func<ulong, bool> isLive)
@@ -29,12 +32,12 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
         Leader = isLive(Leader) ? Leader : 0;
         if (HasQuorum(isLive) && !(Members.Contains(Leader) && RunningWorkers.Contains(Leader) && isLive(Leader)))
         {
-            Leader = Members.First(id => RunningWorkers.Contains(id) && isLive(id));
+            Leader = Members.First(id => CanVote(id, isLive));
         }
     }
 
     public void TransferLeadership(ulong[] candidates, Func<ulong, bool> isLive) =>
-        Leader = candidates.FirstOrDefault(id => Members.Contains(id) && RunningWorkers.Contains(id) && isLive(id), Leader);
+        Leader = candidates.FirstOrDefault(id => Members.Contains(id) && CanVote(id, isLive), Leader);
 
     public ulong GetLeaderSeenBy(ulong worker) => Members.Contains(worker) ? GetMemberNodeId(Leader) : 0;
 
@@ -85,11 +88,17 @@ internal sealed class FakeRaftGroup(IEnumerable<ulong> initialMembers)
         ConfigChangeId++;
         removedNodeIds.Add(GetMemberNodeId(worker));
         Members.Remove(worker);
+        Learners.Remove(worker);
     }
+
+    public void Promote(ulong worker) => ConfigChangeId += Learners.Remove(worker) ? 1UL : 0;
 
     public void StopReplica(ulong worker)
     {
         RunningWorkers.Remove(worker);
         appliedIndexes.Remove(worker);
     }
+
+    private bool CanVote(ulong worker, Func<ulong, bool> isLive) =>
+        RunningWorkers.Contains(worker) && isLive(worker) && !Learners.Contains(worker);
 }

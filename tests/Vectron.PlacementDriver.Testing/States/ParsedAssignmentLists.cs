@@ -28,9 +28,16 @@ internal sealed class ParsedAssignmentLists
             shard.GetProperty("epoch").GetUInt64(),
             assignment.GetProperty("bootstrap").GetBoolean(),
             shard.TryGetProperty("preferred_leader", out var leader) ? leader.GetUInt64() : null,
-            assignment.TryGetProperty("node_id", out var nodeId) ? nodeId.GetUInt64() : null);
+            assignment.TryGetProperty("node_id", out var nodeId) ? nodeId.GetUInt64() : null,
+            assignment.TryGetProperty("learner", out var learner) ? learner.GetUInt64() : null);
     }
 
     internal sealed record Assignment(
-        ulong ShardId, ulong[] Replicas, ulong Epoch, bool Bootstrap, ulong? PreferredLeader, ulong? NodeId);
+        ulong ShardId,
+        ulong[] Replicas,
+        ulong Epoch,
+        bool Bootstrap,
+        ulong? PreferredLeader,
+        ulong? NodeId,
+        ulong? Learner);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Copies;
@@ -179,7 +180,7 @@ internal static class SampleSnapshot
                 KeysOldestFirst = ImmutableQueue.Create("b", "a"),
             },
         };
-        return state with { ListSizes = ListSizes.Of(state) };
+        return state with { ListSizes = ListSizes.Of(state), AssignmentBytes = AssignmentBytes.Of(state) };
     }
 
     private static Worker WritableWorker => new()

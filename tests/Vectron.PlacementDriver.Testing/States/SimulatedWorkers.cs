@@ -130,7 +130,12 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             Leaders = [.. running.Where(entry => entry.Group.Leader != 0).Select(entry => new ShardLeaderReport(entry.Shard, entry.Group.GetLeaderSeenBy(id)))],
             Memberships = [.. running.Where(entry => isMembershipReportDue && entry.Group.Leader == id).Select(
                 entry => new ShardMembershipReport(entry.Shard, entry.Group.ConfigChangeId,
-                    [.. entry.Group.Members.Select(entry.Group.GetMemberNodeId)]))],
+                    [.. entry.Group.Members.Select(entry.Group.GetMemberNodeId)])
+                {
+                    Learners = entry.Group.Learners.Count == 0
+                        ? null
+                        : [.. entry.Group.Learners.Select(entry.Group.GetMemberNodeId)],
+                })],
             Progress = [.. running.Select(
                 entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) && IsStuck(id,
                     entry.Group) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
@@ -272,7 +277,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
         epochs[(id, shard)] = assignment.Epoch;
         if (group.Leader == id && group.HasQuorum(IsLive))
         {
-            ReconcileMembers(id, shard, group, assignment.Replicas);
+            ReconcileMembers(id, shard, group, assignment.Replicas, assignment.Learner);
             ApplyPreferredLeader(id, assignment.PreferredLeader, group);
         }
     }
@@ -285,7 +290,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
         }
     }
 
-    private void ReconcileMembers(ulong id, ulong shard, FakeRaftGroup group, ulong[] nodeIds)
+    private void ReconcileMembers(ulong id, ulong shard, FakeRaftGroup group, ulong[] nodeIds, ulong? learner)
     {
         var replicas = Array.ConvertAll(nodeIds, NodeId.GetWorkerId);
         if (!replicas.Contains(id))
@@ -301,6 +306,15 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             {
                 Violations.Add($"node {nodeId} was added to shard {shard} although it is removed or was never started");
             }
+            else if (nodeId == learner)
+            {
+                group.Learners.Add(NodeId.GetWorkerId(nodeId));
+            }
+        }
+
+        foreach (var nodeId in nodeIds.Where(nodeId => nodeId != learner))
+        {
+            group.Promote(NodeId.GetWorkerId(nodeId));
         }
 
         foreach (var removedMember in group.Members.Where(entry => !replicas.Contains(entry)).ToArray())

@@ -112,7 +112,11 @@ internal sealed class TestCluster
     public CommandOutcome CreateCollection(string name) => Apply(new CreateCollection(name, 4, Distance.Cosine));
 
     /// <summary>Writes a shard directly into the state, instead of replaying the history that would produce it.</summary>
-    public void SetShard(Shard shard) => Machine.Restore(Current with { Shards = Current.Shards.SetItem(shard.Id, shard) });
+    public void SetShard(Shard shard)
+    {
+        var state = Current with { Shards = Current.Shards.SetItem(shard.Id, shard) };
+        Machine.Restore(state with { AssignmentBytes = AssignmentBytes.Of(state) });
+    }
 
     /// <summary>Gives these replicas of a shard a reason, and the others none.</summary>
     public void SetReasons(ulong shardId, CopyReason reason, params ulong[] workers) =>

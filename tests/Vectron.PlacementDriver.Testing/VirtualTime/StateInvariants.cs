@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -41,7 +42,20 @@ public sealed class StateInvariants
                 $"a counter decreased at index {after.AppliedIndex}: from {FormatCounters(before)} to {FormatCounters(after)}");
         }
 
+        if (after.AssignmentBytes != before.AssignmentBytes && !HasRightListSizes(after))
+        {
+            return $"the running totals of the lists' sizes are wrong at index {after.AppliedIndex}";
+        }
+
         return ReferenceEquals(before.Shards, after.Shards) ? null : CheckShards(before, after);
+    }
+
+    /// <summary>Whether a node that loads the state from a snapshot would have the same sizes.</summary>
+    public static bool HasRightListSizes(PlacementSnapshot state)
+    {
+        var measured = AssignmentBytes.Of(state);
+        return measured.OfSearchOnly == state.AssignmentBytes.OfSearchOnly
+            && measured.ByWorker.SequenceEqual(state.AssignmentBytes.ByWorker.Where(entry => entry.Value != 0));
     }
 
     private string? CheckShards(PlacementSnapshot before, PlacementSnapshot after)
@@ -65,6 +79,11 @@ public sealed class StateInvariants
 
     private string? CheckShard(Shard shard)
     {
+        if (shard.LearnerId is { } learnerId && !(shard.IsHost(learnerId) && shard.BeganAsLearner(learnerId)))
+        {
+            return $"the learner {learnerId} of shard {shard.Id} is no host, or did not begin as a learner";
+        }
+
         if (!knownShards.TryGetValue(shard.Id, out var known))
         {
             knownShards[shard.Id] = new(shard.Epoch, shard.Replicas, shard.Collection);

@@ -55,6 +55,7 @@ internal sealed class GoalWait(
         return result with
         {
             StallReporter = stallReporter,
+            HasSeenWork = () => hasSeenWork,
             Poll = (report, token) => PollAsync(result.FinalMessage, stallReporter, report, token),
         };
     }

@@ -15,10 +15,11 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 internal static class WorkerCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
-    public static Command Build() => new("worker", "Drains, removes or replaces one worker")
+    public static Command Build() => new("worker", "Drains, removes or replaces workers")
     {
         DrainCommand.Build(),
         BuildUndrain(),
+        DecommissionCommand.Build(),
         BuildRemove(),
         MaintenanceCommand.Build(),
         DiskLostCommand.Build(),

@@ -56,7 +56,7 @@ internal sealed class RedundancyChecker : ShardChecker
             return new Wait(WaitReason.Busy, shard);
         }
 
-        if (liveCount <= shard.Replicas.Length / 2)
+        if (!planning.Snapshot.HasLiveMajority(shard))
         {
             return new Wait(WaitReason.NoMajority, shard);
         }

@@ -52,6 +52,17 @@ internal static class ShardRepair
             return firstWait;
         }
 
+        // A learner goes before any voter. One that is live and must stay gets its vote, and the repair waits for that.
+        if (shard.LearnerId is { } learnerId && planning.Snapshot.IsDead(shard, learnerId))
+        {
+            sourceId = learnerId;
+        }
+        else if (shard.LearnerId is { } surplusId && shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            var reason = MessageCode.ShardHasLearner.With(shard.Id, surplusId);
+            return planning.RemoveReplicaOrWait(shard, MoveKind.Trim, surplusId, reason);
+        }
+
         return RemoveOrReplace(planning, shard, sourceId, liveCount, deadCount);
     }
 

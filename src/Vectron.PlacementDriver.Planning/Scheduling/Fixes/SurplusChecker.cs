@@ -93,7 +93,8 @@ internal sealed class SurplusChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
-        return planning.RemoveReplicaOrWait(shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), reason);
+        var sourceId = shard.LearnerId ?? ChooseReplicaToRemove(planning, shard);
+        return planning.RemoveReplicaOrWait(shard, MoveKind.Trim, sourceId, reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards

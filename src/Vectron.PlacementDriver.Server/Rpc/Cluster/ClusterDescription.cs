@@ -26,6 +26,8 @@ internal static class ClusterDescription
         var response = DescribeStateAndNodes(snapshot, localNode, members);
         response.Counts = GetCounts(state);
         response.Health = HealthDescription.Of(state.Report);
+        response.Health.Zones.AddRange(state.ZoneLosses
+            .Select(loss => new ZoneExposure { Zone = loss.Zone, StoppedShards = loss.StoppedShardCount }));
 
         // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
         response.Health.NodeFindings.AddRange(MemoryUse.Find(snapshot, members)?.Check(snapshot) ?? []);

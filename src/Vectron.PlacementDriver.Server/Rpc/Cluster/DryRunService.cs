@@ -65,6 +65,7 @@ internal sealed class DryRunService(
         Change.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
         Change.DeclareDiskSound => workers.DeclareDiskSound(request.DeclareDiskSound, context),
+        Change.DecommissionWorkers => workers.DecommissionWorkers(request.DecommissionWorkers, context),
         Change.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
         Change.RepairCopies => workers.RepairCopies(request.RepairCopies, context),
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),

@@ -50,6 +50,8 @@ internal static class GoalResponses
         return goal.KindCase switch
         {
             Kind.DrainedWorkerId => DrainGoal.Check(state, ParseWorkerId(state, goal.DrainedWorkerId)),
+            Kind.Decommissioned =>
+                DecommissionGoal.Check(state, goal.Decommissioned.WorkerIds.Select(id => ParseWorkerId(state, id))),
             Kind.Replacement => CheckReplacement(goal.Replacement, state, seen, token),
             Kind.Rules => CheckRules(goal.Rules, state, seen, token),
             Kind.PlanFinished when goal.PlanFinished => PlanGoal.Check(state, seen, token),

@@ -41,9 +41,7 @@ internal static class WorkerRequests
         // count and could hide a stopped shard.
         var runningShards = RemoveDuplicates(request.RunningShards);
         var leaders = Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId));
-        var memberships = Map(
-            request.ShardMembership,
-            info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds]));
+        var memberships = Map(request.ShardMembership, ToMembershipReport);
         var progress = Map(
             request.ShardProgress,
             info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch));
@@ -60,6 +58,13 @@ internal static class WorkerRequests
         };
         return validator.EnsureValid(command);
     }
+
+    private static ShardMembershipReport ToMembershipReport(ShardMembershipInfo info) => info.LearnerIds.Count == 0
+        ? new(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])
+        : new(info.ShardId, info.ConfigChangeId, [.. info.NodeIds.Union(info.LearnerIds)])
+        {
+            Learners = [.. info.LearnerIds],
+        };
 
     private static WorkerLoad ToWorkerLoad(HeartbeatRequest request, RequestValidator validator) => new(
         validator.RequireNonNegative("vector_count", request.VectorCount),

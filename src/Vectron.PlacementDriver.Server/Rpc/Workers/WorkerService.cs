@@ -52,6 +52,27 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
     }
 
     /// <inheritdoc/>
+    public override async Task<DecommissionWorkersResponse> DecommissionWorkers(
+        DecommissionWorkersRequest request, ServerCallContext context)
+    {
+        var validator = new RequestValidator();
+        var command = validator.EnsureValid(
+            new DecommissionWorkers([.. request.WorkerIds.Select(id => validator.ParseWorkerId(id))]));
+        await proposer.ProposeOrThrowAsync(command, request, context);
+
+        // A repeated call may come after a new worker has taken an address.
+        var state = replication.Current;
+        var addressesInUse = state.Workers.Values
+            .Where(worker => !worker.IsRetired && !command.WorkerIds.Contains(worker.Id))
+            .Select(worker => worker.RaftAddress);
+        return new DecommissionWorkersResponse
+        {
+            RaftAddresses = { command.WorkerIds.Select(state.FindRaftAddress).OfType<string>().Except(addressesInUse) },
+            Warnings = { CallWarnings.Of(context) },
+        };
+    }
+
+    /// <inheritdoc/>
     public override async Task<DescribeWorkersResponse> DescribeWorkers(
         DescribeWorkersRequest request, ServerCallContext context)
     {

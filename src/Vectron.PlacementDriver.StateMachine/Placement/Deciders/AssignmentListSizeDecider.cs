@@ -1,4 +1,6 @@
+using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
@@ -13,12 +15,25 @@ internal sealed class AssignmentListSizeDecider : IDecider
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request) =>
-        request.Context.HasRoomInAssignmentList(request.Worker, request.Shard!) ? Verdict.Yes : Verdict.No;
+        HasTargetRoom(request) && FindFullMember(request) is null ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        var code = Evaluate(request) == Verdict.Yes ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull;
+        if (FindFullMember(request) is { } memberId)
+        {
+            return MessageCode.ListOfMemberFull.With(memberId, request.Shard!.Id);
+        }
+
+        var code = HasTargetRoom(request) ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull;
         return code.With(request.Worker.Id, request.Worker.Shards.Count);
     }
+
+    private static bool HasTargetRoom(in PlacementRequest request) =>
+        request.Context.HasRoomInAssignmentList(request.Worker, request.Shard!);
+
+    private static ulong? FindFullMember(in PlacementRequest request) =>
+        request.Context.State.FeatureLevel >= FeatureLevels.CountedLists
+            ? ListRoom.FindFullMember(request.Context.State, request.Shard!, request.SourceId)
+            : null;
 }

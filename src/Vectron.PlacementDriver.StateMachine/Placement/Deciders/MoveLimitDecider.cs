@@ -35,7 +35,7 @@ internal sealed class MoveLimitDecider : IDecider
             return null;
         }
 
-        var moves = request.Context.InFlight;
-        return moves.FindReachedLimit(request.Kind, request.Shard!.LeaderId, request.SourceId, request.Worker);
+        var slots = request.Context.InFlight.Slots;
+        return slots.FindReachedLimit(request.Kind, request.Shard!.LeaderId, request.SourceId, request.Worker);
     }
 }

@@ -108,8 +108,8 @@ internal sealed class PlacementContext(
 
     /// <summary>
     /// Whether a worker's assignment list can take more shards without exceeding its size limit. Each added shard is
-    /// assumed to need as much space in the list as <paramref name="shard"/>. List sizes are cached, because measuring
-    /// a long list is slow.
+    /// assumed to need as much space in the list as <paramref name="shard"/>. Estimates are cached, because they
+    /// scan the list.
     /// </summary>
     internal bool HasRoomInAssignmentList(Worker worker, Shard shard, int addedShardCount = 1)
     {
@@ -122,6 +122,12 @@ internal sealed class PlacementContext(
         if (worker.Shards.Count + incomingShardCount <= AssignmentListSize.ShardsThatAlwaysFit)
         {
             return true;
+        }
+
+        if (State.FeatureLevel >= FeatureLevels.CountedLists)
+        {
+            var addedBytes = incomingShardCount * ListRoom.MeasureNewEntry(State, shard, worker);
+            return State.GetListBytes(worker.Id) + addedBytes <= AssignmentListSize.MaxBytes;
         }
 
         if (!listBytesByWorkerId.TryGetValue(worker.Id, out var listBytes))

@@ -102,7 +102,11 @@ internal static class NodeIdTranslation
         .. reports
             .Where(report => state.FindShard(report.ShardId) is not { } shard
                 || !report.Members.Any(nodeId => IsOtherReplica(shard, nodeId)))
-            .Select(report => report with { Members = [.. report.Members.Select(NodeId.GetWorkerId)] }),
+            .Select(report => report with
+            {
+                Members = [.. report.Members.Select(NodeId.GetWorkerId)],
+                Learners = report.Learners is { } learners ? [.. learners.Select(NodeId.GetWorkerId)] : null,
+            }),
     ];
 
     private static bool IsOtherReplica(Shard shard, ulong nodeId) =>

@@ -46,6 +46,11 @@ public sealed record RecordHeartbeat(
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
+        if (!Memberships.IsDefault && Memberships.Any(report => report.Learners is not null))
+        {
+            return FeatureLevels.Learners;
+        }
+
         if (Nodes is not null)
         {
             return FeatureLevels.Rejoins;
@@ -64,7 +69,7 @@ public sealed record RecordHeartbeat(
             || ShardLoads.IsDefault
             || Origins.IsDefault
             || Nodes is { IsDefault: true }
-            || Memberships.Any(report => report.Members.IsDefault);
+            || Memberships.Any(report => report.Members.IsDefault || report.Learners is { IsDefault: true });
         return isListMissing ? "a list of reports is missing" : null;
     }
 
@@ -89,7 +94,7 @@ public sealed record RecordHeartbeat(
             + (NumbersPerNode * (Nodes?.Length ?? 0));
         foreach (var report in Memberships)
         {
-            numberCount += NumbersBesidesMembers + report.Members.Length;
+            numberCount += NumbersBesidesMembers + report.Members.Length + (report.Learners?.Length ?? 0);
         }
 
         return base.EstimateBytes() + (BytesPerNumber * numberCount);
@@ -187,6 +192,7 @@ public sealed record RecordHeartbeat(
             // A move step is delivered in the response to the heartbeat that triggered it. During a freeze that
             // response is empty, so no step may start.
             MoveEvidence.ApplyHeartbeat(draft, after, this);
+            LearnerReports.ApplyHeartbeat(draft, this);
             ReshapeEvidence.ApplyHeartbeat(draft, after, this);
         }
 

@@ -26,7 +26,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 /// cluster is frozen, or for a worker that announces <see cref="WorkerCapability.HasData"/>. A known worker that has
 /// stopped announcing it, or that has a different disk, may be rejected in the same way: see <see cref="MissingData"/>.
 /// So is a worker that does not announce <see cref="WorkerCapability.Rejoin"/>, although one of its replicas has a node
-/// id of its own.
+/// id of its own, and one that drops <see cref="WorkerCapability.Learner"/> while a shard depends on it.
 /// </remarks>
 public sealed record RegisterWorker(
     string GrpcAddress,
@@ -126,6 +126,13 @@ public sealed record RegisterWorker(
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition, MessageCode.RegistrationWithoutRejoin.With(known.Id, shard.Id));
+        }
+
+        var dropsLearners = known.SupportsLearners && !Capabilities.Contains(WorkerCapability.Learner);
+        if (dropsLearners && Learners.FindDependentShard(draft, known) is { } dependent)
+        {
+            var reason = MessageCode.RegistrationWithoutLearner.With(known.Id, dependent.Id);
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
         }
 
         // A retired worker that returns with its old disk would retire its successor.

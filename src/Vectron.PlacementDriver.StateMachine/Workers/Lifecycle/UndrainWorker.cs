@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 /// <summary>
-/// Stops a drain: the worker keeps its remaining replicas and may get new ones. Rejected with
+/// Stops a drain or a decommission: the worker keeps its remaining replicas and may get new ones. Rejected with
 /// <see cref="RejectionReason.NotFound"/> for an unknown worker. Changes nothing if the worker is not draining.
 /// </summary>
 public sealed record UndrainWorker(ulong WorkerId) : Command
@@ -18,7 +18,7 @@ public sealed record UndrainWorker(ulong WorkerId) : Command
 
         if (worker.IsDraining)
         {
-            draft.Put(worker with { DrainingSinceUnixMs = 0 });
+            draft.Put(worker with { DrainingSinceUnixMs = 0, IsDecommissioning = null });
             draft.AddHistoryEntry(
                 HistorySubject.Worker,
                 MessageCode.WorkerUndrained.With(WorkerId, worker.Shards.Count),

@@ -27,6 +27,7 @@ internal static class WorkerIdentity
             Healthy = false,
             DownSinceUnixMs = worker.IsDown ? worker.DownSinceUnixMs : draft.ClockUnixMs,
             DrainingSinceUnixMs = 0,
+            IsDecommissioning = null,
             MaintenanceUntilUnixMs = 0,
             RetiredSinceUnixMs = draft.ClockUnixMs,
             Copies = [],

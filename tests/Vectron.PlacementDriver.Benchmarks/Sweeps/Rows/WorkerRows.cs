@@ -58,6 +58,9 @@ internal static class WorkerRows
             Command("worker confirm NEW_WORKER --yes").After(register.Run, greet).Then(drain, remove.Run),
             Rpc(site => new DeclareDiskLostRequest { WorkerId = site.Facts["NEW_WORKER"] }).After(register.Run),
             Command("worker disk-lost NEW_WORKER --yes").After(register.Run),
+            Rpc(site => new DecommissionWorkersRequest { WorkerIds = { site.Facts["NEW_WORKER"] } })
+                .After(register.Run),
+            Command("worker decommission NEW_WORKER --yes").After(register.Run),
         ];
     }
 

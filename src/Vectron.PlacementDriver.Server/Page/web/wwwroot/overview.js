@@ -38,7 +38,7 @@ export function Overview() {
       <${Tile} title="Moves" value=${formatCompact(movingShards.length)} note=${movingShards.length ? "in progress" : "none in progress"} link="#/moves" />
       <${VectorTile} />
     </section>
-    <section class="card" aria-labelledby="redundancy"><h2 id="redundancy">Shards by redundancy</h2><${LevelBar} counts=${counts} /></section>
+    <section class="card" aria-labelledby="redundancy"><h2 id="redundancy">Shards by redundancy</h2><${LevelBar} counts=${counts} /><${ZoneLosses} /></section>
     <section aria-labelledby="nodes"><h2 id="nodes">Nodes of the placement driver</h2><${NodeCards} /></section>
     <section class="charts" aria-label="Live">
       <${LiveChart} title="State changes" unit="per second" samples=${store.samples} getValue=${sample => sample.rate} />
@@ -54,6 +54,13 @@ export function Overview() {
 
 function Tile({ title, value, total, note, link }) {
   return html`<a class="tile card" href=${link}><span>${title}</span><b>${value}${total !== undefined && html`<small> of ${total}</small>`}</b><small>${note ?? ""}\u00a0</small></a>`;
+}
+
+function ZoneLosses() {
+  const { zones = [] } = store.health;
+  if (!zones.length) return null;
+  const counts = zones.map(({ zone, stoppedShardCount = 0 }) => `${zone}: ${formatCompact(stoppedShardCount)}`);
+  return html`<p id="zone-losses" class="muted">Shards that a zone's loss would stop now: ${counts.join(", ")}</p>`;
 }
 
 function VectorTile() {

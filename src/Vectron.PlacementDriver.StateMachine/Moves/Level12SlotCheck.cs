@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
 /// <summary>
-/// Checks whether the limits on concurrent moves have room for one new move. A move takes one slot of each limit.
+/// Checks whether the <see cref="Level12Slots"/> have room for one new move. A move takes one slot of each limit.
 /// </summary>
 /// <param name="state">The state, which has a setting for each limit.</param>
 /// <param name="running">The moves in progress.</param>
@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <param name="reservesRepairSlots">
 /// Whether optional moves may use only three quarters of a limit. A leader's limit with extra slots is exempt.
 /// </param>
-internal readonly struct MoveSlots(
+internal readonly struct Level12SlotCheck(
     IPlacementState state,
     MoveCounts running,
     MoveCounts? stalledToBypass,
@@ -49,14 +49,10 @@ internal readonly struct MoveSlots(
     }
 
     private int GetLimit(int setting, int stalledCount) =>
-        isOptional ? LeaveRoomForRepairs(setting) : ExtendPastStalledMoves(setting, stalledCount);
+        isOptional ? LeaveRoomForRepairs(setting) : MoveLimits.ExtendPastStalledMoves(setting, stalledCount);
 
-    private int LeaveRoomForRepairs(int setting) => reservesRepairSlots ? Math.Max(setting * 3 / 4, 1) : setting;
-
-    // If stalled moves hold all of 4 slots, the new move gets a fifth. If it stalls too, the next gets a sixth, and so
-    // on up to 8.
-    private static int ExtendPastStalledMoves(int setting, int stalledCount) =>
-        Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
+    private int LeaveRoomForRepairs(int setting) =>
+        reservesRepairSlots ? MoveLimits.LeaveRoomForRepairs(setting) : setting;
 
     private CodedMessage? CheckWorkerLimit(ulong workerId)
     {
@@ -96,6 +92,7 @@ internal readonly struct MoveSlots(
 
         // Repairs and drains get their room on top of the optional moves. With six of those, the limit is at least 7.
         var quarterRoundedUp = (setting + 3) / 4;
-        return Math.Max(ExtendPastStalledMoves(setting, stalledCount), leader.OptionalMoves + quarterRoundedUp);
+        var extended = MoveLimits.ExtendPastStalledMoves(setting, stalledCount);
+        return Math.Max(extended, leader.OptionalMoves + quarterRoundedUp);
     }
 }
