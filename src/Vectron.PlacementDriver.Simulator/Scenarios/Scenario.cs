@@ -109,6 +109,10 @@ internal sealed record Scenario
     /// </summary>
     public int LossPerMille { get; init; }
 
+    /// <summary>The longest delay of a message to or from the driver, in virtual time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public TimeSpan NetworkDelay { get; init; } = TimeSpan.FromMilliseconds(200);
+
     /// <summary>How long a restarted worker takes to open a replica that has data.</summary>
     public TimeSpan OpenTime { get; init; }
 
@@ -195,7 +199,7 @@ internal sealed record Scenario
     public ImmutableArray<int> SelectWorkers(string workers) => WorkerSelection.Parse(this, workers);
 
     /// <summary>The network quality between workers and driver when the scenario runs in virtual time.</summary>
-    public NetworkQuality VirtualTimeNetworkQuality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
+    public NetworkQuality VirtualTimeNetworkQuality => new(NetworkDelay, LossPerMille);
 
     // Current Vectron workers report their process's memory. So in a scenario of that kind, workers report 12 to 14.
     private int GetMemoryMebibytes(int workerNumber)

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
-using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -30,9 +29,9 @@ internal static class Level12Upgrade
     {
         var wasSet = draft.SettingsHistory
             .Any(revision => revision.Changes.Any(change => change.Name == NewVoterLimit.SettingName));
-        if (!wasSet && draft.Settings.MaxMovesPerLeader == ClusterSettings.Default.MaxMovesPerLeader)
+        if (!wasSet)
         {
-            draft.SetCluster(draft.Identity, draft.Settings with { MaxMovesPerLeader = NewVoterLimit.Default });
+            draft.SetCluster(draft.Identity, NewVoterLimit.WithDefault(draft, draft.Settings));
         }
     }
 

@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -16,6 +18,13 @@ internal static class NewVoterLimit
 
     /// <summary>The setting's default. The leader is then blocked for less than <c>unhealthy_after_ms</c>.</summary>
     public const int Default = 4;
+
+    /// <summary>Replaces the default of lower levels, which the caller knows that nobody has chosen.</summary>
+    public static ClusterSettings WithDefault(IPlacementState state, ClusterSettings settings) =>
+        state.FeatureLevel >= FeatureLevels.CopyLimits
+        && settings.MaxMovesPerLeader == ClusterSettings.Default.MaxMovesPerLeader
+            ? settings with { MaxMovesPerLeader = Default }
+            : settings;
 
     /// <summary>Explains why a leader's next answer cannot bring another voter; null if it can.</summary>
     public static CodedMessage? FindObstacle(IPlacementState state, Worker leader) => CountRoom(state, leader) > 0

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.StateMachine.Settings;
@@ -29,7 +30,7 @@ public sealed record InitializeCluster(ClusterIdentity Identity, ClusterSettings
                 MessageCode.ClusterInitializedBefore.With(identity.Number, identity.Uid));
         }
 
-        draft.SetCluster(Identity, Settings);
+        draft.SetCluster(Identity, NewVoterLimit.WithDefault(draft, Settings));
         return CommandOutcome.Accepted(Identity.Number);
     }
 }

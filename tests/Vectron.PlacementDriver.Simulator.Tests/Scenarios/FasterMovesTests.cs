@@ -89,7 +89,7 @@ public sealed class FasterMovesTests(ITestOutputHelper output)
             growth with { Learners = hasLearners, Steps = growth.Steps.Add(loss) },
             prepare: run => run.Applied += (_, state) =>
             {
-                if (state.Workers.Values.Any(worker => !worker.Healthy))
+                if (state.Workers.Values.Any(worker => worker is { Healthy: false, Shards.IsEmpty: false }))
                 {
                     stopped ??=
                     [
@@ -125,6 +125,7 @@ public sealed class FasterMovesTests(ITestOutputHelper output)
         Vectors = 50,
         CanRejoin = true,
         CopyTime = TimeSpan.FromSeconds(1),
+        NetworkDelay = TimeSpan.FromMilliseconds(2),
         RequestRate = 10,
         Steps =
         [

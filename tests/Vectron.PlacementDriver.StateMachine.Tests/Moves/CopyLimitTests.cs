@@ -123,6 +123,17 @@ public sealed class CopyLimitTests
         old.Current.Settings.MaxMovesPerLeader.Should().Be(expected);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.CopyLimits - 1, 2)]
+    [InlineData(FeatureLevels.CopyLimits, 4)]
+    public void NewCluster_GetsTheDefaultOfItsLevel(int featureLevel, int expected)
+    {
+        var settings = RestoreSteps.CreateCluster(featureLevel).Current.Settings;
+        var definition = SettingCatalog.AtLevel(featureLevel).Single(each => each.Name == "max_moves_per_leader");
+
+        new[] { definition.Read(settings), definition.GetDefault(settings) }.Should().AllBeEquivalentTo(expected);
+    }
+
     private static int CountReplicas(PlacementSnapshot state) => state.Shards.Values.Sum(each => each.Replicas.Length);
 
     private IEnumerable<string> FindObstacles() =>
