@@ -41,6 +41,8 @@ internal static class AssignmentsReader
             Bootstrap: ReadBoolean(element, "bootstrap"))
         {
             NodeId = FindProperty(element, "node_id")?.GetUInt64() ?? workerId,
+            LearnerId = ReadNumber(element, "learner"),
+            PreferredLeaderId = ReadNumber(info, "preferred_leader"),
         };
     }
 

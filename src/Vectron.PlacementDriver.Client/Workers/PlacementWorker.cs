@@ -10,13 +10,19 @@ namespace Vectron.PlacementDriver.Client.Workers;
 /// callbacks. It also watches the driver, and sends a heartbeat early when its assignments change. Assignments are
 /// taken only from heartbeat responses, never from the watch.
 /// </summary>
+/// <remarks>
+/// Unless the worker is search-only, it sends a heartbeat every second for 15 s after its list has changed, or after it
+/// has reported another leader or other members for one of its shards. Each step of a move waits for such reports.
+/// </remarks>
 public sealed class PlacementWorker
 {
+    private const string SearchOnlyCapability = "search_only";
+
     private static readonly TimeSpan RegistrationRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly PlacementDriverClient client;
     private readonly WorkerCallbacks callbacks;
-    private readonly TimeSpan interval;
+    private readonly HeartbeatPace pace;
 
     // The highest assignments epoch of any heartbeat response so far.
     private ulong newestEpoch;
@@ -30,13 +36,16 @@ public sealed class PlacementWorker
     /// <summary>Prepares a worker; nothing is sent before <see cref="RunAsync"/>.</summary>
     /// <param name="client">The client to call the driver with; must outlive this worker.</param>
     /// <param name="callbacks">What this worker reports, and how it applies assignments.</param>
-    /// <param name="interval">Time between two heartbeats, more than 0; null for the 5 s that the driver expects.</param>
+    /// <param name="interval">
+    /// The longest time between two heartbeats, more than 0; null for the 5 s that the driver expects.
+    /// </param>
     public PlacementWorker(PlacementDriverClient client, WorkerCallbacks callbacks, TimeSpan? interval = null)
     {
         this.client = client;
         this.callbacks = callbacks;
-        this.interval = interval ?? TimeSpan.FromSeconds(5);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(this.interval, TimeSpan.Zero, nameof(interval));
+        var usualInterval = interval ?? TimeSpan.FromSeconds(5);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(usualInterval, TimeSpan.Zero, nameof(interval));
+        pace = new HeartbeatPace(client.Time, usualInterval);
     }
 
     /// <summary>The id that the driver assigned; 0 before the registration.</summary>
@@ -57,10 +66,8 @@ public sealed class PlacementWorker
         {
             while (true)
             {
-                var startedAt = client.Time.GetTimestamp();
                 await SendHeartbeatAndApplyAnswerAsync(cancellationToken).ConfigureAwait(false);
-                var remaining = interval - client.Time.GetElapsedTime(startedAt);
-                await WaitForNextHeartbeatAsync(remaining, assignmentsChanged, cancellationToken).ConfigureAwait(false);
+                await WaitForNextHeartbeatAsync(assignmentsChanged, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception failure)
@@ -83,6 +90,7 @@ public sealed class PlacementWorker
             try
             {
                 var request = callbacks.Describe();
+                pace.IsSearchOnly = request.Capabilities.Contains(SearchOnlyCapability);
                 var answer = await client.RegisterWorkerAsync(request, call: null, cancellationToken)
                     .ConfigureAwait(false);
                 WorkerId = ulong.Parse(answer.Value.WorkerId, CultureInfo.InvariantCulture);
@@ -100,10 +108,12 @@ public sealed class PlacementWorker
 
     private async Task SendHeartbeatAndApplyAnswerAsync(CancellationToken cancellationToken)
     {
+        var startedAt = client.Time.GetTimestamp();
         var heartbeat = callbacks.Report().Clone();
         heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
         heartbeat.Timestamp = client.Time.GetUtcNow().ToUnixTimeSeconds();
         AddNodeIds(heartbeat);
+        pace.NoteHeartbeat(heartbeat, startedAt);
         HeartbeatResponse response;
         try
         {
@@ -180,6 +190,9 @@ public sealed class PlacementWorker
             // The Refused callback reports these failures too, not only refused heartbeats.
             callbacks.Refused($"applying the assignments failed and will be retried after the next heartbeat: {failure.Message}");
         }
+
+        // Only now, because starting replicas can take longer than the worker hurries.
+        pace.NoteList(json);
     }
 
     // A running copy keeps its id unless it was erased, and no replica goes back to a lower id.
@@ -193,18 +206,25 @@ public sealed class PlacementWorker
         return wasRunning && !shard.MayErase ? formerId : Math.Max(shard.NodeId, formerId);
     }
 
-    private async Task WaitForNextHeartbeatAsync(
-        TimeSpan remaining, SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
+    private async Task WaitForNextHeartbeatAsync(SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
     {
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var changeTask = assignmentsChanged.WaitAsync(linkedSource.Token);
-        var delay = remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
-        var delayTask = Task.Delay(delay, client.Time, linkedSource.Token);
-        await Task.WhenAny(changeTask, delayTask).ConfigureAwait(false);
+        await Task.WhenAny(changeTask, WaitUntilDueAsync(linkedSource.Token)).ConfigureAwait(false);
 
         // End the wait that is still running.
         await linkedSource.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    // A timer can fire a moment early, and a hurried heartbeat would then repeat the last one's timestamp.
+    private async Task WaitUntilDueAsync(CancellationToken cancellationToken)
+    {
+        for (var remaining = pace.GetRemaining(); remaining > TimeSpan.Zero; remaining = pace.GetRemaining())
+        {
+            var delay = TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds));
+            await Task.Delay(delay, client.Time, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     // The watch only triggers an early heartbeat. Its content is not used.

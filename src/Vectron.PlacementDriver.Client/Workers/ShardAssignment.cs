@@ -41,4 +41,31 @@ public sealed record ShardAssignment(
     /// must then keep the copy, and skip the shard.
     /// </summary>
     public bool MayErase => !Replicas.Contains(NodeId);
+
+    /// <summary>
+    /// The node id of the replica that must not vote yet; 0 for none. Only workers that announce <c>learner</c> get
+    /// one. Once the id is in <see cref="Replicas"/>, the shard's leader adds it as a learner, but never demotes a
+    /// voter. It promotes a learner that is in <see cref="Replicas"/> and no longer named here, and removes nobody
+    /// until that has succeeded.
+    /// </summary>
+    public ulong LearnerId { get; init; }
+
+    /// <summary>
+    /// Whether the list names this worker's replica as the learner. If the worker has no mark for this shard and
+    /// <see cref="NodeId"/>, it must store one durably, and then start or restart the replica. Every start that finds
+    /// the mark must be that of a learner, also after the promotion.
+    /// </summary>
+    public bool IsLearner => LearnerId != 0 && LearnerId == NodeId;
+
+    /// <summary>
+    /// Whether the worker must delete the mark of <see cref="IsLearner"/>, if it has one, and then restart the replica.
+    /// The mark is then that of a cancelled move. While this is false, the worker must keep the mark.
+    /// </summary>
+    public bool MustDeleteLearnerMark => !IsLearner && !Replicas.Contains(NodeId);
+
+    /// <summary>
+    /// The node id of the replica that should lead the shard; 0 for none. A leader that announces
+    /// <c>leader_transfer</c> hands over if this is another voter, and tries again until that has succeeded.
+    /// </summary>
+    public ulong PreferredLeaderId { get; init; }
 }

@@ -11,7 +11,8 @@ public sealed record WorkerCallbacks
 
     /// <summary>
     /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id, the
-    /// timestamp, and the node id of each running shard for which <c>ShardNodes</c> has none.
+    /// timestamp, and the node id of each running shard for which <c>ShardNodes</c> has none. After a leader has
+    /// changed its group, the next three reports should have that shard's members, so that moves go on at once.
     /// </summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 
@@ -20,7 +21,8 @@ public sealed record WorkerCallbacks
     /// Calls never overlap. Each list is complete, non-empty and at least as new as the previous list. If the callback
     /// throws, the list is delivered again with the next heartbeat. With <c>rejoin</c>, it must return only once no
     /// copy runs under a lower id than its <see cref="ShardAssignment.NodeId"/>, unless it must skip that shard: see
-    /// <see cref="ShardAssignment.MayErase"/>.
+    /// <see cref="ShardAssignment.MayErase"/>. A list that was applied is not delivered again, so keep it: a replica
+    /// that becomes the leader later must still bring its group in line with it.
     /// </summary>
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 
