@@ -16,7 +16,7 @@ internal sealed class CheckCommand
     private const string Description = """
         Checks a build of Vectron's worker for the recommended changes of docs/appendices/worker-changes.md.
         It plays the driver for throw-away workers on loopback, and provokes each symptom.
-        A full run takes about two minutes.
+        A full run takes about two minutes. It also checks the optional change 18, if the build announces learner.
 
         Exit codes: 0 all work, 7 one fails, 3 none fails but one is not tested,
         2 wrong command line or unusable program, 130 interrupted.
@@ -30,7 +30,7 @@ internal sealed class CheckCommand
 
     private readonly Argument<int[]> changesArgument = new("CHANGE")
     {
-        Description = $"The numbers of the changes to check, from 1 to {RecommendedChange.All.Count}; all by default",
+        Description = $"The numbers of the changes to check, from {RecommendedChange.Numbers}; all by default",
         Arity = ArgumentArity.ZeroOrMore,
         CustomParser = ParseChanges,
     };
@@ -100,14 +100,14 @@ internal sealed class CheckCommand
 
     private static int[] ParseChanges(ArgumentResult result)
     {
-        var count = RecommendedChange.All.Count;
         List<int> changes = [];
         foreach (var word in result.Tokens.Select(token => token.Value))
         {
             var isNumber = int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var change);
-            if (!isNumber || change < 1 || change > count)
+            if (!isNumber || RecommendedChange.All.All(known => known.Number != change))
             {
-                result.AddError($"'{word}' is neither an option nor the number of a change, from 1 to {count}");
+                result.AddError(
+                    $"'{word}' is neither an option nor a change that can be checked: {RecommendedChange.Numbers}");
                 break;
             }
 

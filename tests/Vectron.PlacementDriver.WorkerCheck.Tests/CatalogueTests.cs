@@ -12,13 +12,29 @@ public sealed class CatalogueTests
     [Fact]
     public void Changes_AreThoseOfTheManual_InTheSameSections()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, RecommendedChange.Page));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, RecommendedChange.MainPage));
         var listed = page.Split("\n### ").SelectMany(section => Regex
             .Matches(section, @"^\| (\d+) \| `", RegexOptions.Multiline)
             .Select(row => $"{row.Groups[1]} {section.Split('\n')[0].ToLowerInvariant().Replace(' ', '-')}"));
 
-        RecommendedChange.All.Select(change => $"{change.Number} {change.Section}").Should().BeEquivalentTo(listed);
+        RecommendedChange.All.Where(change => !change.IsOptional)
+            .Select(change => $"{change.Number} {change.Section}").Should().BeEquivalentTo(listed);
     }
+
+    [Fact]
+    public void OptionalChanges_HaveASectionOnTheirOwnPage()
+    {
+        var anchors = File.ReadLines(Path.Combine(Repository.Root, RecommendedChange.OptionalPage))
+            .Where(line => line.StartsWith("## ", StringComparison.Ordinal))
+            .Select(line => line[3..].ToLowerInvariant().Replace(":", "").Replace(' ', '-'));
+
+        anchors.Should().Contain(RecommendedChange.All.Where(each => each.IsOptional).Select(each => each.Section));
+    }
+
+    [Fact]
+    public void Numbers_AreThoseOfAllChanges() =>
+        (RecommendedChange.Numbers, string.Join(' ', RecommendedChange.All.Select(change => change.Number)))
+            .Should().Be(("1 to 16, or 18", $"{string.Join(' ', Enumerable.Range(1, 16))} 18"));
 
     [Fact]
     public void EveryChange_HasARecipe() =>

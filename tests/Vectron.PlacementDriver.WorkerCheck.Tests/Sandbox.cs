@@ -37,7 +37,10 @@ internal sealed class Sandbox : IDisposable
         WriteProgram($"#!/bin/sh\nhere='{Folder}'\necho \"$$ $*\" >>\"$here/starts\"\n{commands}\n");
 
     /// <summary>Writes a worker that runs some shell commands, and then becomes a stand-in.</summary>
-    public void WriteStandIn(Defect defect = Defect.None, string before = "") => WriteScript($"""
+    public void WriteStandIn(string before = "") => WriteStandIn(Defect.None, before);
+
+    /// <summary>Writes a stand-in with a <see cref="Defect"/> or a <see cref="LearnerDefect"/>.</summary>
+    public void WriteStandIn(Enum defect, string before = "") => WriteScript($"""
         {before}
         export DOTNET_EnableDiagnostics=0
         exec env {DefaultSignals} '{TestedPrograms.Dotnet}' '{typeof(StandInWorker).Assembly.Location}' {defect} "$@"

@@ -8,13 +8,13 @@ namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 /// The replicas of a <see cref="StandInWorker"/>. Each is a file of ids in its store. In place of Raft, a new member
 /// reads the file of worker 1, which has founded the group. An empty file stands for the Raft log of each node id.
 /// </summary>
-internal sealed class StandInShards(Defect defect, ulong workerId, string store, string logs)
+internal sealed class StandInShards(Defect defect, ulong workerId, string store, string logs) : IStandInShards
 {
     private readonly Lock gate = new();
     private readonly SortedDictionary<ulong, (ulong NodeId, ulong[] Replicas)> running = [];
     private readonly HashSet<ulong> shardsWithIndex = [];
 
-    public bool IsMember(ulong shard)
+    public bool IsReady(ulong shard)
     {
         lock (gate)
         {
@@ -80,7 +80,7 @@ internal sealed class StandInShards(Defect defect, ulong workerId, string store,
     private void Run(ulong shard, ulong nodeId, ulong[] replicas)
     {
         Directory.CreateDirectory(store);
-        var wasMember = IsMember(shard);
+        var wasMember = IsReady(shard);
         ulong[] knownIds =
         [
             .. Directory.GetFiles(logs, $"{shard}-*")
@@ -107,7 +107,7 @@ internal sealed class StandInShards(Defect defect, ulong workerId, string store,
 
         File.WriteAllText(Path.Combine(logs, $"{shard}-{nodeId}"), "");
         running[shard] = (nodeId, replicas);
-        if (!wasMember && IsMember(shard) && replicas.Length > 1)
+        if (!wasMember && IsReady(shard) && replicas.Length > 1)
         {
             var foundersFile = Directory
                 .EnumerateFiles(Path.Combine(store, "..", "..", ".."), $"ids-1-{shard}", SearchOption.AllDirectories);

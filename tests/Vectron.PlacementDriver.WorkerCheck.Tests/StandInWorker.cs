@@ -13,10 +13,10 @@ using Vectron.PlacementDriver.WorkerCheck.Lab;
 namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>
-/// Just enough of a worker for the recipes of changes 5, 10, 12, 14 and 16. Its flags, status codes, exit codes and
-/// log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
+/// Just enough of a worker for the recipes of changes 5, 10, 12, 14, 16 and 18. Its flags, status codes, exit codes
+/// and log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
 /// </summary>
-internal sealed class StandInWorker(Defect defect, string store, StandInShards shards)
+internal sealed class StandInWorker(Defect defect, string store, IStandInShards shards)
     : WorkerService.WorkerServiceBase
 {
     /// <summary>The file that a hanging stand-in creates in its working folder.</summary>
@@ -30,11 +30,14 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
     public static async Task Main(string[] args)
     {
         string Flag(string name) => args[Array.IndexOf(args, name) + 1];
-        var defect = Enum.Parse<Defect>(args[0]);
+        var hasLearners = Enum.TryParse<LearnerDefect>(args[0], out var learnerDefect);
+        var defect = hasLearners ? Defect.LacksRejoin : Enum.Parse<Defect>(args[0]);
         var store = Path.Combine(Flag("-data-dir"), "shared-pebble");
         var logs = Directory.CreateDirectory(Path.Combine(Flag("-data-dir"), $"node-{Flag("-node-id")}")).FullName;
         var id = ulong.Parse(Flag("-node-id"), CultureInfo.InvariantCulture);
-        var shards = new StandInShards(defect, id, store, logs);
+        IStandInShards shards = hasLearners
+            ? new StandInGroups(learnerDefect, id, Flag("-data-dir"))
+            : new StandInShards(defect, id, store, logs);
         var worker = new StandInWorker(defect, store, shards);
 
         using var channel = GrpcChannel.ForAddress($"http://{Flag("-pd-addrs")}");
@@ -72,7 +75,7 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
 
     public override Task<GetResponse> GetVector(IdRequest request, ServerCallContext context)
     {
-        if (!shards.IsMember(request.ShardId))
+        if (!shards.IsReady(request.ShardId))
         {
             throw new RpcException(new Status(StatusCode.Unavailable, "the shard has no leader"));
         }
@@ -136,6 +139,11 @@ internal sealed class StandInWorker(Defect defect, string store, StandInShards s
         if (defect != Defect.LacksRejoin)
         {
             capabilities.Add("rejoin");
+        }
+
+        if (shards is StandInGroups)
+        {
+            capabilities.Add("learner");
         }
 
         return capabilities;

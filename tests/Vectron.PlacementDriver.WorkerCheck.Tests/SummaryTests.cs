@@ -44,6 +44,17 @@ public sealed class SummaryTests
     }
 
     [Fact]
+    public void Text_WhenOnlyTheOptionalChangeFails_NamesItsCapabilityAndItsPage()
+    {
+        var summary = new CheckSummary([Result(1, "Works"), Result(18, "Fails")]) { AnnouncesFullSnapshots = true };
+
+        var lines = GetLines(summary);
+
+        lines[0].Should().StartWith("This build is not safe to use yet: it announces learner, although change 18");
+        lines[2].Should().Be("  18: docs/appendices/optional-worker-changes.md#change-18-learners");
+    }
+
+    [Fact]
     public void Line_OfAnUntestedChange_EscapesWhatAWorkerLogged() =>
         new ChangeResult(2, ChangeVerdict.Untested, "\u001b[2J").ToLine().Should().Be(@" 2  not tested  \u001b[2J");
 

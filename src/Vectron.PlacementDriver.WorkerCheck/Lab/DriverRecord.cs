@@ -56,6 +56,12 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
     /// <summary>The heartbeats since the worker's last start, oldest first.</summary>
     public IEnumerable<HeartbeatRequest> Heartbeats => heartbeats.Select(heartbeat => heartbeat.Request);
 
+    /// <summary>The reports of a shard's members, from a heartbeat on. Each enumeration has the newest too.</summary>
+    public IEnumerable<ShardMembershipInfo> GetMemberReports(ulong shard, int firstHeartbeat) => Heartbeats
+        .Skip(firstHeartbeat)
+        .SelectMany(heartbeat => heartbeat.ShardMembership)
+        .Where(report => report.ShardId == shard);
+
     public void ForgetReports()
     {
         registration = null;

@@ -31,6 +31,14 @@ internal sealed partial class LabWorker
         return WriteAsync("a batch", shard, options => Client.BatchStoreVectorAsync(request, options));
     }
 
+    /// <summary>Sends one batch, and returns whether the worker has acknowledged it in time.</summary>
+    public async Task<bool> TryWriteAllAsync(ulong shard, IEnumerable<Point> points, TimeSpan timeout)
+    {
+        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = Epoch, Vectors = { points } };
+        var (_, status) = await CallAsync(options => Client.BatchStoreVectorAsync(request, options), timeout);
+        return status.StatusCode == StatusCode.OK;
+    }
+
     public Task DeleteAsync(ulong shard, string id) => WriteAsync("a delete", shard, options =>
         Client.DeleteVectorAsync(new IdRequest { ShardId = shard, ShardEpoch = Epoch, Id = id }, options));
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 
@@ -81,6 +82,25 @@ internal sealed partial class LabWorker
             () => Task.FromResult(record.FindHeartbeat(now, HeartbeatDelay) is not null));
         var heartbeat = record.FindHeartbeat(now, HeartbeatDelay)!;
         return heartbeat.ShardProgress.FirstOrDefault(progress => progress.ShardId == shard)?.AppliedIndex ?? 0;
+    }
+
+    /// <summary>Returns the first match among the worker's next few heartbeats, or null.</summary>
+    public async Task<HeartbeatRequest?> FindHeartbeatAsync(int count, Func<HeartbeatRequest, bool> matches)
+    {
+        var first = record.Heartbeats.Count();
+        for (var index = first; index < first + count; index++)
+        {
+            await lab.WaitUntilAsync(
+                $"worker {Id} sends a heartbeat",
+                () => Task.FromResult(record.Heartbeats.Count() > index));
+            var heartbeat = record.Heartbeats.ElementAt(index);
+            if (matches(heartbeat))
+            {
+                return heartbeat;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>

@@ -17,6 +17,9 @@ internal sealed record ListedShard(ulong Id, string Distance, IReadOnlyList<Driv
     /// <summary>The worker that has returned to the shard under a new node id, if any.</summary>
     public DriverRecord? ReturnedWorker { get; init; }
 
+    /// <summary>The worker that the list names as the learner, if any.</summary>
+    public DriverRecord? Learner { get; init; }
+
     /// <summary>Returns a worker's id in the shard's group.</summary>
     public ulong GetNodeId(DriverRecord worker) =>
         worker == ReturnedWorker ? (Epoch << 32) | (uint)worker.Id : (ulong)worker.Id;
@@ -42,6 +45,11 @@ internal sealed record ListedShard(ulong Id, string Distance, IReadOnlyList<Driv
         if (reader == ReturnedWorker)
         {
             entry["node_id"] = GetNodeId(reader);
+        }
+
+        if (Learner is not null)
+        {
+            entry["learner"] = GetNodeId(Learner);
         }
 
         return entry;

@@ -33,6 +33,7 @@ internal sealed record Recipe(IReadOnlyList<int> Changes, Func<WorkerLab, Judge,
             new([10], CleanupRecipe.RunAsync),
             new([11], ThresholdsRecipe.RunAsync),
             new([16], RejoinRecipe.RunAsync),
+            new([18], LearnerRecipe.RunAsync),
         ];
     }
 }

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.WorkerCheck.Lab;
 using Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
@@ -9,7 +8,7 @@ namespace Vectron.PlacementDriver.WorkerCheck.Recipes;
 /// group of its own, so the leader's log deletes none of its vectors. Later it must skip the shard under a lower id,
 /// and without its Raft log.
 /// </summary>
-internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker returner, Judge judge)
+internal sealed class RejoinRecipe(LabWorker leader, LabWorker returner, Judge judge)
 {
     private const int Change = 16;
     private const ulong Shard = 1;
@@ -35,7 +34,7 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
 
     public static async Task RunAsync(WorkerLab lab, Judge judge)
     {
-        var recipe = new RejoinRecipe(lab, lab.AddWorker(), lab.AddWorker(), judge);
+        var recipe = new RejoinRecipe(lab.AddWorker(), lab.AddWorker(), judge);
         await recipe.FillSeparateGroupsAsync();
         judge.BlameCrashesOn(Change);
         Func<Task>[] steps =
@@ -66,7 +65,7 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
     {
         leader.Record.List(leader.Record.Shards[Shard] with { ReturnedWorker = returner.Record });
         returner.PrepareToJoin(Shard, leader);
-        var heartbeat = await FindHeartbeatAsync(
+        var heartbeat = await returner.FindHeartbeatAsync(
             HeartbeatsForStart, beat => beat.ShardNodes.Any(node => node.ShardId == Shard && node.NodeId == NodeId));
         judge.Expect(Change, heartbeat is not null, "the new node id is not reported");
         if (heartbeat is null)
@@ -97,7 +96,7 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
             record.List(record.Shards[Shard] with { Members = [returner.Record] });
         }
 
-        var heartbeat = await FindHeartbeatAsync(
+        var heartbeat = await returner.FindHeartbeatAsync(
             HeartbeatsForTakeover,
             beat => beat.ShardMembership.Any(group => group.ShardId == Shard && group.NodeIds.SequenceEqual([NodeId])));
         judge.Expect(Change, heartbeat is not null, "a returned leader does not change or report its members");
@@ -153,27 +152,9 @@ internal sealed class RejoinRecipe(WorkerLab lab, LabWorker leader, LabWorker re
     private async Task<bool> SkipsShardAtStartAsync(ulong secondShard)
     {
         await returner.StartAsync();
-        var heartbeat = await FindHeartbeatAsync(HeartbeatsForStart, beat => beat.RunningShards.Contains(secondShard));
+        var heartbeat = await returner.FindHeartbeatAsync(
+            HeartbeatsForStart, beat => beat.RunningShards.Contains(secondShard));
         Judge.Control(heartbeat is not null, $"shard {secondShard} starts");
         return !heartbeat!.RunningShards.Contains(Shard);
-    }
-
-    // Returns the first match among the returner's next few heartbeats, or null.
-    private async Task<HeartbeatRequest?> FindHeartbeatAsync(int count, Func<HeartbeatRequest, bool> matches)
-    {
-        var first = returner.Record.Heartbeats.Count();
-        for (var index = first; index < first + count; index++)
-        {
-            await lab.WaitUntilAsync(
-                $"worker {returner.Id} sends a heartbeat",
-                () => Task.FromResult(returner.Record.Heartbeats.Count() > index));
-            var heartbeat = returner.Record.Heartbeats.ElementAt(index);
-            if (matches(heartbeat))
-            {
-                return heartbeat;
-            }
-        }
-
-        return null;
     }
 }

@@ -34,7 +34,25 @@ internal sealed class CheckSummary(IReadOnlyList<ChangeResult> results)
         _ => CheckExitCode.Untested,
     };
 
-    private string? Warning => AnnouncesFullSnapshots && ExitCode != CheckExitCode.AllWork ? NotSafe : null;
+    private string? Warning
+    {
+        get
+        {
+            var doubtful = results.Where(result => result.Verdict != ChangeVerdict.Works)
+                .Select(result => RecommendedChange.Get(result.Change))
+                .ToList();
+            if (AnnouncesFullSnapshots && doubtful.Any(change => !change.IsOptional))
+            {
+                return NotSafe;
+            }
+
+            // An optional change is checked only if the build announces it.
+            return doubtful.Find(change => change.IsOptional) is { } optional
+                ? $"This build is not safe to use yet: it announces {optional.Capability}, although change "
+                    + $"{optional.Number} fails or is not tested. A move could crash a worker, or stop a shard."
+                : null;
+        }
+    }
 
     public void WriteText(TextWriter text)
     {
@@ -86,7 +104,7 @@ internal sealed class CheckSummary(IReadOnlyList<ChangeResult> results)
     private void WriteChanges(TextWriter text, ChangeVerdict verdict, string heading)
     {
         var sections = results.Where(result => result.Verdict == verdict)
-            .ToLookup(result => RecommendedChange.Get(result.Change).Section, result => result.Change);
+            .ToLookup(result => RecommendedChange.Get(result.Change).Link, result => result.Change);
         if (sections.Count == 0)
         {
             return;
@@ -95,7 +113,7 @@ internal sealed class CheckSummary(IReadOnlyList<ChangeResult> results)
         text.WriteLine(heading);
         foreach (var section in sections)
         {
-            text.WriteLine($"  {string.Join(", ", section)}: {RecommendedChange.Page}#{section.Key}");
+            text.WriteLine($"  {string.Join(", ", section)}: {section.Key}");
         }
     }
 }

@@ -1,14 +1,20 @@
 namespace Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
-/// <summary>One of the changes of docs/appendices/worker-changes.md.</summary>
-/// <param name="Number">Its number on that page.</param>
+/// <summary>A change to the worker that the manual describes, and that has a recipe.</summary>
+/// <param name="Number">Its number in the manual.</param>
 /// <param name="Section">The anchor of the section that lists it.</param>
 /// <param name="Effect">What holds if it works.</param>
 /// <param name="IsInspected">Whether its recipe only looks for a sign, because the symptom takes too long.</param>
 internal sealed record RecommendedChange(int Number, string Section, string Effect, bool IsInspected = false)
 {
-    /// <summary>The page's path, in a checkout and in the release's archive.</summary>
-    public const string Page = "docs/appendices/worker-changes.md";
+    /// <summary>The path of the needed changes' page, in a checkout and in the release's archive.</summary>
+    public const string MainPage = "docs/appendices/worker-changes.md";
+
+    /// <summary>The path of the optional changes' page.</summary>
+    public const string OptionalPage = "docs/appendices/optional-worker-changes.md";
+
+    /// <summary>The numbers of <see cref="All"/>, for people.</summary>
+    public const string Numbers = "1 to 16, or 18";
 
     private const string LostVectors = "prevent-lost-vectors";
     private const string Crashes = "prevent-crashes";
@@ -35,12 +41,23 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
         new(14, Crashes, "bad queries do no harm"),
         new(15, MissedResults, "searches find what is left after many deletes"),
         new(16, Returns, "a worker returns to a shard without its old copy") { Capability = "rejoin" },
+        new(18, "change-18-learners", "a learner votes only after its promotion, and survives restarts")
+        {
+            Capability = "learner",
+            IsOptional = true,
+        },
     ];
 
     /// <summary>The capability without which a build is not checked for this change; null if every build is.</summary>
     public string? Capability { get; private init; }
 
-    public static RecommendedChange Get(int number) => All[number - 1];
+    /// <summary>Whether a build is complete without this change.</summary>
+    public bool IsOptional { get; private init; }
+
+    /// <summary>The page and the anchor of its section.</summary>
+    public string Link => $"{(IsOptional ? OptionalPage : MainPage)}#{Section}";
+
+    public static RecommendedChange Get(int number) => All.Single(change => change.Number == number);
 
     /// <summary>Whether a build with these capabilities is checked for this change.</summary>
     public bool AppliesTo(IReadOnlyList<string> capabilities) =>
