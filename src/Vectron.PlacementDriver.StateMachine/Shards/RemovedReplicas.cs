@@ -46,8 +46,9 @@ internal static class RemovedReplicas
 
         foreach (var report in heartbeat.Memberships)
         {
-            // During a move, the members are expected to differ from the replicas.
-            if (draft.FindShard(report.ShardId) is { Outsiders: not null, Move: null } shard)
+            // A restored move may wait for a source that the group has long removed. Lower levels skip every move.
+            if (draft.FindShard(report.ShardId) is { Outsiders: not null } shard
+                && (shard.Move is null || draft.FeatureLevel >= FeatureLevels.VerifiedGroups))
             {
                 ApplyReport(draft, shard, heartbeat, report);
             }
@@ -59,12 +60,24 @@ internal static class RemovedReplicas
     {
         var stored = shard.Outsiders ?? [];
         var updated = stored
-            .Select(each => each with { IsRemoved = IsListed(draft, shard, report, each.WorkerId) ? null : true })
+            .Select(each => each with { IsRemoved = IsMissing(draft, shard, report, each.WorkerId) ? true : null })
             .ToArray();
         if (!updated.SequenceEqual(stored) && IsCurrent(draft, shard, heartbeat, report))
         {
             draft.Put(shard with { Outsiders = [.. updated] });
         }
+    }
+
+    // The group is expected to lack the member that a move adds or removes, which may never have joined.
+    private static bool IsMissing(PlacementDraft draft, Shard shard, ShardMembershipReport report, ulong workerId)
+    {
+        var isChanging = shard.Move switch
+        {
+            { IsRollBack: true } or { Phase: MovePhase.Removing } => shard.Move.SourceId == workerId,
+            { Phase: MovePhase.Adding } => shard.Move.TargetId == workerId,
+            _ => false,
+        };
+        return !isChanging && !IsListed(draft, shard, report, workerId);
     }
 
     private static bool IsListed(PlacementDraft draft, Shard shard, ShardMembershipReport report, ulong workerId)

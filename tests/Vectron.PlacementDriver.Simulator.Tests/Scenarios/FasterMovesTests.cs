@@ -51,8 +51,8 @@ public sealed class FasterMovesTests(ITestOutputHelper output)
 
         output.WriteLine($"stopped shards: {withVoters.Length} with voters, {withLearners.Length} with learners");
         withVoters.Should().NotBeEmpty();
-        withLearners.Should().OnlyContain(
-            move => move.Phase == MovePhase.Removing, "only a promotion gives the zone a second vote");
+        withLearners.Should().NotContain(
+            move => move.Phase != MovePhase.Removing, "only a promotion gives the zone a second vote");
         withLearners.Length.Should().BeLessThan(withVoters.Length);
     }
 

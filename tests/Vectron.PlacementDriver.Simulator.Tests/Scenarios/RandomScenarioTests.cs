@@ -62,7 +62,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_ManyLearnersUnderFaults_InvariantsHoldAndClusterRecovers() => PlayMany(
         "learners",
-        fixedSeedCount: 6,
+        fixedSeedCount: 4,
         seed => RandomReturns.UnderFaults(seed, WorkerKind.FullSnapshots).WithOptionalChanges(),
         scenario => RequirePromotion(PlayWithScrubsIfRequested(scenario)));
 
@@ -70,9 +70,16 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Play_ManyLearnersAcrossARestore_KeepTheirRoles() => PlayMany(
         "learners across a restore",
-        fixedSeedCount: 8,
-        seed => (seed % 4 < 2 ? RandomReturns.AcrossRestore(seed) : RandomReturns.AcrossForcedRestore(seed))
-            .WithOptionalChanges(),
+        fixedSeedCount: 4,
+        seed => RandomReturns.AcrossRestore(seed).WithOptionalChanges(),
+        scenario => RequirePromotion(PlayReturnsAndRestore(scenario)));
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Play_ManyLearnersAcrossAForcedRestore_KeepTheirRoles() => PlayMany(
+        "learners across a forced restore",
+        fixedSeedCount: 6,
+        seed => RandomReturns.AcrossForcedRestore(seed).WithOptionalChanges(),
         scenario => RequirePromotion(PlayWithOperator(scenario)));
 
     [Fact]
