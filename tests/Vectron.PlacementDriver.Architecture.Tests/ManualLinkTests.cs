@@ -63,7 +63,7 @@ public sealed partial class ManualLinkTests
             : ManualPage.All.FirstOrDefault(other => other.FullPath == target)?.HasAnchor(parts[1]) == true;
     }
 
-    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md\b(?:#[a-z][a-z-]*)?")]
+    [GeneratedRegex(@"\bdocs/[a-z/-]+\.md\b(?:#[a-z][a-z0-9-]*)?")]
     private static partial Regex PagePathRegex();
 
     [GeneratedRegex(@"'(?<title>[A-Z][^'\n]+)' in (?<page>docs/[a-z/-]+\.md)")]

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -92,7 +93,7 @@ internal sealed class MoveCounts(IPlacementState state)
         }
 
         var isDiskSizeKnown = target.Resources.DiskBytes > 0;
-        if (isDiskSizeKnown)
+        if (isDiskSizeKnown && !IsOnTargetsDisk(shard.Move))
         {
             counts.IncomingSize = counts.IncomingSize.Add(ReplicaSize.Of(state, shard));
         }
@@ -100,6 +101,10 @@ internal sealed class MoveCounts(IPlacementState state)
         countsByWorker[target.Id] = counts;
         movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
     }
+
+    // The heartbeat that ends a copy also reports the disk usage with it.
+    private bool IsOnTargetsDisk(ShardMove? move) =>
+        move is not null && state.FeatureLevel >= FeatureLevels.CopyLimits && CopyLoad.Of(state, move).Total == 0;
 
     /// <summary>The moves to or from one worker.</summary>
     internal record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);

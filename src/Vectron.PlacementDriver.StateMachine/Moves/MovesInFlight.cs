@@ -69,7 +69,7 @@ internal sealed class MovesInFlight
         return worker.Shards.Count - worker.RetiringShards.Count - counts.Leaving + counts.Arriving;
     }
 
-    /// <summary>The size of all replicas that are being moved to a worker; zero if its disk size is unknown.</summary>
+    /// <summary>The size of the replicas that are yet to reach a worker; zero if its disk size is unknown.</summary>
     internal ReplicaSize GetIncomingSize(ulong workerId) => all.GetWorkerCounts(workerId).IncomingSize;
 
     /// <summary>Counts a move that has just been planned or begun, so its replicas have yet to move.</summary>

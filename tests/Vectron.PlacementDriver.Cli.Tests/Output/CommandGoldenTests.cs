@@ -176,6 +176,8 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckDryRunAsync("worker-remove", "worker", "remove", "5");
         await CheckTableAsync("worker-remove", "worker", "remove", "5");
         await CheckJsonAsync("worker-remove", "worker", "remove", "6");
+        await CheckDryRunAsync("worker-decommission", "worker", "decommission", "5", "6");
+        await CheckTableAndJsonAsync("worker-decommission", "worker", "decommission", "5", "6");
         await CheckDryRunAsync("worker-disk-lost", "worker", "disk-lost", "1");
         await CheckTableAsync("worker-disk-lost", "worker", "disk-lost", "7", "--yes");
         await CheckJsonAsync("worker-disk-lost", "worker", "disk-lost", "8", "--yes");

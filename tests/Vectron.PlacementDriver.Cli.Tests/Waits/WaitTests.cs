@@ -22,6 +22,7 @@ public sealed class WaitTests
     private static readonly Dictionary<string, Scenario> Scenarios = new()
     {
         ["worker drain"] = new("1", state => state.Workers[1].Shards.IsEmpty, "worker undrain 1"),
+        ["worker decommission"] = new("1", state => state.FindWorker(1) is null, "worker undrain 1"),
         ["worker disk-lost"] = new(
             "1 --yes", state => IsSettled(state, [2, 3, 4]), "scheduling pause repair", "worker disk-lost 4 --yes"),
         ["worker maintenance"] = new("1 10m", state => state.Workers[1].IsInMaintenance, "worker maintenance 1 0"),

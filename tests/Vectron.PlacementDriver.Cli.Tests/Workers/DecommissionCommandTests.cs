@@ -43,7 +43,7 @@ public sealed class DecommissionCommandTests
     }
 
     [Theory]
-    [InlineData("3 4 5", ExitCode.Refused, "worker 3 cannot be drained")]
+    [InlineData("3 4 5", ExitCode.Refused, "worker '3' cannot be drained")]
     [InlineData("4 9", ExitCode.NotFound, "'9' not found")]
     internal async Task Refusal_NamesTheCause_AndDrainsNobody(string ids, ExitCode code, string cause)
     {

@@ -5,12 +5,12 @@ namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 /// <summary>A worker leaves with its disk, and a new one starts at its address.</summary>
 public sealed class ScaleInTests
 {
-    private const string Advice = "disk will be deleted, run 'vectron-pd worker disk-lost 4'";
+    private const string Advice = "disk will be deleted, run 'vectron-pd worker decommission 4'";
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task DiskLost_AsEveryStepAdvises_GivesTheNextWorkerANewId(bool removesFirst)
+    public async Task Decommission_AsEveryStepAdvises_GivesTheNextWorkerANewId(bool removesFirst)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         (await StartWorkerAsync(fixture)).Should().Be("4");
@@ -23,9 +23,9 @@ public sealed class ScaleInTests
             (await fixture.RunAsync("worker", "remove", "4")).Output.Should().Contain(Advice);
         }
 
-        var diskLost = await fixture.RunAsync("worker", "disk-lost", "4", "--yes");
+        var decommission = await fixture.RunAsync("worker", "decommission", "4", "--wait");
 
-        diskLost.ExitCode.Should().Be(0);
+        decommission.ExitCode.Should().Be(0);
         fixture.Replication.Current.FindWorker(4).Should().BeNull();
         (await StartWorkerAsync(fixture)).Should().Be("5");
         fixture.Replication.Current.Workers[5].IsDraining.Should().BeFalse();

@@ -37,7 +37,7 @@ public sealed class ManualTests
         var setting = SettingCatalog.Find(name)!;
 
         ReadTableRows(ConfigurationPage).Should().ContainSingle(cells => cells[0] == $"`{name}`").Which.Skip(1).Take(3).Should().Equal(
-            $"{setting.Read(ClusterSettings.OfNewCluster)}", $"{setting.Lowest}", $"{setting.Highest}");
+            $"{setting.GetDefault(ClusterSettings.OfNewCluster)}", $"{setting.Lowest}", $"{setting.Highest}");
     }
 
     [Theory]

@@ -94,6 +94,19 @@ public sealed class CopyLimitTests
     }
 
     [Fact]
+    public void Moves_ThatHaveCopied_PromiseNoMoreOfTheirTargetsDisk()
+    {
+        var fleet = new Fleet("a b c").CreateCollection();
+        fleet.Workers.DiskUsageProvider = (_, _) => 50_000;
+        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 600_000)]));
+        fleet.AddWorkers("c").Cluster.Apply(new DrainWorker(3));
+
+        fleet.RunMinutes(2);
+
+        fleet.Shards.Should().OnlyContain(shard => shard.Replicas.Contains(4UL), "by the estimate, only five fit");
+    }
+
+    [Fact]
     public void Repair_Starts_BehindAFullQueueOfMovesThatCopyNothing()
     {
         workers.FailingToStart.Add(4);

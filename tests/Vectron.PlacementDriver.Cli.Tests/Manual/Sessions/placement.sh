@@ -10,8 +10,8 @@ exits=7 example workers.md 'can-stop 1 2'
 example command-line.md 'worker drain 4 --dry-run'
 prints ' moves: 10 drain' vectron-pd plan --drain 1
 
-# With one move for each leader, shard 1 reaches the limit whichever worker leads it. Paused workers keep the moves in their first phase.
-vectron-pd settings set max_moves_per_leader=1
+# With one move in all, shard 1 reaches the limit. Paused workers keep that move in its first phase.
+vectron-pd settings set max_moves=1 --yes
 vectron-pd worker drain 1 --yes
 plan=$(vectron-pd plan --output json | grep -oP '"hash": *"\K\w+')
 send STOP simulator
