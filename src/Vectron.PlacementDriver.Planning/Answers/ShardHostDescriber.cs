@@ -49,6 +49,11 @@ internal static class ShardHostDescriber
 
     private static string DescribeRole(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
+        if (id == shard.LearnerId)
+        {
+            return "learner";
+        }
+
         if (id == shard.JoiningWorkerId)
         {
             return "joining";

@@ -92,7 +92,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
         && worker.StrangeShardId >= LostShards.Of(snapshot).FirstId
         && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId);
 
-    // The end of a freeze adopts each group's members, but not a move's target that had yet to join.
+    // The end of a freeze adopts each group's members, but not a replica that came and left since the backup.
     private static bool MayComeFromForgottenMove(PlacementSnapshot snapshot, Worker worker) =>
         snapshot.Freeze is null && snapshot.FindShard(worker.StrangeShardId) is { WasRestoredOrImported: true };
 

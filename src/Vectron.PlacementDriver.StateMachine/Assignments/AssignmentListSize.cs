@@ -99,7 +99,7 @@ public static partial class AssignmentListSize
     }
 
     // The size that counts against the limit at the state's feature level.
-    private static long Measure(IPlacementState state, Worker worker) =>
+    private static long Measure(PlacementSnapshot state, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.CountedLists ? state.GetListBytes(worker.Id) : SumEntries(state, worker);
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;

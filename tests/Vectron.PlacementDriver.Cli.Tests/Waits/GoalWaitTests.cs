@@ -1,4 +1,7 @@
+using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Waits;
@@ -32,6 +35,22 @@ public sealed class GoalWaitTests
         await CheckAsync(second: 0, GoalVerdict.Pending, remaining: 1);
 
         (await CheckAsync(second: 1, GoalVerdict.Reached)).Should().Be((ExitCode.Done, "done"));
+    }
+
+    [Theory]
+    [InlineData(0, "done\nnothing changed\n")]
+    [InlineData(225, "done\n")]
+    public async Task Report_OfARepeatedCommand_SaysNothingChanged_OnlyIfItsWaitSawNoWork(int moves, string expected)
+    {
+        var result = wait.AddTo(new ChangeCommand.Result("done"));
+        await CheckAsync(second: 0, GoalVerdict.Pending, remaining: moves);
+        await CheckAsync(second: 1, GoalVerdict.Reached);
+        using var output = new StringWriter();
+
+        new ChangeReport("done") { Changed = false, HasSeenWork = result.HasSeenWork() }
+            .Render(Terminal.Create(output, isRedirected: true));
+
+        output.ToString().Should().Be(expected);
     }
 
     [Fact]

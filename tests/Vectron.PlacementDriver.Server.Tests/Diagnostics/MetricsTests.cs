@@ -31,4 +31,24 @@ public sealed class MetricsTests : ServiceFixture
             .And.MatchRegex("vectron_pd_frozen[^\\n]* 0")
             .And.MatchRegex("vectron_pd_shards_hot[^\\n]* 0");
     }
+
+    [Fact]
+    public async Task ZoneLoss_CountsTheShardsWithAMajorityInEachZone()
+    {
+        foreach (var (host, zone) in new[] { ("w1", "a"), ("w2", "a"), ("w3", "b") })
+        {
+            var registration = await Client.RegisterWorkerAsync(
+                new RegisterWorkerRequest { GrpcAddress = $"{host}:9090", RaftAddress = $"{host}:9191", Zone = zone });
+            await Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = registration.WorkerId });
+        }
+
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        await ReportLeadershipAsync(1);
+
+        using var http = new HttpClient();
+        var metrics = await http.GetStringAsync(new Uri(Server.Http, "/metrics"));
+
+        metrics.Should().MatchRegex("vectron_pd_zone_loss_shards\\{[^}]*zone=\"a\"[^}]*\\} 16")
+            .And.MatchRegex("vectron_pd_zone_loss_shards\\{[^}]*zone=\"b\"[^}]*\\} 0");
+    }
 }

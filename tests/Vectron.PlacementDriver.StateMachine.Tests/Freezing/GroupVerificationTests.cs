@@ -141,6 +141,29 @@ public sealed class GroupVerificationTests
         Shard.IsHost(1).Should().Be(!isTargetAMember);
     }
 
+    [Theory]
+    [InlineData(true, 0, 0UL, FeatureLevels.VerifiedGroups, false)]
+    [InlineData(false, 0, 0UL, FeatureLevels.VerifiedGroups, true)]
+    [InlineData(true, 2, 0UL, FeatureLevels.VerifiedGroups, true)]
+    [InlineData(true, 0, Index, FeatureLevels.VerifiedGroups, true)]
+    [InlineData(true, 0, null, FeatureLevels.VerifiedGroups, false)]
+    [InlineData(true, 0, 0UL, FeatureLevels.VerifiedGroups - 1, true)]
+    public void TargetOfAForgottenMove_GetsItsList_OnlyIfItIsEmptyAndNoMember(
+        bool isGroupReported, ulong leaderId, ulong? index, int level, bool isWithheld)
+    {
+        RestoreByForce(scenario.BeforeLeaving, level);
+        Report(isGroupReported ? [1, 2, 3] : null, 2);
+
+        Cluster.Apply(TestCluster.Heartbeat(4) with
+        {
+            RunningShards = [1],
+            Leaders = [new(1, leaderId)],
+            Progress = index is null ? [] : [new(1, index.Value, 0)],
+        });
+
+        Cluster.Worker(4).AreAssignmentsWithheld.Should().Be(isWithheld);
+    }
+
     [Fact]
     public void Level12_DoesNotWait_UntilItsLevelIsRaised()
     {

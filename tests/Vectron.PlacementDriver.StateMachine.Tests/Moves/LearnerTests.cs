@@ -64,6 +64,14 @@ public sealed class LearnerTests
     }
 
     [Fact]
+    public void Explanation_NamesTheLearner()
+    {
+        MoveUntil(MovePhase.CatchingUp);
+
+        ShardExplainer.Explain(cluster.Current, Shard).Sentences.Should().ContainMatch("Worker 4 (learner, zone c)*");
+    }
+
+    [Fact]
     public void Repair_OfADeadReplica_AddsAVoter()
     {
         workers.DeadWorkers.Add(SourceId);

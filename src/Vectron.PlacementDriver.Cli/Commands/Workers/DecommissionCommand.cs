@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
-using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -81,7 +81,7 @@ internal static class DecommissionCommand
         }.AddTo(result);
     }
 
-    private static string DescribeRevocations(IList<string> raftAddresses) => raftAddresses.Count == 0
+    private static string DescribeRevocations(RepeatedField<string> raftAddresses) => raftAddresses.Count == 0
         ? ""
         : ". Nothing is revoked. With TLS, run this once the workers have stopped:"
             + string.Concat(raftAddresses.Select(name => $"\n  {ShellCommand.Of("access revoke", name).Commands[0]}"));

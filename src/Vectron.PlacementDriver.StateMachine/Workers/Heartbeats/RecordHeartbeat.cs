@@ -223,7 +223,7 @@ public sealed record RecordHeartbeat(
             ShardLoads = ReplicaLoads.Update(before, ShardLoads),
             Indexes = draft.CopyRules.GetIndexesToStore(indexes),
             UnreportedIndexes = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? unreportedIndexes : null,
-            StrangeShardId = StrangeShards.FindLowestId(draft, before, RunningShards),
+            StrangeShardId = StrangeShards.FindLowestId(draft, before, this),
             ShowsLaterState = showsLaterState ? true : null,
             LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
             DownSinceUnixMs = 0,

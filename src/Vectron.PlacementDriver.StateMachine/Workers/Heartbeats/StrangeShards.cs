@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
@@ -7,25 +7,26 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 internal static class StrangeShards
 {
     /// <summary>Returns the lowest id of a strange shard among the worker's running shards; 0 for none.</summary>
-    public static ulong FindLowestId(PlacementDraft draft, Worker worker, ImmutableArray<ulong> runningShards)
+    public static ulong FindLowestId(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
-        ulong? lowestId = null;
-        foreach (var id in runningShards)
+        SortedSet<ulong>? strangeIds = null;
+        foreach (var id in heartbeat.RunningShards)
         {
-            var isLowestSoFar = lowestId is null || id < lowestId.Value;
-            if (isLowestSoFar && !MayRun(draft, worker, id))
+            if (!MayRun(draft, worker, id))
             {
-                lowestId = id;
+                (strangeIds ??= []).Add(id);
             }
         }
 
-        if (lowestId is null)
+        if (strangeIds is null)
         {
             return 0;
         }
 
+        strangeIds.ExceptWith(FindForgottenTargets(draft, worker, heartbeat));
+
         // A faulty worker may report the invalid shard id 0. That id is returned as 1, because 0 would mean "none".
-        return Math.Max(lowestId.Value, 1);
+        return strangeIds.Count == 0 ? 0 : Math.Max(strangeIds.Min, 1);
     }
 
     private static bool MayRun(PlacementDraft draft, Worker worker, ulong shardId)
@@ -57,5 +58,22 @@ internal static class StrangeShards
         // in that range may have been created after the backup was taken.
         var wasDeleted = !IdRange.Contains(draft.SkippedShardIds, shardId);
         return wasDeleted;
+    }
+
+    // A restore forgets the moves that began after the backup, and a target that waited for its turn runs on. It may
+    // drop that replica, because the group is known not to have it, and it has neither met a leader nor got a write.
+    private static IEnumerable<ulong> FindForgottenTargets(
+        PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    {
+        var reportsIndexes = worker.Protocol != WorkerProtocol.Basic;
+        if (draft.FeatureLevel < FeatureLevels.VerifiedGroups || draft.Freeze is not null || !reportsIndexes)
+        {
+            return [];
+        }
+
+        return heartbeat.RunningShards
+            .Where(id => draft.FindShard(id) is { WasRestoredOrImported: true, IsGroupUnverified: null })
+            .Except(heartbeat.Progress.Where(report => report.AppliedIndex > 0).Select(report => report.ShardId))
+            .Except(heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId));
     }
 }
