@@ -132,7 +132,10 @@ internal static class ChangeWaiter
         var progress = remaining is null
             ? "the progress is not known"
             : string.Create(CultureInfo.InvariantCulture, $"{change.ProgressLabel}: {remaining} left");
-        return $"{change.Message}; {progress}; the change continues";
+
+        // Later lines may be commands to copy, so the progress joins the first.
+        var lines = change.Message.Split('\n');
+        return string.Join('\n', [$"{lines[0]}; {progress}; the change continues", .. lines[1..]]);
     }
 
     private static Option<string> CreateTimeoutOption()

@@ -59,7 +59,8 @@ public sealed record ShardAssignment(
 
     /// <summary>
     /// Whether the worker must delete the mark of <see cref="IsLearner"/>, if it has one, and then restart the replica.
-    /// The mark is then that of a cancelled move. While this is false, the worker must keep the mark.
+    /// The mark is then that of a cancelled move. While this is false, the worker must keep the mark. Neither
+    /// property changes the mark once an earlier list has had <see cref="NodeId"/> in <see cref="Replicas"/>.
     /// </summary>
     public bool MustDeleteLearnerMark => !IsLearner && !Replicas.Contains(NodeId);
 

@@ -14,11 +14,17 @@ internal sealed partial class SimulatedWorker
         }
 
         var mark = (assignment.ShardId, nodeId);
-        if (assignment.LearnerId == nodeId)
+        var isSettled = disk.SettledReplicas.Contains(mark);
+        if (!isSettled && assignment.LearnerId == nodeId)
         {
             disk.LearnerMarks.Add(mark);
         }
-        else if (!assignment.Replicas.Contains(nodeId))
+
+        if (assignment.Replicas.Contains(nodeId))
+        {
+            disk.SettledReplicas.Add(mark);
+        }
+        else if (!isSettled && assignment.LearnerId != nodeId)
         {
             disk.LearnerMarks.Remove(mark);
         }

@@ -18,6 +18,9 @@ internal sealed class WorkerDisk
     /// <summary>The replicas that began as learners, and so must always start as such.</summary>
     public HashSet<(ulong ShardId, ulong NodeId)> LearnerMarks { get; } = [];
 
+    /// <summary>The replicas that a list has had among the members, so that their marks are final.</summary>
+    public HashSet<(ulong ShardId, ulong NodeId)> SettledReplicas { get; } = [];
+
     /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
@@ -33,6 +36,7 @@ internal sealed class WorkerDisk
         Directories.Clear();
         NodeIdsByShardId.Clear();
         LearnerMarks.Clear();
+        SettledReplicas.Clear();
         OwnerId = 0;
         ReplacementCount++;
     }

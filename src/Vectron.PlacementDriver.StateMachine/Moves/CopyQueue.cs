@@ -27,7 +27,10 @@ internal sealed class CopyQueue(IPlacementState state, bool reservesRepairSlots)
     private int removalCount;
     private int repairRemovalCount;
 
-    public int UsedCount => total.Total;
+    // The moves that have copied, but whose removal is stalled. Each keeps a surplus replica.
+    private int heldCount;
+
+    public int UsedCount => total.Total + heldCount;
 
     public void AddPlanned(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
         Add(shard, kind, sourceId, targetId, CopyLoad.OfWaiting(kind, isStalled: false));
@@ -35,6 +38,12 @@ internal sealed class CopyQueue(IPlacementState state, bool reservesRepairSlots)
     public void AddRunning(Shard shard, ShardMove move)
     {
         Add(shard, move.Kind, move.SourceId, move.TargetId, CopyLoad.Of(state, move));
+        if (move is { HasTarget: true, RemovesFirst: false, Phase: MovePhase.RemovalDue }
+            && StalledMoves.IsStalled(state, move))
+        {
+            heldCount++;
+        }
+
         if (StalledMoves.WaitsForTarget(state, shard))
         {
             slowTargetIds.Add(move.TargetId);
@@ -47,7 +56,8 @@ internal sealed class CopyQueue(IPlacementState state, bool reservesRepairSlots)
     {
         var settings = state.Settings;
         var mayBypass = target is null || !IsSlowTarget(target.Id);
-        if (FindIfFull(total, settings.MaxMoves, movesPerCopy: 1) is { } totalLimit)
+        var clusterLoad = MoveCounts.IsRepair(kind) ? total : total with { Waiting = total.Waiting + heldCount };
+        if (FindIfFull(clusterLoad, settings.MaxMoves, movesPerCopy: 1) is { } totalLimit)
         {
             return MessageCode.TooManyMoves.With(totalLimit);
         }

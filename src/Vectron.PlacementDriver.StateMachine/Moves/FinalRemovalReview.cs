@@ -40,6 +40,13 @@ internal static class FinalRemovalReview
             return new MoveVerdict(MoveAction.Wait);
         }
 
+        // A learner that stays behind would never get its vote, and its move would keep the shard from a repair.
+        if (Learners.IsPromotedBy(shard, move) && state.GetReplica(shard, move.TargetId).IsBehind)
+        {
+            var reason = MessageCode.PromotionAwaitsLearner.With(move.TargetId);
+            return new MoveVerdict(MoveAction.RollBack, reason, move.TargetId);
+        }
+
         return AbortIfSourceIsNeeded(state, shard, move) ?? new MoveVerdict(MoveAction.Retry);
     }
 

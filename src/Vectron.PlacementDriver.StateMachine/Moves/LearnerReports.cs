@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -14,7 +15,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 internal static class LearnerReports
 {
     /// <summary>Applies the translated member lists of a heartbeat, after its moves have taken their steps.</summary>
-    public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker senderBefore, RecordHeartbeat heartbeat)
     {
         var promotedCount = 0;
         foreach (var report in heartbeat.Memberships)
@@ -31,7 +32,7 @@ internal static class LearnerReports
             {
                 Promote(draft, shard, learnerId);
             }
-            else if (MayPromoteWithoutMove(draft, shard, learnerId, promotedCount))
+            else if (MayPromoteWithoutMove(draft, shard, senderBefore, promotedCount))
             {
                 Promote(draft, shard, learnerId);
                 promotedCount++;
@@ -44,20 +45,28 @@ internal static class LearnerReports
         && draft.GetReplica(shard, senderId).ClaimsToLead
         && report.ConfigChangeId >= shard.ConfigChangeId;
 
-    private static bool MayPromoteWithoutMove(PlacementDraft draft, Shard shard, ulong learnerId, int promotedCount)
+    private static bool MayPromoteWithoutMove(PlacementDraft draft, Shard shard, Worker leaderBefore, int promotedCount)
     {
-        if (shard.Move is not null)
+        var learner = draft.GetReplica(shard, shard.LearnerId!.Value);
+        if (shard.Move is not null || IsSurplus(draft, shard, learner.WorkerId))
         {
             return false;
         }
 
-        // No move tracks a goal for it. A learner that is far behind in a busy shard does not keep up.
-        var hasData = draft.GetReplica(shard, learnerId).ReportsIndex
-            || CopyProof.GetHighestAppliedIndex(draft, shard) == 0;
-        return hasData
-            && Learners.FindObstacleToPromotion(draft, shard, learnerId) is null
+        // No move tracks a goal for it. In a busy shard, only the leader's previous index is older than the learner's.
+        var hasCaughtUp = learner.ReportsIndex
+            ? learner.AppliedIndex >= draft.GetReplica(shard, leaderBefore).AppliedIndex
+            : CopyProof.GetHighestAppliedIndex(draft, shard) == 0;
+        return hasCaughtUp
+            && Learners.FindObstacleToPromotion(draft, shard, learner.WorkerId) is null
             && NewVoterLimit.CountRoom(draft, draft.FindWorker(shard.LeaderId)!) > promotedCount;
     }
+
+    // A trim will remove such a learner, after a scrub if it needs one. With a vote, it would only raise the majority.
+    private static bool IsSurplus(PlacementDraft draft, Shard shard, ulong learnerId) =>
+        shard.VoterCount >= shard.ReplicationFactor
+        && shard.Replicas.All(id => id == learnerId || !draft.IsDead(shard, id))
+        && (shard.NeedsScrub || draft.CopyRules.MayReplace(draft, shard, MoveKind.Trim, learnerId, target: null));
 
     private static void Promote(PlacementDraft draft, Shard shard, ulong learnerId)
     {

@@ -61,8 +61,12 @@ internal static class RemovalTable
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
         var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
-        return isBeingRolledBack && replica.State.CopyRules.MayRollBack(replica);
+        return isBeingRolledBack && (replica.State.CopyRules.MayRollBack(replica) || IsOutdatedLearner(replica));
     }
+
+    // It cannot get its vote, so keeping it would only keep a dead voter from being replaced.
+    private static bool IsOutdatedLearner(in Replica replica) =>
+        replica.Shard.LearnerId == replica.WorkerId && replica.IsBehind && HasProvenOthers(replica, atLeast: 2);
 
     // The row for a kept repair has checked everything.
     private static bool IsRemovedFirstForRepair(in Replica replica) =>

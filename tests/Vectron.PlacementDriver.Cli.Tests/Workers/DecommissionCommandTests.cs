@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Planning.Routes;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Routes;
 

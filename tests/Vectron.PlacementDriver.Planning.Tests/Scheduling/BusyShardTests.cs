@@ -2,7 +2,6 @@ using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Settings;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Scheduling;
 

@@ -59,7 +59,7 @@ public sealed class StateInvariantsTests
     private static PlacementSnapshot CreateStateWithOneShard()
     {
         var timeline = new Timeline(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
-        using var driver = new VirtualDriver(timeline, ClusterSettings.Default);
+        using var driver = new VirtualDriver(timeline, ClusterSettings.Default with { ShardsPerCollection = 1 });
         for (var number = 1; number <= 3; number++)
         {
             driver.Call(new RegisterWorkerRequest { GrpcAddress = $"w{number}:1", RaftAddress = $"w{number}:2" });
@@ -67,7 +67,6 @@ public sealed class StateInvariantsTests
         }
 
         driver.Apply(new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 1 });
-        var created = driver.Current;
-        return created with { Shards = created.Shards.Keys.Where(id => id != 1).Aggregate(created.Shards, (shards, id) => shards.Remove(id)) };
+        return driver.Current;
     }
 }

@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Assignments;
 

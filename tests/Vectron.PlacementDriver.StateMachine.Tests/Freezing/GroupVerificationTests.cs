@@ -152,6 +152,7 @@ public sealed class GroupVerificationTests
         bool isGroupReported, ulong leaderId, ulong? index, int level, bool isWithheld)
     {
         RestoreByForce(scenario.BeforeLeaving, level);
+        Report(members: null, 1, 2, 3);
         Report(isGroupReported ? [1, 2, 3] : null, 2);
 
         Cluster.Apply(TestCluster.Heartbeat(4) with

@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
 
@@ -145,6 +144,22 @@ public sealed class CopyLimitTests
         var definition = SettingCatalog.AtLevel(featureLevel).Single(each => each.Name == "max_moves_per_leader");
 
         new[] { definition.Read(settings), definition.GetDefault(settings) }.Should().AllBeEquivalentTo(expected);
+    }
+
+    [Fact]
+    public void StalledRemovals_KeepFurtherMovesOfADrainFromStarting()
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("max_moves", 4)]));
+        cluster.Apply(new DrainWorker(3));
+
+        // A member that has just restarted and is far behind holds the removals back.
+        workers.Restart(2);
+        workers.FallingBehind.Add(2);
+        workers.RunFor(3 * Fleet.MinuteMs);
+        var movingCount = cluster.Current.MovingShards.Count;
+        workers.RunFor(Fleet.MinuteMs);
+
+        cluster.Current.MovingShards.Should().HaveCount(movingCount).And.HaveCountLessThan(30).And.NotBeEmpty();
     }
 
     private static int CountReplicas(PlacementSnapshot state) => state.Shards.Values.Sum(each => each.Replicas.Length);

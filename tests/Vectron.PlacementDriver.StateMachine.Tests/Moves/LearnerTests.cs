@@ -6,10 +6,10 @@ using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
 
@@ -206,6 +206,57 @@ public sealed class LearnerTests
         backup = atBackup is null ? backup : cluster.Current;
         workers.RunUntil(() => Shard.Move!.Phase == atRestore);
 
+        Restore(backup);
+
+        Shard.LearnerId.Should().Be(isLearner ? TargetId : null);
+        Shard.BeganAsLearner(TargetId).Should().BeTrue();
+
+        // An adopted learner is surplus, and its trim would otherwise wait for a scrub.
+        cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 1)]));
+        workers.RunFor(3 * Fleet.MinuteMs);
+        Shard.LearnerId.Should().BeNull();
+        workers[1].Learners.Should().BeEmpty();
+        workers.Violations.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void LearnerWithoutAMove_GetsItsVote_OnlyIfItIsNeededAndHasCaughtUp(bool isBehind)
+    {
+        var backup = cluster.Current;
+        workers.FallingBehind.UnionWith(isBehind ? [TargetId] : []);
+        MoveUntil(MovePhase.CatchingUp);
+        Restore(backup);
+        cluster.Apply(new PauseScheduling(SchedulingKind.Repair, ""));
+        workers.RunFor(30_000);
+        Shard.LearnerId.Should().Be(TargetId);
+
+        workers.DeadWorkers.Add(SourceId);
+        workers.RunFor(2 * Fleet.MinuteMs);
+
+        Shard.LearnerId.Should().Be(isBehind ? TargetId : null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Learner_ThatFallsBehindAfterItsCatchUp_IsRolledBack_AndBlocksNoRepair(bool losesMember)
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 300_000)]));
+        MoveUntil(MovePhase.RemovalDue);
+        AddWorker(5, "b", Capabilities);
+        workers.FallingBehind.Add(TargetId);
+        workers.RunUntil(() => cluster.Current.GetReplica(Shard, TargetId).IsBehind);
+        workers.DeadWorkers.UnionWith(losesMember ? [2] : []);
+
+        workers.RunFor(15 * Fleet.MinuteMs);
+
+        Shard.Replicas.Should().BeEquivalentTo([1UL, SourceId, losesMember ? 5UL : 2UL]);
+    }
+
+    private void Restore(PlacementSnapshot backup)
+    {
         cluster.Machine.Restore(backup with { AppliedIndex = cluster.Current.AppliedIndex });
         cluster.Apply(new DeclareRestore(""));
         for (var round = 0; round < 8; round++)
@@ -215,13 +266,6 @@ public sealed class LearnerTests
         }
 
         cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty();
-
-        Shard.LearnerId.Should().Be(isLearner ? TargetId : null);
-        Shard.BeganAsLearner(TargetId).Should().BeTrue();
-        workers.RunFor(3 * Fleet.MinuteMs);
-        Shard.LearnerId.Should().BeNull();
-        workers[1].Learners.Should().BeEmpty();
-        workers.Violations.Should().BeEmpty();
     }
 
     private void Create(int lackingId = 0, int factor = 3, int level = FeatureLevels.Newest)

@@ -3,7 +3,7 @@ using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing.States;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Workers;
 
@@ -86,6 +86,25 @@ public sealed class DecommissionTests
 
         cluster.Current.Revision.Should().Be(revision);
         cluster.Register(6).Id.Should().Be(7);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Worker_ThatIsDueToBeForgottenOrIsRemoved_IsStillRetired(bool isRemoved)
+    {
+        cluster.SendHeartbeat(cluster.Register(6).Id);
+        cluster.Apply(new DecommissionWorkers([6]));
+        workers.DeadWorkers.Add(6);
+        workers.RunUntil(() => cluster.Worker(6).IsDown);
+        cluster.UnixMs += cluster.Current.Settings.EffectiveForgottenAfterMs;
+
+        cluster.Apply(isRemoved
+            ? new RemoveWorker(6)
+            : new ForgetWorkers([new SilentWorker(6, cluster.Worker(6).LastHeartbeatUnixMs)]));
+        cluster.Apply(new RetireDrainedWorkers());
+
+        Check(6).Verdict.Should().Be(GoalVerdict.Reached);
     }
 
     private GoalStatus Check(params ulong[] ids) => DecommissionGoal.Check(cluster.Current, ids);

@@ -83,6 +83,6 @@ internal static class DecommissionCommand
 
     private static string DescribeRevocations(RepeatedField<string> raftAddresses) => raftAddresses.Count == 0
         ? ""
-        : ". Nothing is revoked. With TLS, run this once the workers have stopped:"
+        : "\nNothing is revoked. With TLS, run this once the workers have stopped:"
             + string.Concat(raftAddresses.Select(name => $"\n  {ShellCommand.Of("access revoke", name).Commands[0]}"));
 }

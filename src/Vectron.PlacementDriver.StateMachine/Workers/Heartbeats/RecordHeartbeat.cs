@@ -192,7 +192,7 @@ public sealed record RecordHeartbeat(
             // A move step is delivered in the response to the heartbeat that triggered it. During a freeze that
             // response is empty, so no step may start.
             MoveEvidence.ApplyHeartbeat(draft, after, this);
-            LearnerReports.ApplyHeartbeat(draft, this);
+            LearnerReports.ApplyHeartbeat(draft, before, this);
             ReshapeEvidence.ApplyHeartbeat(draft, after, this);
         }
 

@@ -31,6 +31,12 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, ExplainRemainingReplicas(draft, worker));
         }
 
+        if (worker.IsDecommissioning == true)
+        {
+            RetireDrainedWorkers.Retire(draft, worker);
+            return CommandOutcome.Accepted(WorkerId);
+        }
+
         draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: true));
         draft.AddHistoryEntry(
             HistorySubject.Worker,

@@ -73,7 +73,8 @@ public static class LivenessCheck
     /// <summary>Whether a worker no longer needs to be listed at the given time.</summary>
     internal static bool CanBeForgotten(Worker worker, long unixMs, ClusterSettings settings)
     {
-        if (!worker.IsDown || !worker.Shards.IsEmpty)
+        // A decommission retires only listed workers.
+        if (!worker.IsDown || !worker.Shards.IsEmpty || worker.IsDecommissioning == true)
         {
             return false;
         }
