@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -129,6 +130,14 @@ internal static class MembershipAdoption
         foreach (var host in shard.Hosts.Where(host => !members.Contains(host)))
         {
             updated = AddFormerMember(draft, Learners.Forget(updated, host).WithoutRepairRecords(host), host);
+        }
+
+        // The limit on shards that lack a voter for a repair must count those that the backup does not know.
+        var hasLostMarkedCopy = shard.FindMarkedReplica() is not 0 and var markedId && !members.Contains(markedId);
+        if (hasLostMarkedCopy && members.Length < shard.ReplicationFactor
+            && draft.FeatureLevel >= FeatureLevels.CopyRepairs)
+        {
+            updated = updated with { RepairedUnixMs = draft.ClockUnixMs };
         }
 
         // If the reported leader could not be adopted, later heartbeats will show who leads.
