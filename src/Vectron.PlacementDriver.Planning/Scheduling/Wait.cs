@@ -19,6 +19,8 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
     /// </summary>
     public Neighbours? NeighbourLimit { get; init; }
 
-    /// <summary>The explanation, for the reasons that do not imply one, such as <see cref="WaitReason.Repair"/>.</summary>
+    /// <summary>
+    /// The explanation, for the reasons that do not imply one, such as <see cref="WaitReason.Repair"/>.
+    /// </summary>
     public string? Obstacle { get; init; }
 }

@@ -8,7 +8,9 @@ using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
-/// <summary>On the leader: finds the workers and rerankers that are silent for too long, or are to be retired.</summary>
+/// <summary>
+/// On the leader: finds the workers and rerankers that are silent for too long, or are to be retired.
+/// </summary>
 internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
     // Each check scans all workers, so check only once per second. This delay is small compared with the heartbeat

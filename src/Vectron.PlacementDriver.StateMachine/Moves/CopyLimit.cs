@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
 /// <summary>Holds the addition of a move's target back while its workers or its zone run too many copies.</summary>
-/// <remarks>Repairs go first. They pass stalled copies, and optional moves leave them a quarter of each limit.</remarks>
+/// <remarks>
+/// Repairs go first. They pass stalled copies, and optional moves leave them a quarter of each limit.
+/// </remarks>
 internal static class CopyLimit
 {
     /// <summary>Explains why a move may not begin its copy now; null if it may.</summary>

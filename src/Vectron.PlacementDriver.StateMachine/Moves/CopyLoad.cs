@@ -36,7 +36,9 @@ internal readonly record struct CopyLoad(
         return new(Running: 0, StalledRunning: 0, Waiting: 1, repairs, ActiveRepairs: isStalled ? 0 : repairs);
     }
 
-    /// <summary>The workers that a copy counts against: its target, and its source and its sender if they live.</summary>
+    /// <summary>
+    /// The workers that a copy counts against: its target, and its source and its sender if they live.
+    /// </summary>
     public static IEnumerable<Worker> FindWorkers(IPlacementState state, ulong leaderId, ulong sourceId, Worker? target)
     {
         if (leaderId != target?.Id && state.FindWorker(leaderId) is { Healthy: true } leader)

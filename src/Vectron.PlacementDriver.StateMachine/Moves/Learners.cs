@@ -59,7 +59,9 @@ internal static class Learners
     /// <summary>Whether a move's removal comes with a promotion, which then has passed the earlier phases.</summary>
     public static bool IsPromotedBy(Shard shard, ShardMove move) => shard.LearnerId == move.TargetId;
 
-    /// <summary>Explains why a shard's learner, which has caught up once, may not get its vote now; else null.</summary>
+    /// <summary>
+    /// Explains why a shard's learner, which has caught up once, may not get its vote now; else null.
+    /// </summary>
     /// <remarks>For a moment, the group has all its voters and the learner, and needs a majority of those.</remarks>
     public static CodedMessage? FindObstacleToPromotion(IPlacementState state, Shard shard, ulong learnerId)
     {

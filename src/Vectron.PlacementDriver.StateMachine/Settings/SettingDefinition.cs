@@ -40,7 +40,9 @@ public sealed record SettingDefinition(
     /// </summary>
     internal const long ResetToDerivedDefault = 0;
 
-    /// <summary>The default that the raise of the feature level has stored; null if the first one still holds.</summary>
+    /// <summary>
+    /// The default that the raise of the feature level has stored; null if the first one still holds.
+    /// </summary>
     internal long? RaisedDefault { get; init; }
 
     /// <summary>The value that the setting has if nobody has changed it.</summary>

@@ -86,7 +86,9 @@ public readonly partial struct Replica
 
     private bool RunsOrIsAssumedTo => !IsStopped || !Shard.Bootstrapped || ClaimsToLead;
 
-    /// <summary>Whether the replica runs. Unless it is a learner, it counts towards the majority of its group.</summary>
+    /// <summary>
+    /// Whether the replica runs. Unless it is a learner, it counts towards the majority of its group.
+    /// </summary>
     public bool IsLive => Health.Allows(Permission.Vote);
 
     /// <summary>Whether the replica must be replaced: its health is <see cref="ReplicaHealth.Dead"/>.</summary>

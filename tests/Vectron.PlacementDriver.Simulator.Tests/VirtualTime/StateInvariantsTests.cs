@@ -67,6 +67,6 @@ public sealed class StateInvariantsTests
         }
 
         driver.Apply(new CreateCollection("docs", 4, Distance.Cosine) { FirstShardId = 1 });
-        return driver.Current;
+        return driver.Current with { NextShardId = 17 };
     }
 }

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
 
-/// <summary>At level 12, worker 1 is drained with a route grace of 32 s, while one limit allows a single move.</summary>
+/// <summary>
+/// At level 12, worker 1 is drained with a route grace of 32 s, while one limit allows a single move.
+/// </summary>
 public sealed class RouteGraceSlotTests
 {
     [Theory]

@@ -179,7 +179,8 @@ public sealed class DeciderTests
 
         var otherShard = cluster.Shard(2) with { Replicas = [2, 3, 4], LeaderId = 2 };
         GetDecisions(5, otherShard, MoveKind.Drain, 2).Single(decision => decision.Decider == "move-limits")
-            .Should().Be(new Decision("move-limits", Verdict.Throttle, "the cluster has reached its limit on concurrent moves (1)"));
+            .Should().Be(new Decision(
+                "move-limits", Verdict.Throttle, "the cluster has reached its limit on concurrent moves (1)"));
     }
 
     [Fact]
