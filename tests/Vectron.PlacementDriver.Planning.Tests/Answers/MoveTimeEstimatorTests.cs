@@ -12,7 +12,8 @@ public sealed class MoveTimeEstimatorTests
 
     public MoveTimeEstimatorTests()
     {
-        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 96)]));
+        // A drain then takes six waves of moves. No estimate is known during the first.
+        fleet.Cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 288)]));
         fleet.CreateCollection();
     }
 

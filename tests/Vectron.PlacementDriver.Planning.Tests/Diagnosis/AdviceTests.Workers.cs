@@ -53,10 +53,10 @@ public sealed partial class AdviceTests
         new("worker-draining", "worker undrain 1", Draining, fleet => Apply(fleet, new UndrainWorker(1)), Extended),
         new("worker-drained", "worker remove 1", Drained,
             fleet => Apply(Stop(fleet, 1), new RemoveWorker(1)), Extended),
-        new("worker-drained", "disk will be deleted, run 'vectron-pd worker disk-lost 1'", Drained,
-            fleet => Apply(Stop(fleet, 1), new DeclareDiskLost(1)), Extended),
-        new("worker-down", "disk will be deleted, run 'vectron-pd worker disk-lost 1'", () => Stop(Drained(), 1),
-            fleet => Apply(fleet, new DeclareDiskLost(1)), Extended),
+        new("worker-drained", "disk will be deleted, run 'vectron-pd worker decommission 1'", Drained,
+            fleet => Decommission(Stop(fleet, 1), 1), Extended),
+        new("worker-down", "disk will be deleted, run 'vectron-pd worker decommission 1'", () => Stop(Drained(), 1),
+            fleet => Decommission(fleet, 1), Extended),
         new("worker-disk-full", "add workers", WithFullDisk, fleet => Rebalance(fleet.AddWorkers("a a a")), Extended),
         new("replicas-outside-group", "wait until the worker has opened its shards", WithWorkerThatNamesNoLeader, _ => { }),
 
@@ -219,5 +219,11 @@ public sealed partial class AdviceTests
         var fleet = AfterMoves(locations, running => Run(Stop(running, workerId), 10));
         fleet.StartWorkers(workerId);
         return Run(fleet, 5);
+    }
+
+    private static void Decommission(Fleet fleet, ulong workerId)
+    {
+        Apply(fleet, new DecommissionWorkers([workerId]));
+        Apply(fleet, new RetireDrainedWorkers());
     }
 }

@@ -47,7 +47,10 @@ public sealed class RestoreTests
         restored.Shards.Values.Should().NotContain(shard => shard.SearchCopies != null, "search-only workers may have missed writes since the backup");
         restored.Shards.Values.Should().NotContain(
             shard => shard.Scrub != null && shard.Scrub.ComparedRevision != 0, "workers may have restarted since");
-        var comparable = backup.FeatureLevel < FeatureLevels.DecidingFields ? WithoutFilledFields(restored) : restored;
+        var oldLimit = restored.Settings with { MaxMovesPerLeader = backup.Settings.MaxMovesPerLeader };
+        var comparable = backup.FeatureLevel < FeatureLevels.DecidingFields
+            ? WithoutFilledFields(restored) with { Settings = oldLimit }
+            : restored;
         DescribeContent(comparable, CounterIncrease).Should().Equal(DescribeContent(backup, 0));
         SnapshotCodec.Read(new MemoryStream(SampleSnapshot.Serialize(restored))).Should().BeEquivalentTo(restored, "the restored state must survive serialization like any other");
         return true;
