@@ -71,4 +71,32 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    /// <summary>Asks for each shard to be cut into equal parts. The call carries an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<SplitCollectionResponse>> SplitCollectionAsync(
+        SplitCollectionRequest request,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(CollectionService.CollectionServiceClient.SplitCollection),
+            CallKind.Write,
+            static (node, message, options) => node.Collections.SplitCollectionAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Calls a requested split off. The call carries an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<CancelSplitResponse>> CancelSplitAsync(
+        CancelSplitRequest request,
+        PlacementCallOptions? call = null,
+        CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(CollectionService.CollectionServiceClient.CancelSplit),
+            CallKind.Write,
+            static (node, message, options) => node.Collections.CancelSplitAsync(message, options),
+            request,
+            call,
+            cancellationToken);
 }

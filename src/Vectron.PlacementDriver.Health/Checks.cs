@@ -57,6 +57,7 @@ public static class Checks
     // Other findings about shards and their copies.
     public static readonly CheckDefinition Copies = Add(new("copies", Harmless) { IsAboutSetup = true });
     public static readonly CheckDefinition CopiesDiffer = Add(new("copies-differ", CanFailCalls));
+    public static readonly CheckDefinition CountsDiffer = Add(new("counts-differ", CanFailCalls));
     public static readonly CheckDefinition CopiesRepairing = Add(new("copies-repairing", Harmless));
     public static readonly CheckDefinition CopiesUnproven = Add(new("copies-unproven", Harmless));
     public static readonly CheckDefinition ShardsEmpty = Add(new("shards-empty", CanFailCalls));

@@ -18,6 +18,7 @@ internal static class VersionGuard
     private static readonly Version OldestReleaseWithGoals = new(3, 0, 0);
     private static readonly Version OldestReleaseWithRepairs = new(3, 0, 0);
     private static readonly Version OldestReleaseWithDecommissions = new(3, 0, 0);
+    private static readonly Version OldestReleaseWithSplits = new(3, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -79,6 +80,10 @@ internal static class VersionGuard
     /// <exception cref="RefusedException">A member that has answered does not.</exception>
     public static Task CheckDecommissionsAsync(Session session, CancellationToken cancellationToken) =>
         RequireReleaseAsync(session, OldestReleaseWithDecommissions, "decommissions", cancellationToken);
+
+    /// <summary>Refuses a cluster with a node that cannot take a request for a split.</summary>
+    public static Task CheckSplitsAsync(Session session, CancellationToken cancellationToken) =>
+        RequireReleaseAsync(session, OldestReleaseWithSplits, "requested splits", cancellationToken);
 
     /// <summary>Refuses a wait, because of a node that cannot judge its goal.</summary>
     public static RefusedException RefuseWait(string cause) => Refuse(

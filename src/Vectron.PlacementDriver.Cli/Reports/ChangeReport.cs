@@ -85,6 +85,8 @@ internal sealed record ChangeReport(string Message) : MessageReport(Message)
         { CreateCollection: { } create } => this with { Collection = create.Name },
         { CreateCustomCollection: { } create } => this with { Collection = create.Name },
         { DeleteCollection: { } delete } => this with { Collection = delete.Name },
+        { SplitCollection: { } split } => this with { Collection = split.Collection },
+        { CancelSplit: { } cancel } => this with { Collection = cancel.Collection },
         { SetDeleteProtection: { } set } =>
             this with { Collection = set.Collection, DeleteProtected = set.DeleteProtected },
         { DrainWorker: { } drain } => this with { WorkerId = ParseId(drain.WorkerId) },

@@ -25,6 +25,7 @@ internal static class CheckerList
         new MarkedCopyChecker(),
         new PoorIndexChecker(),
         new DifferingCopyChecker(),
+        new UnequalCountChecker(),
         new SilentWorkerChecker(),
         new RetiredWorkerChecker(),
         new JoiningWorkerChecker(),

@@ -71,8 +71,14 @@ public static class ScrubNeeds
     {
         // One scrub must serve all needs, so the latest revision wins.
         var forRemovals = GetLater(FindRevisionForRemoval(state, shard), FindRevisionForRepair(state, shard));
-        return GetLater(forRemovals, FindRevisionForDistrustedCopies(state, shard));
+        var forFindings = GetLater(FindRevisionForCounts(shard), FindRevisionForDistrustedCopies(state, shard));
+        return GetLater(forRemovals, forFindings);
     }
+
+    private static long? FindRevisionForCounts(Shard shard) =>
+        shard.CountDifference is { Revision: var revision } && (shard.Scrub?.ComparedRevision ?? 0) < revision
+            ? revision
+            : null;
 
     private static long? GetLater(long? one, long? other) => one is null || other > one ? other : one;
 

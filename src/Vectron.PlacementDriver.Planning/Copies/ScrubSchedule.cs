@@ -1,5 +1,7 @@
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -47,6 +49,9 @@ public static class ScrubSchedule
 
     private static IEnumerable<DueShard> FindAllDue(PlacementSnapshot snapshot, long nowUnixMs, Predicate<Shard>? skips)
     {
+        var hasThresholds = snapshot.Settings.HasSplitLimit || snapshot.Settings.MergeVectors > 0;
+        var reshapes = ReshapePlanner.FindNeededReshapes(snapshot, hasThresholds ? LoadMap.Of(snapshot) : LoadMap.None);
+        var originIds = reshapes.Count == 0 ? [] : ReshapePlanner.FindOriginsToScrub(snapshot, reshapes).ToHashSet();
         foreach (var shard in snapshot.Shards.Values)
         {
             var isSkipped = skips is not null && skips(shard);
@@ -55,7 +60,10 @@ public static class ScrubSchedule
                 continue;
             }
 
-            if (ScrubTiming.FindUrgency(snapshot, shard, nowUnixMs) is { } urgency)
+            var urgencyIfDue = originIds.Contains(shard.Id)
+                ? ScrubTiming.FindUrgencyBeforeSplit(shard, nowUnixMs)
+                : ScrubTiming.FindUrgency(snapshot, shard, nowUnixMs);
+            if (urgencyIfDue is { } urgency)
             {
                 // A shard that was never visited has waited the longest.
                 var lastVisitUnixMs = shard.Scrub?.VisitUnixMs ?? 0;
@@ -64,8 +72,11 @@ public static class ScrubSchedule
         }
     }
 
+    // A worker holds the reads of a sealed shard.
     private static bool CanBeScrubbed(PlacementSnapshot snapshot, Shard shard) =>
-        HealthContext.ShouldCheck(shard) && shard.Bootstrapped && HasSeveralCopies(snapshot, shard);
+        HealthContext.ShouldCheck(shard)
+        && shard is { Bootstrapped: true, Sealed: false }
+        && HasSeveralCopies(snapshot, shard);
 
     private readonly record struct DueShard(Shard Shard, ScrubTiming.Urgency Urgency, long LastVisitUnixMs);
 }

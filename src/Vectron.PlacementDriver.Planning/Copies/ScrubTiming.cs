@@ -42,6 +42,14 @@ internal static class ScrubTiming
             ? FindUrgencyOfNextVisit(snapshot, shard, scrub, sinceVisitMs: nowUnixMs - scrub.VisitUnixMs)
             : GetUrgencyOfFirstVisit(snapshot, shard);
 
+    /// <summary>Does the same for a shard whose split or merge lacks only a scrub.</summary>
+    public static Urgency? FindUrgencyBeforeSplit(Shard shard, long nowUnixMs) => shard.Scrub switch
+    {
+        { } scrub when nowUnixMs - scrub.VisitUnixMs < MinPauseMs => null,
+        { } scrub when LastVisitMissedReplica(scrub) || scrub.WasEmpty == true => Urgency.Elevated,
+        _ => Urgency.NewlyWanted,
+    };
+
     private static Urgency GetUrgencyOfFirstVisit(PlacementSnapshot snapshot, Shard shard)
     {
         if (ScrubNeeds.FindWantedRevision(snapshot, shard) is not null)

@@ -16,4 +16,7 @@ public sealed record GoalStatus(int Remaining, GoalVerdict Verdict, string Reaso
 
     /// <summary>The moves that the next check of the goal needs to know, so that it notices a cancellation.</summary>
     public ImmutableArray<FollowedMove> FollowedMoves { get; init; } = [];
+
+    /// <summary>The shards that must be scrubbed next, which the caller may do itself.</summary>
+    public ImmutableArray<ulong> ShardIdsToScrub { get; init; } = [];
 }

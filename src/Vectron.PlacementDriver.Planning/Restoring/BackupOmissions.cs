@@ -23,5 +23,10 @@ public static class BackupOmissions
         {
             yield return "which replicas are learners, or began as such";
         }
+
+        if (formatLevel < FeatureLevels.GuardedSplits && state.Collections.Values.Any(each => each.Split is not null))
+        {
+            yield return "the splits that operators have asked for";
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Answers;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -57,16 +58,19 @@ public static class ReshapePlanner
     /// <summary>Finds all splits and merges that the settings call for, whether or not they can start.</summary>
     internal static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
+        var settings = snapshot.Settings;
+        var maySplit = snapshot.MaySchedule(SchedulingKind.Split);
+        List<ReshapeStart> reshapes = maySplit
+            ? [.. snapshot.Collections.Values.SelectMany(collection => FindRequestedSplits(snapshot, collection))]
+            : [];
         if (!loads.HasAnyReports)
         {
-            return [];
+            return reshapes;
         }
 
-        var settings = snapshot.Settings;
-        var reshapes = new List<ReshapeStart>();
-        if (settings.HasSplitLimit && snapshot.MaySchedule(SchedulingKind.Split))
+        if (settings.HasSplitLimit && maySplit)
         {
-            reshapes.AddRange(FindSplits(loads, settings));
+            reshapes.AddRange(FindSplits(loads, settings).Where(start => !SplitGuards.IsRequested(snapshot, start)));
         }
 
         var isMergingEnabled = settings.MergeVectors > 0;
@@ -79,6 +83,23 @@ public static class ReshapePlanner
         }
 
         return reshapes;
+    }
+
+    /// <summary>Finds the splits that an operator has asked for, and that have not begun.</summary>
+    internal static IEnumerable<ReshapeStart> FindRequestedSplits(PlacementSnapshot snapshot, Collection collection) =>
+        collection.Split is not { } request
+            ? []
+            : request.Origins.Select(id => snapshot.Shards[id])
+                .Where(shard => shard.ReshapeId == 0)
+                .Select(shard => CreateSplit(shard, MessageCode.PlanRequestedSplit.With(request.Shards)));
+
+    /// <summary>Finds the origins of the next splits and merges that lack only a scrub.</summary>
+    internal static IEnumerable<ulong> FindOriginsToScrub(PlacementSnapshot snapshot, IEnumerable<ReshapeStart> starts)
+    {
+        var context = new PlacementContext(snapshot);
+        return starts.Where(start => ReshapeRule.FindObstacle(context, start)?.Code == MessageCode.SplitAwaitsScrub)
+            .Take(snapshot.Settings.MaxReshapes)
+            .SelectMany(start => start.Origins);
     }
 
     private static IEnumerable<ReshapeStart> FindSplits(LoadMap loads, ClusterSettings settings)
@@ -104,7 +125,7 @@ public static class ReshapePlanner
         new(ReshapeKind.Split, [shard.Id], [shard.Epoch], HostsOfId: shard.Id, reason);
 
     private static IEnumerable<ReshapeStart> FindMerges(
-        PlacementSnapshot snapshot, LoadMap loads, StateMachine.Collections.Collection collection)
+        PlacementSnapshot snapshot, LoadMap loads, Collection collection)
     {
         var settings = snapshot.Settings;
         var ids = collection.Routes.ShardIds;

@@ -106,6 +106,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     {
         folderMonitor.CheckIfDue();
         await ReviewFolderIfDueAsync(backups, cancellationToken);
+        await SaveForReshapesAsync(backups, cancellationToken);
         await SaveIfDueAsync(backups, cancellationToken);
     }
 
@@ -220,7 +221,6 @@ internal sealed partial class BackupSchedule : BackgroundService
 
     private bool SaveExtraIfStillDue(BackupFolder backups, PlacementSnapshot state)
     {
-        var now = time.GetUtcNow();
         if (!MaySave(state))
         {
             return false;
@@ -233,11 +233,17 @@ internal sealed partial class BackupSchedule : BackgroundService
             return false;
         }
 
+        SaveExtra(backups, state);
+        return true;
+    }
+
+    private void SaveExtra(BackupFolder backups, PlacementSnapshot state)
+    {
+        var now = time.GetUtcNow();
         var file = SaveMakingRoom(backups, state, now, BackupKind.Extra);
         extraTrigger.Reset(state, isSaved: true);
         Log.SavedExtra(logger, file, state.Revision);
         BackupRetention.DeleteReplacedBackups(backups.ListForRetention(state, now), file, options.BackupKeep);
-        return true;
     }
 
     // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
@@ -8,6 +9,7 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
@@ -19,7 +21,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// Planning reads one snapshot and runs concurrently with the state machine. Each proposal includes the epochs that it
 /// is based on, and is checked again when it is applied.
 /// </remarks>
-internal sealed class MoveScheduler(IReplicationHost replication, GrowthGuard growth, TimeProvider time)
+internal sealed class MoveScheduler(
+    IReplicationHost replication, GrowthGuard growth, TimeProvider time, PlacementDriverOptions? options = null)
     : IScheduledTask
 {
     // A search for balancing moves scans every shard. If it finds none, balancing rests for a time that grows with the
@@ -181,7 +184,9 @@ internal sealed class MoveScheduler(IReplicationHost replication, GrowthGuard gr
         var reshapes = ReshapePlanner.Plan(snapshot, loads, allowsSplits: growth.AllowsGrowth);
         if (!reshapes.IsEmpty)
         {
-            return new StartReshapes(reshapes);
+            var takesBackups = options?.BackupDirectory is not null
+                && snapshot.FeatureLevel >= FeatureLevels.GuardedSplits;
+            return new StartReshapes(reshapes) { TakesBackups = takesBackups ? true : null };
         }
 
         var preferredLeaders = LeaderPlanner.Plan(snapshot, loads);

@@ -15,6 +15,7 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, SuspectMonitor>()
         .AddSingleton<IScheduledTask, LivenessMonitor>()
         .AddSingleton<IScheduledTask, HungReplicaMonitor>()
+        .AddSingleton<IScheduledTask, CountMonitor>()
         .AddSingleton<IScheduledTask, MoveScheduler>()
         .AddSingleton<IScheduledTask, LostStateMonitor>()
         .AddSingleton<IScheduledTask, FreezeMonitor>()

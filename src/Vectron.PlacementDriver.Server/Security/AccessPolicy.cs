@@ -88,6 +88,8 @@ internal static class AccessPolicy
                 ("SetPlacement", new(TenantAdmins, IsAudited: true)),
                 ("CreateCustomCollection", new(TenantAdmins, IsAudited: true)),
                 ("SetDeleteProtection", new(TenantAdmins, IsAudited: true)),
+                ("SplitCollection", new(Role.Operator, IsAudited: true)),
+                ("CancelSplit", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.OperationsService",

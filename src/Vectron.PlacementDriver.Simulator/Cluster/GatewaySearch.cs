@@ -45,7 +45,8 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
 
         foreach (var shard in routes.Shards)
         {
-            var isCovered = workers.Exists(worker => worker.HasCompleteCopyOf(shard.ShardId));
+            var isCovered = workers.Exists(worker => worker.HasCompleteCopyOf(shard.ShardId))
+                || IsCoveredByOtherShards(workers, routes.Name, shard);
             if (!isCovered)
             {
                 return RequestOutcome.Incomplete;
@@ -53,6 +54,22 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
         }
 
         return RequestOutcome.Served;
+    }
+
+    // Around a split, the workers search other shards than the gateway's routes have.
+    private static bool IsCoveredByOtherShards(List<SimulatedWorker> workers, string collection, ShardStatus shard)
+    {
+        var nextKey = (UInt128)shard.KeyRangeStart;
+        var ranges = workers.SelectMany(worker => worker.GetSearchedRanges(collection));
+        foreach (var range in ranges.OrderBy(range => range.Start))
+        {
+            if (range.Start <= nextKey)
+            {
+                nextKey = UInt128.Max(nextKey, (UInt128)range.End + 1);
+            }
+        }
+
+        return nextKey > shard.KeyRangeEnd;
     }
 
     // Picks among the replicas, followed by the leader. Returns an empty address if the shard lists neither.

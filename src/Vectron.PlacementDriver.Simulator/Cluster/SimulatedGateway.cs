@@ -18,6 +18,9 @@ internal sealed class SimulatedGateway(
     private static readonly TimeSpan UpsertRetryTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan UpsertRetryDelay = TimeSpan.FromMilliseconds(100);
 
+    // A client gives up on a held call after this time.
+    private static readonly TimeSpan CallDeadline = TimeSpan.FromSeconds(10);
+
     private readonly GatewaySearch search = new(findWorker);
 
     // The tracked vectors: acknowledged writes, which later reads must find.
@@ -180,7 +183,7 @@ internal sealed class SimulatedGateway(
         // Read an earlier vector, whose shard may have moved or split since the write.
         if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
         {
-            routes.CallWithShard(
+            CallUntilReleased(
                 collection,
                 earlierKey,
                 call: shard => Read(shard, earlierKey),
@@ -216,7 +219,7 @@ internal sealed class SimulatedGateway(
 
     private void Upsert(string collection, VectorWrite write, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted)
     {
-        routes.CallWithShard(collection, write.Key, shard => Write(shard, write), RetryOrComplete);
+        CallUntilReleased(collection, write.Key, shard => Write(shard, write), RetryOrComplete);
 
         void RetryOrComplete(RequestOutcome? outcome)
         {
@@ -228,6 +231,25 @@ internal sealed class SimulatedGateway(
 
             onCompleted(outcome);
         }
+    }
+
+    // A held call is played as a repeated one. Its worker then reports a stale epoch, so it gets one more attempt.
+    private void CallUntilReleased(
+        string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
+    {
+        var deadline = timeline.Elapsed + CallDeadline;
+        Attempt();
+
+        void Attempt() => routes.CallWithShard(collection, key, call, outcome =>
+        {
+            if (outcome == RequestOutcome.Held && timeline.Elapsed < deadline)
+            {
+                timeline.Schedule(UpsertRetryDelay, Attempt);
+                return;
+            }
+
+            onCompleted(outcome);
+        });
     }
 
     private void TrackIfWritten(string collection, ulong key, RequestOutcome? outcome)

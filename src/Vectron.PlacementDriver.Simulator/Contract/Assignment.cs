@@ -42,6 +42,9 @@ internal sealed record Assignment
     /// <summary>Whether the shard has stopped accepting writes.</summary>
     public bool IsSealed { get; init; }
 
+    /// <summary>Whether the shard is replaced or deleted.</summary>
+    public bool IsRetiring { get; init; }
+
     /// <summary>The shard's epoch.</summary>
     public ulong Epoch { get; init; }
 

@@ -60,6 +60,7 @@ internal static class ReceivedAssignmentsReader
             LeaderId = shardInfo.ReadNumber("leader_id"),
             Origins = shardInfo.ReadOptionalNumbers("origins"),
             IsSealed = shardInfo.ReadOptionalBoolean("sealed"),
+            IsRetiring = shardInfo.ReadOptionalBoolean("retiring"),
             Epoch = shardInfo.ReadNumber("epoch"),
             Dimension = int.CreateSaturating(shardInfo.ReadNumber("dimension")),
             Distance = shardInfo.ReadString("distance"),

@@ -47,7 +47,8 @@ internal sealed partial class ShardGroup
     /// </summary>
     public bool IsRedundant => wasAbandoned || SuccessorsHaveAllData || OriginsHaveAllData;
 
-    private bool IsSealed => SealedEpoch != 0;
+    /// <summary>Whether the group refuses writes.</summary>
+    public bool IsSealed => SealedEpoch != 0;
 
     private bool SuccessorsHaveAllData
     {

@@ -179,6 +179,9 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     });
 
+    /// <summary>Whether a group refuses writes.</summary>
+    public bool IsSealed(ulong shardId) => WithGroup(shardId, (group, _) => group.IsSealed);
+
     /// <summary>
     /// Copies the new writes of all its origins to a group. Returns whether the group has caught up with the given
     /// origin and, if so, the epoch at which that origin was sealed.

@@ -44,7 +44,7 @@ internal sealed record Scenario
     [JsonPropertyName("names_disks")]
     public bool ReportsDiskIds { get; init; }
 
-    /// <summary>Whether workers can split and merge shards and report shard sizes. Current Vectron workers cannot.</summary>
+    /// <summary>Whether workers can split and merge shards and report shard sizes. See changes 20 and 21.</summary>
     public bool CanSplit { get; init; }
 
     /// <summary>Whether workers with <see cref="FullSnapshots"/> can return to shards that they have left.</summary>
@@ -94,6 +94,9 @@ internal sealed record Scenario
     /// <summary>The number of vectors written to each initial shard before the steps begin, 0 to 10,000.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int Vectors { get; init; } = 150;
+
+    /// <summary>The first collection gets this many vectors in each shard instead; 0 for no difference.</summary>
+    public int FirstVectors { get; init; }
 
     /// <summary>How many of those vectors share one entry of the shard's log, 1 to 10,000.</summary>
     public int BatchSize { get; init; } = 1;

@@ -11,6 +11,8 @@ internal static class ScenarioFile
     private const int MaxCollections = 1_000;
     private const int MaxStepRepetitions = 10_000;
     private const int MaxVectors = 10_000;
+    private const int MaxFirstVectors = 1_000_000;
+    private const int MaxShards = 4_096;
     private const int MaxRequestRate = 1_000;
     private const int MinHeartbeatIntervalMs = 100;
 
@@ -56,6 +58,7 @@ internal static class ScenarioFile
         EnsureInRange("search_only", scenario.SearchOnly, 0, MaxWorkers);
         EnsureInRange("collections", scenario.Collections, 0, MaxCollections);
         EnsureInRange("vectors", scenario.Vectors, 0, MaxVectors);
+        EnsureInRange("first_vectors", scenario.FirstVectors, 0, MaxFirstVectors);
         EnsureInRange("batch_size", scenario.BatchSize, 1, MaxVectors);
         EnsureInRange("loss_per_mille", scenario.LossPerMille, 0, 900);
         EnsureInRange("log_length", scenario.LogLength, 1, int.MaxValue);
@@ -120,12 +123,12 @@ internal static class ScenarioFile
     private static void ValidateStep(Scenario scenario, ScenarioStep step)
     {
         EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
-        var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor;
+        var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor or StepKind.Split;
         var hasCollection = step.Collection.Length > 0;
         if (needsCollection != hasCollection)
         {
             throw new FormatException($"{step}: collection is '{step.Collection}', "
-                + "but it is required for create, delete and set_factor steps and not allowed for other steps");
+                + "but it is required for create, delete, set_factor and split steps and not allowed for other steps");
         }
 
         var isValidFactor = step.Value is 1 or 3 or 5 or 7;
@@ -166,6 +169,11 @@ internal static class ScenarioFile
         if (step is { Do: StepKind.LoseWrites, Value: < 1 or > MaxVectors })
         {
             throw new FormatException($"{step}: value is {step.Value}, must be 1 to {MaxVectors} writes");
+        }
+
+        if (step is { Do: StepKind.Split, Value: < 2 or > MaxShards })
+        {
+            throw new FormatException($"{step}: value is {step.Value}, must be 2 to {MaxShards} shards");
         }
 
         var scrubs = step.Do is StepKind.Scrub or StepKind.Repair;

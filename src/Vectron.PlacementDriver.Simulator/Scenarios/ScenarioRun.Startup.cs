@@ -72,8 +72,9 @@ internal sealed partial class ScenarioRun
             return;
         }
 
-        var collection = remaining.Dequeue();
-        Cluster.Gateway.Fill(collection, scenario.Vectors, () => FillCollectionsThenPlay(remaining, readyResult));
+        var isLarge = remaining.Count == scenario.Collections && scenario.FirstVectors > 0;
+        var vectors = isLarge ? scenario.FirstVectors : scenario.Vectors;
+        Cluster.Gateway.Fill(remaining.Dequeue(), vectors, () => FillCollectionsThenPlay(remaining, readyResult));
     }
 
     private void RetryStartup(Action retry, ClusterCheckResult? result = null)

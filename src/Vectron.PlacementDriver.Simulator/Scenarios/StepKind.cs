@@ -105,4 +105,7 @@ internal enum StepKind
 
     /// <summary>Does what <c>vectron-pd repair --all</c> does.</summary>
     Repair,
+
+    /// <summary>Asks for a collection to be split into a number of shards.</summary>
+    Split,
 }

@@ -61,6 +61,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Scrub or StepKind.Repair:
                 new ScenarioScrub(cluster, step, SendUntilOkOrAllowedError).Start();
                 break;
+            case StepKind.Split:
+                Split(step.Collection, (int)step.Value);
+                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -144,6 +147,24 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         var name = cluster.GetFullName(collection);
         cluster.Groups.RecordFactorChange(name, factor);
         cluster.Network.SetReplicationFactor(name, factor, acceptsLoss);
+    }
+
+    private void Split(string collection, int shards)
+    {
+        var request = new Protocol.Admin.V1.SplitCollectionRequest
+        {
+            Collection = cluster.GetFullName(collection),
+            Shards = shards,
+            WithoutBackup = true,
+        };
+        SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, onDone: result =>
+        {
+            if (result.Status == StatusCode.FailedPrecondition)
+            {
+                cluster.Log($"refused: {result.Detail}");
+                cluster.RefusalCount++;
+            }
+        });
     }
 
     private void PlayOnWorker(ScenarioStep step, WorkerProcess process)

@@ -37,4 +37,7 @@ internal enum RequestOutcome
     /// while gateways still have the replica in their routes.
     /// </summary>
     Installing,
+
+    /// <summary>The worker holds the call, because the shard is sealed. The call may time out so.</summary>
+    Held,
 }

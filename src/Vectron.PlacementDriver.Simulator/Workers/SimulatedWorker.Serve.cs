@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Contract;
 using Vectron.PlacementDriver.Simulator.Groups;
 
@@ -30,7 +31,7 @@ internal sealed partial class SimulatedWorker
     /// <param name="keyHash">The hash of the vector's id.</param>
     public RequestOutcome Read(ulong shardId, ulong epoch, ulong keyHash)
     {
-        if (FindRefusal(shardId, epoch) is { } refusal)
+        if ((FindHold(shardId) ?? FindRefusal(shardId, epoch)) is { } refusal)
         {
             return refusal;
         }
@@ -47,7 +48,8 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Serves a write or a deletion. A follower forwards it to the leader.</summary>
     public RequestOutcome Write(ulong shardId, ulong epoch, VectorWrite write) =>
-        FindRefusal(shardId, epoch)
+        FindHold(shardId)
+        ?? FindRefusal(shardId, epoch)
         ?? (groups.TryWriteThrough(shardId, Id, write) ? RequestOutcome.Served : RequestOutcome.NoLeader);
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
@@ -139,6 +141,21 @@ internal sealed partial class SimulatedWorker
 
         return replica.IsOpening ? null : groups.GetStoredVectors(shardId, Id);
     }
+
+    /// <summary>The keys that a search by name covers. It leaves out the shards that are forming or replaced.</summary>
+    public IEnumerable<KeyRange> GetSearchedRanges(string collection) => runningReplicas.Values
+        .Select(replica => replica.Assignment)
+        .Where(each => each is { Origins.IsEmpty: true, IsRetiring: false } && each.Collection == collection)
+        .Where(each => HasCompleteCopyOf(each.ShardId))
+        .Select(each => each.Range);
+
+    // The seal may reach a follower through its group before its list has it.
+    private RequestOutcome? FindHold(ulong shardId) =>
+        Profile.SupportsSplits
+        && FindAssignment(shardId) is { IsRetiring: false } assignment
+        && (assignment.IsSealed || groups.IsSealed(shardId))
+            ? RequestOutcome.Held
+            : null;
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch)
     {

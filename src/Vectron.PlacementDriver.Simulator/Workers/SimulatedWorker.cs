@@ -103,13 +103,15 @@ internal sealed partial class SimulatedWorker(
         shardsWithLeaderInLastHeartbeat.Clear();
         foreach (var (shardId, replica) in runningReplicas)
         {
-            ReportReplica(heartbeat, shardId, replica);
-            ReportNodeId(heartbeat, shardId, replica);
+            // The copy comes first, so that the count and the index belong together.
             if (Profile.SupportsSplits)
             {
-                ReportSize(heartbeat, shardId);
                 CopyFromOriginsAndReport(heartbeat, shardId, replica);
+                ReportSize(heartbeat, shardId);
             }
+
+            ReportReplica(heartbeat, shardId, replica);
+            ReportNodeId(heartbeat, shardId, replica);
         }
 
         heartbeat.LeaderTransferAcks.AddRange(unsentAcks);

@@ -111,7 +111,7 @@ public static class AssignmentList
     private static void WriteReplica(
         ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        WriteShardInfo(ref json, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
+        WriteShardInfo(ref json, snapshot, WithNodeIds(shard), shard.GetNodeId(shard.LeaderId));
         if (shard.FindNode(workerId) is { } node)
         {
             json.WriteNumber(",\"node_id\":"u8, node.Id);
@@ -158,12 +158,13 @@ public static class AssignmentList
     // the leader_id field names.
     private static void WriteSearchOnlyCopy(ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
-        WriteShardInfo(ref json, shard, leaderId: snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
+        WriteShardInfo(ref json, snapshot, shard, snapshot.CopyRules.FindSearchCopySource(snapshot, shard));
         json.Write(",\"initial_members\":{},\"bootstrap\":false}"u8);
     }
 
     // Opens a shard's entry, and writes its first member.
-    private static void WriteShardInfo(ref CanonicalJsonWriter json, Shard shard, ulong leaderId)
+    private static void WriteShardInfo(
+        ref CanonicalJsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong leaderId)
     {
         json.WriteNumber("{\"shard_info\":{\"shard_id\":"u8, shard.Id);
         json.WriteString(",\"collection\":"u8, shard.Collection);
@@ -184,6 +185,12 @@ public static class AssignmentList
         if (shard.Sealed)
         {
             json.Write(",\"sealed\":true"u8);
+        }
+
+        // It tells a worker to release the calls that it holds, and to leave the shard out of searches by name.
+        if (shard.Retiring && snapshot.FeatureLevel >= FeatureLevels.GuardedSplits)
+        {
+            json.Write(",\"retiring\":true"u8);
         }
 
         json.WriteNumber(",\"epoch\":"u8, shard.Epoch);

@@ -1,4 +1,7 @@
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Collections;
 
@@ -37,4 +40,12 @@ public sealed record Collection
 
     /// <summary>Whether the collection is protected from deletion.</summary>
     public bool IsDeleteProtected { get; init; }
+
+    /// <summary>The split that an operator has asked for, until it is done or called off; null for none.</summary>
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public SplitRequest? Split { get; init; }
+
+    /// <summary>Why the last requested split was called off; null if it was not.</summary>
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public CodedMessage? SplitFailure { get; init; }
 }

@@ -2,6 +2,8 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.StateMachine.Freezing;
 
@@ -19,6 +21,15 @@ namespace Vectron.PlacementDriver.StateMachine.Freezing;
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
 {
+    private const int MaxNamedCollections = 10;
+
+    /// <summary>True to end it even if that deletes a collection which was split after the backup; else null.</summary>
+    public bool? AcceptsLoss { get; init; }
+
+    /// <inheritdoc/>
+    public override int GetRequiredFeatureLevel() =>
+        AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.GuardedSplits;
+
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (draft.Freeze is not { } freeze)
@@ -40,6 +51,13 @@ public sealed record LeaveFreeze(bool Force) : Command
         if (!review.Obstacles.IsEmpty && !ignoresObstacles)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, DescribeObstacles(review));
+        }
+
+        if (AcceptsLoss != true && ReplacedCollections.Find(draft, draft.AllShards, freeze) is [_, ..] names)
+        {
+            var shownNames = string.Join(", ", names.Take(MaxNamedCollections).Select(name => QuotedText.Of(name)));
+            var reason = MessageCode.ThawWouldDeleteCollections.With(names.Length, shownNames);
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
         }
 
         var (nextWorkerId, nextShardId) = FreezeMargins.GetIdsAboveAllSeen(draft);

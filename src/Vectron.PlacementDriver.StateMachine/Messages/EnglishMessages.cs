@@ -11,7 +11,8 @@ internal static partial class EnglishMessages
     public static MessageTable Table { get; } = new(
         QuotedText.Of,
         [
-            .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. PlacementFixes,
+            .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. Splits,
+            .. PlacementFixes,
             .. Planning, .. Revocations, .. Repairs,
         ]);
 }

@@ -247,4 +247,9 @@ internal enum MessageCode
     PromotionAwaitsLearner, PromotionAwaitsMajority, ShardHasLearner, LearnerPromoted, RegistrationWithoutLearner,
     ListOfMemberFull, DrainDoesNotFit,
     WorkerDecommissioning, WorkerDecommissioned,
+    CountsDiffer, CountsDifferInShards,
+    SplitRequested, PlanRequestedSplit, SplitOfShardIntoMany, SplitCalledOff, SplitCancelled, CancelAwaitsLeader,
+    SplitUnderWay, SplitNeedsMultiple, SplitNeedsFanOut, WorkersCannotSplit, WorkersReportNoCounts, DisksTooFullToSplit,
+    MergeNeedsSameWorkers, SplitOfDamagedShard, SplitAwaitsScrub, ReshapeAwaitsBackup,
+    SealedCopiesUnequal, SuccessorUncounted, SuccessorsDoNotAddUp, ThawWouldDeleteCollections,
 }

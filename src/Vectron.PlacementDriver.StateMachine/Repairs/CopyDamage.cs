@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -17,13 +18,13 @@ public static class CopyDamage
         replica.Reason > CopyReason.Doubt
         || replica.HasPoorIndex
         || IsDisputedAndAboutToLeave(replica.Shard, replica.WorkerId)
-        || (replica.Shard.Scrub?.Differences ?? []).Any(difference => CountsAgainst(difference, replica));
+        || GetDifferences(replica.Shard).Any(difference => CountsAgainst(difference, replica));
 
     /// <summary>Whether a scrub has ever seen the replica hold something that may be on no sound copy.</summary>
     public static bool IsDisputed(Replica replica) =>
         replica.Shard.DisputedCopies?.Contains(replica.WorkerId) == true
         || replica.Reason == CopyReason.Stale
-        || (replica.Shard.Scrub?.Differences ?? []).Any(difference => DisputesHolder(difference, replica));
+        || GetDifferences(replica.Shard).Any(difference => DisputesHolder(difference, replica));
 
     /// <summary>Whether a shard has a marked replica, or a repair on record.</summary>
     internal static bool MayNeedRepair(Shard? shard) =>
@@ -85,7 +86,15 @@ public static class CopyDamage
     {
         Repair = shard.Repair?.WorkerId == workerId ? null : shard.Repair,
         DisputedCopies = CopyRecords.NullIfEmpty((shard.DisputedCopies ?? []).Remove(workerId)),
+        CountDifference = shard.CountDifference?.Concerns(workerId) == true ? null : shard.CountDifference,
     };
+
+    /// <summary>The differences between a shard's copies that scrubs or counts have shown.</summary>
+    internal static ImmutableArray<CopyDifference> GetDifferences(Shard shard)
+    {
+        var scrubbed = shard.Scrub?.Differences ?? [];
+        return shard.CountDifference is { } counted ? scrubbed.Add(new(counted.WorkerId, counted.HolderId)) : scrubbed;
+    }
 
     private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
 

@@ -51,8 +51,9 @@ internal static class RemainingCopies
             .FirstOrDefault();
 
     private static bool HaveDifference(Shard shard, Replica[] replicas) =>
-        shard.Scrub is { Differences: not null } scrub
-        && replicas.Any(one => replicas.Any(other => scrub.Lacks(one.WorkerId, other.WorkerId)));
+        CopyDamage.GetDifferences(shard).Any(difference =>
+            replicas.Any(one => one.WorkerId == difference.WorkerId)
+            && replicas.Any(other => other.WorkerId == difference.HolderId));
 
     // An empty sample compares nothing, even if an operator has confirmed it. A restart can lose vectors.
     private static bool HasFreshScrub(IPlacementState state, Shard shard) =>

@@ -153,6 +153,10 @@ public sealed record ClusterSettings
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? TrustReplicas { get; init; }
 
+    /// <summary>1 if an operator has declared that every gateway searches all shards; null means 0.</summary>
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public long? GatewaysFanOut { get; init; }
+
     /// <summary>1 if balancing must leave each shard a spare worker for repairs; null means 0.</summary>
     [SinceLevel(FeatureLevels.LastSpareWorker)]
     public long? ReserveSpareWorker { get; init; }

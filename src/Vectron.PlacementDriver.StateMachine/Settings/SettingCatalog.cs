@@ -141,6 +141,11 @@ public static class SettingCatalog
                 settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.ResetToDerivedDefault) })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
         DefineRouteGrace(RouteGrace.DefaultMs),
+        new("gateways_fan_out", SettingUnit.Count, 0, 1,
+            "If 1, every gateway is known to search all shards, so a collection's only shard may be split",
+            settings => settings.GatewaysFanOut ?? 0,
+            (settings, value) => settings with { GatewaysFanOut = NullIfDefault(value, 0) })
+        { SinceFeatureLevel = FeatureLevels.GuardedSplits },
     ];
 
     private static readonly ImmutableArray<SettingDefinition> WithFirstDefaults =

@@ -88,6 +88,8 @@ public sealed partial record Shard
 
         public ImmutableArray<ulong>? DisputedCopies { get; init; }
 
+        public Copies.CountDifference? CountDifference { get; init; }
+
         public ulong? LearnerId { get; init; }
 
         public ImmutableArray<ulong>? StartedAsLearners { get; init; }

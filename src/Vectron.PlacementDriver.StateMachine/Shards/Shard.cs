@@ -359,6 +359,14 @@ public sealed partial record Shard
         init => Rare = Rare with { DisputedCopies = value };
     }
 
+    /// <summary>Two replicas whose vector counts have differed at the same log index; null for none.</summary>
+    [SinceLevel(FeatureLevels.ComparedCounts)]
+    public Copies.CountDifference? CountDifference
+    {
+        get => Rare.CountDifference;
+        init => Rare = Rare with { CountDifference = value };
+    }
+
     /// <summary>The host whose replica has no vote; null for none. See <see cref="Moves.Learners"/>.</summary>
     [SinceLevel(FeatureLevels.Learners)]
     public ulong? LearnerId { get => Rare.LearnerId; init => Rare = Rare with { LearnerId = value }; }

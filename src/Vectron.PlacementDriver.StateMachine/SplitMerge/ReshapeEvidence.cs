@@ -55,7 +55,10 @@ internal static class ReshapeEvidence
     {
         var readyIds = FindReadySuccessors(draft, reshape, worker, reports);
         var hasProgress = readyIds.Length > reshape.Ready.Length;
-        if (!hasProgress)
+
+        // If all were ready before, the phase waits for a backup or for counts.
+        var areAllReady = readyIds.Length >= reshape.Successors.Length;
+        if (!hasProgress && !areAllReady)
         {
             return;
         }
@@ -67,8 +70,12 @@ internal static class ReshapeEvidence
         }
 
         var updated = reshape with { Ready = readyIds };
-        draft.Put(updated);
-        if (readyIds.Length >= reshape.Successors.Length)
+        if (hasProgress)
+        {
+            draft.Put(updated);
+        }
+
+        if (areAllReady)
         {
             EndPhase(draft, updated);
         }
@@ -142,11 +149,26 @@ internal static class ReshapeEvidence
     {
         if (reshape.Phase == ReshapePhase.Copying)
         {
-            ReshapeSteps.Seal(draft, reshape);
+            if (reshape.AwaitsBackup is null)
+            {
+                ReshapeSteps.Seal(draft, reshape);
+            }
+
+            return;
         }
-        else
+
+        var obstacle = SealedCounts.FindMismatch(draft, reshape) ?? ReshapeReview.FindLostCondition(draft, reshape);
+        if (obstacle is null)
         {
             ReshapeSteps.Complete(draft, reshape);
+            return;
+        }
+
+        // Calls wait while the origins are sealed, so the review must soon call the reshape off.
+        var deadlineUnixMs = draft.ClockUnixMs + SealedCounts.PatienceMs;
+        if (deadlineUnixMs < reshape.DeadlineUnixMs)
+        {
+            draft.Put(reshape with { DeadlineUnixMs = deadlineUnixMs });
         }
     }
 }

@@ -14,9 +14,12 @@ public static class ReshapeName
         phase == ReshapePhase.Copying ? MessageCode.ReshapeCopying.With() : MessageCode.ReshapeSealing.With();
 
     /// <summary>Describes a split or merge, for example "split of shard 3 into 17 and 18".</summary>
-    public static CodedMessage Of(ShardReshape reshape) => reshape.Kind == ReshapeKind.Split
-        ? MessageCode.SplitOfShard.With(reshape.Origins[0], reshape.Successors[0], reshape.Successors[1])
-        : MessageCode.MergeOfShards.With(reshape.Origins[0], reshape.Origins[1], reshape.Successors[0]);
+    public static CodedMessage Of(ShardReshape reshape) => reshape.Successors switch
+    {
+        [var merged] => MessageCode.MergeOfShards.With(reshape.Origins[0], reshape.Origins[1], merged),
+        [var left, var right] => MessageCode.SplitOfShard.With(reshape.Origins[0], left, right),
+        var parts => MessageCode.SplitOfShardIntoMany.With(reshape.Origins[0], parts[0], parts[^1]),
+    };
 
     /// <summary>Describes a split or merge that has not begun.</summary>
     public static string Of(ReshapeStart start) => start.Kind == ReshapeKind.Split

@@ -28,8 +28,13 @@ internal static class ReshapeObstacle
                 : MessageCode.SuccessorIncomplete.With(id, leaderId, origins);
         }
 
-        // All successors are ready, so the only thing left to wait for is the next heartbeat.
-        return MessageCode.NextHeartbeat.With();
+        var obstacle = reshape switch
+        {
+            { Phase: ReshapePhase.Sealing } => SealedCounts.FindMismatch(state, reshape),
+            { AwaitsBackup: true } => MessageCode.ReshapeAwaitsBackup.With(),
+            _ => null,
+        };
+        return obstacle ?? MessageCode.NextHeartbeat.With();
     }
 
     private static CodedMessage DescribeOrigins(ShardReshape reshape) => reshape.Origins.Length == 1

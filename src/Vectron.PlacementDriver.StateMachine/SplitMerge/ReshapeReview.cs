@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
@@ -27,10 +29,14 @@ public static class ReshapeReview
     /// <summary>Explains why a split or merge should be aborted; null if it should continue.</summary>
     public static CodedMessage? FindAbortReason(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
-        var isAbortSafe = reshape.Origins.All(id => HasLeader(state, id));
-        if (!isAbortSafe)
+        if (!IsAbortSafe(state, reshape))
         {
             return null;
+        }
+
+        if (FindLostCondition(state, reshape) is { } lost)
+        {
+            return lost;
         }
 
         foreach (var id in reshape.Origins.Concat(reshape.Successors))
@@ -49,6 +55,25 @@ public static class ReshapeReview
         var secondsInPhase = (nowUnixMs - reshape.PhaseSinceUnixMs) / 1_000;
         var obstacle = ReshapeObstacle.Find(state, reshape);
         return MessageCode.ReshapeTookTooLong.With(ReshapeName.Of(reshape.Phase), secondsInPhase, obstacle);
+    }
+
+    /// <summary>Whether every origin has a leader, and so still exists.</summary>
+    internal static bool IsAbortSafe(IPlacementState state, ShardReshape reshape) =>
+        reshape.Origins.All(id => HasLeader(state, id));
+
+    /// <summary>Explains which condition for its start a split or merge no longer meets; null for none.</summary>
+    internal static CodedMessage? FindLostCondition(IPlacementState state, ShardReshape reshape)
+    {
+        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
+        {
+            return null;
+        }
+
+        var differingId = reshape.Origins
+            .FirstOrDefault(id => !CopyDamage.GetDifferences(state.FindShard(id)!).IsEmpty);
+        return differingId != 0
+            ? MessageCode.SplitOfDamagedShard.With(differingId)
+            : SplitGuards.FindUndeclaredFanOut(state, state.FindCollection(reshape.Collection)!);
     }
 
     private static bool HasLeader(IPlacementState state, ulong shardId) =>

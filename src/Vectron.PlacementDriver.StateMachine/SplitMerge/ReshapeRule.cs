@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
@@ -42,17 +43,23 @@ internal static class ReshapeRule
                 return MessageCode.PlanOutdated.With(origin.Id, origin.Epoch, start.Epochs[i]);
             }
 
-            if (FindOriginObstacle(state, origin) is { } obstacle)
+            if (FindOriginObstacle(state, origin, SplitGuards.IsRequested(state, start)) is { } obstacle)
             {
                 return obstacle;
             }
         }
 
         // The remaining checks rely on the loop above: every origin exists, and so does each of its workers.
-        return FindRangeObstacle(state, start) ?? FindHostObstacle(context, start);
+        return FindRangeObstacle(state, start)
+            ?? FindHostObstacle(context, start)
+            ?? (state.FeatureLevel >= FeatureLevels.GuardedSplits ? SplitGuards.FindObstacle(state, start) : null);
     }
 
-    private static CodedMessage? FindOriginObstacle(IPlacementState state, Shard origin)
+    /// <summary>How many shards a split or merge creates.</summary>
+    public static int CountSuccessors(IPlacementState state, ReshapeStart start) =>
+        start.Kind == ReshapeKind.Merge ? 1 : SplitRequest.Find(state, start.Origins[0])?.Parts ?? 2;
+
+    private static CodedMessage? FindOriginObstacle(IPlacementState state, Shard origin, bool isRequested)
     {
         if (MoveStartRule.FindObstacle(state, origin) is { } obstacle)
         {
@@ -61,7 +68,7 @@ internal static class ReshapeRule
 
         var hasFailedBefore = origin.ReshapeFailedUnixMs != 0;
         var sinceFailureMs = state.ClockUnixMs - origin.ReshapeFailedUnixMs;
-        if (hasFailedBefore && sinceFailureMs < FailureCooldownMs)
+        if (hasFailedBefore && !isRequested && sinceFailureMs < FailureCooldownMs)
         {
             return MessageCode.ReshapeFailedLately.With(origin.Id, sinceFailureMs / 1_000);
         }
@@ -132,8 +139,8 @@ internal static class ReshapeRule
             return areNeighbours ? null : MessageCode.ShardsNotNeighbours.With(first.Id, second.Id);
         }
 
-        // A split needs a key for each half, and room for one more shard in the collection.
-        if (first.Range.Start == first.Range.End)
+        // A split needs a key for each part, and room for one more shard in the collection.
+        if (first.Range.End - first.Range.Start < (ulong)CountSuccessors(state, start) - 1)
         {
             return MessageCode.ShardHasOneKey.With(first.Id);
         }
@@ -153,7 +160,7 @@ internal static class ReshapeRule
         }
 
         var hostingOrigin = context.State.FindShard(start.HostsOfId)!;
-        var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
+        var successorCount = CountSuccessors(context.State, start);
         foreach (var id in hostingOrigin.Replicas)
         {
             var request = new PlacementRequest(context, context.State.FindWorker(id)!);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -11,7 +12,7 @@ namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 internal static class ReshapeSteps
 {
     /// <summary>Creates the successors (the new shards). They are placed on the same workers as one origin.</summary>
-    public static void Begin(PlacementDraft draft, ReshapeStart start)
+    public static void Begin(PlacementDraft draft, ReshapeStart start, bool awaitsBackup)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
         var successorIds = CreateSuccessors(draft, start, origins);
@@ -27,6 +28,7 @@ internal static class ReshapeSteps
             StartedUnixMs = draft.ClockUnixMs,
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + draft.Settings.ReshapePatienceMs,
+            AwaitsBackup = awaitsBackup ? true : null,
         };
         draft.Put(reshape);
         foreach (var origin in origins)
@@ -83,7 +85,7 @@ internal static class ReshapeSteps
         var otherShardIds = collection.Routes.ShardIds.Where(id => !reshape.Origins.Contains(id));
         var routedShardIds = otherShardIds.Concat(reshape.Successors);
         var routes = RouteTable.Create(routedShardIds.Select(id => (id, draft.FindShard(id)!.Range)));
-        draft.Put(collection with { Routes = routes });
+        draft.Put(WithProgressOfRequest(collection with { Routes = routes }, reshape));
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
@@ -127,6 +129,34 @@ internal static class ReshapeSteps
         }
 
         AddHistoryEntry(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
+        if (SplitRequest.Find(draft, reshape.Id) is not null)
+        {
+            CallOffRequest(draft, reshape.Collection, abortReason);
+        }
+    }
+
+    /// <summary>Ends an operator's request, so that no further shard is split for it.</summary>
+    public static void CallOffRequest(PlacementDraft draft, string name, CodedMessage cause)
+    {
+        draft.Put(draft.FindCollection(name)! with { Split = null, SplitFailure = cause });
+        var message = MessageCode.SplitCalledOff.With(name, cause);
+        draft.AddHistoryEntry(HistorySubject.Collection, message, collection: name);
+    }
+
+    // The chosen number follows each step, so that no merge undoes a request that is called off later.
+    private static Collection WithProgressOfRequest(Collection collection, ShardReshape reshape)
+    {
+        if (collection.Split is not { } request)
+        {
+            return collection;
+        }
+
+        var remainingIds = request.Origins.Remove(reshape.Id);
+        return collection with
+        {
+            ChosenShards = collection.Routes.ShardIds.Length,
+            Split = remainingIds.IsEmpty ? null : request with { Origins = remainingIds },
+        };
     }
 
     // Stores the successors, and returns their ids.
@@ -135,7 +165,7 @@ internal static class ReshapeSteps
     {
         // HostsOfId is the id of the origin whose workers will host the successors.
         var hostingOrigin = draft.FindShard(start.HostsOfId)!;
-        var ranges = GetSuccessorRanges(start.Kind, origins);
+        var ranges = GetSuccessorRanges(origins, ReshapeRule.CountSuccessors(draft, start));
         var successorIds = ImmutableArray.CreateBuilder<ulong>(ranges.Length);
         for (var i = 0; i < ranges.Length; i++)
         {
@@ -149,14 +179,15 @@ internal static class ReshapeSteps
         return successorIds.MoveToImmutable();
     }
 
-    private static ImmutableArray<KeyRange> GetSuccessorRanges(ReshapeKind kind, ImmutableArray<Shard> origins)
+    // If the keys cannot be shared evenly, the parts differ by one key.
+    private static ImmutableArray<KeyRange> GetSuccessorRanges(ImmutableArray<Shard> origins, int parts)
     {
         var start = origins[0].Range.Start;
-        var end = origins[^1].Range.End;
-        var middle = start + ((end - start) / 2);
-        return kind == ReshapeKind.Merge
-            ? [new KeyRange(start, end)]
-            : [new KeyRange(start, middle), new KeyRange(middle + 1, end)];
+        var keyCount = (UInt128)origins[^1].Range.End - start + 1;
+        return [.. Enumerable.Range(0, parts).Select(GetRange)];
+
+        KeyRange GetRange(int part) => new((ulong)GetStart(part), (ulong)(GetStart(part + 1) - 1));
+        UInt128 GetStart(int part) => start + (((keyCount * (uint)part) + (uint)parts - 1) / (uint)parts);
     }
 
     private static ImmutableArray<ulong> Rotate(ImmutableArray<ulong> hosts, int offset)

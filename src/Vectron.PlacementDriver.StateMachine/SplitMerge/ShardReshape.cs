@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
@@ -49,4 +50,8 @@ public sealed record ShardReshape
 
     /// <summary>The successors that have finished the current phase, in the order of their leaders' reports.</summary>
     public ImmutableArray<ulong> Ready { get; init; } = [];
+
+    /// <summary>True until a backup has the successors; otherwise null. Until then, the origins stay open.</summary>
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public bool? AwaitsBackup { get; init; }
 }

@@ -18,6 +18,11 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
 {
     private const int MaxReasonBytes = 1_000;
 
+    /// <summary>
+    /// True if the proposer takes backups, so that the thresholds' reshapes wait for one; otherwise null.
+    /// </summary>
+    public bool? TakesBackups { get; init; }
+
     /// <inheritdoc/>
     public override string? Validate()
     {
@@ -41,6 +46,11 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
+        if (TakesBackups is not null)
+        {
+            return FeatureLevels.GuardedSplits;
+        }
+
         var hasCodedReason = !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null });
         return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
     }
@@ -69,7 +79,9 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
             }
             else
             {
-                ReshapeSteps.Begin(draft, start);
+                var request = SplitRequest.Find(draft, start.Origins[0]);
+                var awaitsBackup = request is null ? TakesBackups == true : !request.SkipsBackup;
+                ReshapeSteps.Begin(draft, start, awaitsBackup);
                 startedCount++;
             }
         }
@@ -95,7 +107,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
         // The origins still exist while their successors form, so even a merge needs room for one more shard.
-        var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
+        var successorCount = ReshapeRule.CountSuccessors(draft, start);
         if (draft.ShardCount + successorCount > draft.Settings.MaxShards)
         {
             return MessageCode.TooManyShards.With(draft.ShardCount, draft.Settings.MaxShards);

@@ -87,7 +87,13 @@ public readonly partial struct Replica
     /// The number of vectors that the replica reported; null if it reports none. A count of 0 is returned as null too,
     /// because protocol buffers send a missing count as 0.
     /// </summary>
-    public long? VectorCount => Worker is null ? null : State.CopyRules.GetVectorCount(Worker, Shard);
+    /// <remarks>
+    /// From <see cref="FeatureLevels.ComparedCounts"/> on, no count serves as a proof. The clone of a leader that has
+    /// missed only updates has the right count too.
+    /// </remarks>
+    public long? VectorCount => Worker is null || State.FeatureLevel >= FeatureLevels.ComparedCounts
+        ? null
+        : State.CopyRules.GetVectorCount(Worker, Shard);
 
     /// <summary>
     /// Whether the worker has not registered again since the shard's collection was created. The replica itself need

@@ -360,6 +360,12 @@ public static class FeatureLevels
     /// <summary>Workers can be drained together, and their ids are retired once they are empty.</summary>
     internal const int Decommissions = 13;
 
+    /// <summary>Equal vector counts prove no copy, and unequal ones at equal indexes are a finding.</summary>
+    public const int ComparedCounts = 13;
+
+    /// <summary>An operator can ask for a split. Each split needs counts, a scrub, a backup and the fan-out.</summary>
+    public const int GuardedSplits = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 12;
 

@@ -72,6 +72,8 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/RepairCopies"] = "o",
         [AdminPrefix + "CollectionService/CreateCustomCollection"] = "to",
         [AdminPrefix + "CollectionService/SetDeleteProtection"] = "to",
+        [AdminPrefix + "CollectionService/SplitCollection"] = "o",
+        [AdminPrefix + "CollectionService/CancelSplit"] = "o",
         [AdminPrefix + "OperationsService/MoveReplica"] = "o",
         [AdminPrefix + "OperationsService/CancelMove"] = "o",
         [AdminPrefix + "OperationsService/ExplainShard"] = "vsto",

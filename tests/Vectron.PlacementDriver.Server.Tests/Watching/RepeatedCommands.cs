@@ -64,7 +64,9 @@ internal static class RepeatedCommands
         new(MoveByHand, typeof(MoveReplica), typeof(CancelMove)),
         new(FailMove, typeof(StartMoves), typeof(ReviewMoves)),
         new(PreferLeader, typeof(PreferLeaders)),
-        new(FailSplit, typeof(StartReshapes), typeof(ReviewReshapes)),
+        new(FailSplit, typeof(StartReshapes), typeof(ReviewReshapes), typeof(RecordReshapeBackup)),
+        new(CallSplitOff, typeof(SplitCollection), typeof(CancelSplit)),
+        new(CompareCounts, typeof(RecordComparedCounts)),
         new(ReplaceTenant, typeof(CreateCollection), typeof(DeleteCollection)),
         new(ChangeRules, typeof(SetCollectionPlacement), typeof(SetDeleteProtection)),
         new(FindNewerBackup, RecordNewerBackup),
@@ -247,12 +249,40 @@ internal static class RepeatedCommands
     private static void PreferLeader(RepeatingCluster cluster) => cluster.Apply(
         new PreferLeaders([new LeaderPreference(cluster.Shard.Id, cluster.Shard.Epoch, cluster.Shard.Replicas[1])]));
 
-    private static void FailSplit(RepeatingCluster cluster)
+    private static void CompareCounts(RepeatingCluster cluster)
     {
         var shard = cluster.Shard;
+        var difference = new CountDifference(shard.Replicas[0], cluster.Round, shard.Replicas[1], cluster.Round + 1);
+        cluster.Apply(new RecordComparedCounts([new(shard.Id, shard.Epoch) { Difference = difference }]));
+        cluster.Apply(new RecordComparedCounts([new(shard.Id, shard.Epoch)]));
+    }
+
+    private static void CallSplitOff(RepeatingCluster cluster)
+    {
+        ReportEmptyShards(cluster);
+        var shardCount = cluster.State.Collections["docs"].Routes.ShardIds.Length;
+        cluster.Apply(new SplitCollection("docs", 2 * shardCount, SkipsBackup: true));
+        cluster.Apply(new CancelSplit("docs"));
+    }
+
+    private static void ReportEmptyShards(RepeatingCluster cluster)
+    {
+        cluster.Apply(new UpdateSettings([new SettingValue("gateways_fan_out", 1)]));
+        var workers = cluster.State.Workers.Values.ToArray();
+        var loads = workers.Select(worker =>
+            new WorkerLoadUpdate(worker.Id) { ShardLoads = [.. worker.Shards.Select(id => new ShardLoad(id, 0, 0))] });
+        cluster.Apply(new RecordSteadyBeats(
+            cluster.State.ClockUnixMs, [.. cluster.State.Workers.Keys], [.. workers.Select(_ => 0L)], [.. loads]));
+    }
+
+    private static void FailSplit(RepeatingCluster cluster)
+    {
+        ReportEmptyShards(cluster);
+        var shard = cluster.Shard;
         var reason = CodedMessage.FromText(string.Concat(CreateTexts(cluster, 4)));
-        cluster.Apply(
-            new StartReshapes([new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, reason)]));
+        var start = new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, reason);
+        cluster.Apply(new StartReshapes([start]) { TakesBackups = true });
+        cluster.Apply(new RecordReshapeBackup(cluster.State.NextShardId));
         cluster.Time.Advance(TimeSpan.FromDays(1));
         cluster.Apply(new ReviewReshapes([shard.Id]));
         cluster.BeatAll();

@@ -35,6 +35,7 @@ internal static class RandomScenario
     private static readonly ImmutableArray<ScenarioStep> SplitSteps =
     [
         new() { At = TimeSpan.Zero, Do = StepKind.Set, Setting = "split_vectors", Value = 5 },
+        new() { At = TimeSpan.Zero, Do = StepKind.Scrub, Every = TimeSpan.FromMinutes(4), Times = 9 },
         new() { At = TimeSpan.FromMinutes(20), Do = StepKind.Set, Setting = "split_vectors", Value = 0 },
         new() { At = TimeSpan.FromMinutes(25), Do = StepKind.Set, Setting = "merge_vectors", Value = 1_000_000 },
     ];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -23,14 +24,18 @@ internal sealed class SplittingCluster
             Cluster.SendHeartbeat((ulong)number);
         }
 
+        Cluster.Apply(new UpdateSettings([new SettingValue("gateways_fan_out", 1)]));
         Cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
         SendAllHeartbeats();
     }
 
     public TestCluster Cluster { get; }
 
-    /// <summary>The vector count that all replicas report for a shard.</summary>
+    /// <summary>The vector count that all replicas report for a shard, unless that is forming.</summary>
     public Func<ulong, long> GetVectorCount { get; set; } = _ => 5_000;
+
+    /// <summary>How many vectors fewer a worker reports for a shard.</summary>
+    public Func<ulong, Shard, long> CountLostVectors { get; set; } = (_, _) => 0;
 
     /// <summary>Whether new shards report that they have caught up with their origins.</summary>
     public bool AreNewShardsCaughtUp { get; set; }
@@ -64,7 +69,7 @@ internal sealed class SplittingCluster
                 RunningShards = [.. worker.Shards],
                 Leaders = [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.BootstrapMembers[0]))],
                 Progress = [.. hostedShards.Select(shard => new ShardProgressReport(shard.Id, 1, shard.Epoch))],
-                ShardLoads = [.. hostedShards.Select(shard => new ShardLoad(shard.Id, GetVectorCount(shard.Id), 0))],
+                ShardLoads = [.. hostedShards.Select(shard => new ShardLoad(shard.Id, Count(id, shard), 0))],
                 Origins = [.. hostedShards.Where(shard => shard.BootstrapMembers[0] == id).SelectMany(shard => shard.Origins.Select(origin =>
                     new OriginReport(shard.Id, origin, AreNewShardsCaughtUp, GetSealedEpoch(Cluster.Shard(origin)))))],
             }).IsAccepted.Should().BeTrue();
@@ -72,7 +77,20 @@ internal sealed class SplittingCluster
     }
 
     /// <summary>The splits and merges that the driver would start now.</summary>
-    public ImmutableArray<ReshapeStart> PlanReshapes() => ReshapePlanner.Plan(Cluster.Current, LoadMap.Of(Cluster.Current));
+    public ImmutableArray<ReshapeStart> PlanReshapes()
+    {
+        Scrub();
+        return ReshapePlanner.Plan(Cluster.Current, LoadMap.Of(Cluster.Current));
+    }
+
+    /// <summary>Records a clean scrub of every routed shard that has no mark.</summary>
+    public void Scrub()
+    {
+        var result = new ScrubResult(Cluster.Current.Revision, 1, [], []);
+        var shards = RoutedShardIds.Select(Cluster.Shard).Where(shard => shard.CopyRecords is null);
+        Cluster.Apply(new RecordScrub(
+            [.. shards.Select(shard => new ScrubbedShard(shard.Id, shard.Epoch, shard.Replicas, [], result))]));
+    }
 
     /// <summary>Starts the planned splits and merges.</summary>
     public void StartPlannedReshapes()
@@ -94,5 +112,18 @@ internal sealed class SplittingCluster
         }
 
         Reshape.Should().BeNull();
+    }
+
+    // The first successor gets what cannot be shared evenly.
+    private long Count(ulong workerId, Shard shard)
+    {
+        var lost = CountLostVectors(workerId, shard);
+        if (!Cluster.Current.Reshapes.TryGetValue(shard.ReshapeId, out var reshape) || !shard.IsForming)
+        {
+            return GetVectorCount(shard.Id) - lost;
+        }
+
+        var (share, rest) = Math.DivRem(reshape.Origins.Sum(GetVectorCount), reshape.Successors.Length);
+        return share + (shard.Id == reshape.Successors[0] ? rest : 0) - lost;
     }
 }

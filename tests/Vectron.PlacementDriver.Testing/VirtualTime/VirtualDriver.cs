@@ -240,6 +240,8 @@ public sealed class VirtualDriver : IDisposable
             RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),
             ConfirmCopiesRequest confirm => GetCompletedResult(CreateWorkerService().ConfirmCopies(confirm, context)),
             RepairCopiesRequest repair => GetCompletedResult(CreateWorkerService().RepairCopies(repair, context)),
+            SplitCollectionRequest split =>
+                GetCompletedResult(CreateCollectionService().SplitCollection(split, context)),
 
             // The service computes forecasts on another thread.
             CanStopRequest canStop => OperationsResponses.Of(
@@ -255,6 +257,9 @@ public sealed class VirtualDriver : IDisposable
 
         return response is GetCollectionStatusResponse cached ? ParseAndVerify(cached) : response;
     }
+
+    private Server.Rpc.Collections.CollectionService CreateCollectionService() =>
+        ActivatorUtilities.CreateInstance<Server.Rpc.Collections.CollectionService>(nodeServices);
 
     private Server.Rpc.Workers.WorkerService CreateWorkerService() =>
         ActivatorUtilities.CreateInstance<Server.Rpc.Workers.WorkerService>(nodeServices);

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
-/// <summary><c>collections</c>: lists, shows, creates, protects and deletes collections.</summary>
+/// <summary><c>collections</c>: lists, shows, creates, splits, protects and deletes collections.</summary>
 internal static class CollectionsCommand
 {
     private const string VectorsStay = "That does not erase its vectors: Vectron's workers keep them on disk";
@@ -20,6 +20,7 @@ internal static class CollectionsCommand
     {
         BuildShow(),
         CreateCollectionCommand.Build(),
+        SplitCommand.Build(),
         BuildDelete(),
         BuildProtect("protect", "Protects a collection from deletion, including by gateways", isProtected: true),
         BuildProtect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),

@@ -48,17 +48,24 @@ internal static class FreezeCommand
             Description =
                 "End the freeze even if safety checks fail; data held only by lost or unknown members may be deleted",
         };
+        var acceptLoss = new Option<bool>("--accept-loss")
+        {
+            Description = "Let --force delete a collection that was split after the backup",
+        };
         var command = new Command(
             "leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported")
         {
-            force,
+            force, acceptLoss,
         };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session =>
                 session.Get(force) && session.Get(ChangeWaiter.WaitOption)
                     ? throw new UsageException("--wait never forces: give --wait or --force, not both")
-                    : new DryRunRequest { LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) } }),
+                    : new DryRunRequest
+                    {
+                        LeaveFreeze = new() { Force = session.Get(force), AcceptLoss = session.Get(acceptLoss) },
+                    }),
             DescribeIrreversibleEffects = (session, cancellationToken) =>
                 DescribeLeavingIfAllowedAsync(session, session.Get(force), cancellationToken),
             GetDryRunNotes = async (session, cancellationToken) =>

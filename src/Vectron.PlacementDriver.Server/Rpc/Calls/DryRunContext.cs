@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
@@ -83,6 +84,8 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
         CreateCollection creation => [creation.Name],
         DeleteCollection deletion => [deletion.Name],
         SetCollectionPlacement placement => [placement.Name],
+        SplitCollection split => [split.Name],
+        CancelSplit cancel => [cancel.Name],
         SetDeleteProtection protection => [protection.Name],
         DrainWorker drain => FindCollectionsOn(drain.WorkerId, state),
         SetWorkerMaintenance maintenance => FindCollectionsOn(maintenance.WorkerId, state),

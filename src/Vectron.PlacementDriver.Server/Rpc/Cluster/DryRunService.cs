@@ -70,6 +70,8 @@ internal sealed class DryRunService(
         Change.RepairCopies => workers.RepairCopies(request.RepairCopies, context),
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         Change.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
+        Change.SplitCollection => collections.SplitCollection(request.SplitCollection, context),
+        Change.CancelSplit => collections.CancelSplit(request.CancelSplit, context),
         Change.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
         Change.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         Change.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),

@@ -42,6 +42,7 @@ internal static class GoalResponses
         Verdict = (Protocol.Admin.V1.GoalVerdict)status.Verdict,
         Reason = status.Reason,
         ConfirmMs = status.ConfirmMs,
+        ShardIdsToScrub = { status.ShardIdsToScrub },
     };
 
     private static GoalStatus Check(Goal goal, PlacementSnapshot state, CancellationToken token)
@@ -52,6 +53,8 @@ internal static class GoalResponses
             Kind.DrainedWorkerId => DrainGoal.Check(state, ParseWorkerId(state, goal.DrainedWorkerId)),
             Kind.Decommissioned =>
                 DecommissionGoal.Check(state, goal.Decommissioned.WorkerIds.Select(id => ParseWorkerId(state, id))),
+            Kind.Split =>
+                SplitGoal.Check(state, CollectionRequests.RequireValidName(goal.Split.Collection), goal.Split.Shards),
             Kind.Replacement => CheckReplacement(goal.Replacement, state, seen, token),
             Kind.Rules => CheckRules(goal.Rules, state, seen, token),
             Kind.PlanFinished when goal.PlanFinished => PlanGoal.Check(state, seen, token),

@@ -244,7 +244,8 @@ internal sealed class OperationsService(
     /// <inheritdoc/>
     public override async Task<LeaveFreezeResponse> LeaveFreeze(LeaveFreezeRequest request, ServerCallContext context)
     {
-        await proposer.ProposeOrThrowAsync(new LeaveFreeze(request.Force), request, context);
+        var command = new LeaveFreeze(request.Force) { AcceptsLoss = request.AcceptLoss ? true : null };
+        await proposer.ProposeOrThrowAsync(command, request, context);
         return new LeaveFreezeResponse();
     }
 

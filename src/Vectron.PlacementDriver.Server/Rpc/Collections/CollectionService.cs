@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -11,7 +13,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>Handles operator calls for individual collections.</summary>
 internal sealed class CollectionService(
-    StateReader reader, CommandProposer proposer, CollectionCreator collectionCreator)
+    StateReader reader, CommandProposer proposer, CollectionCreator collectionCreator, PlacementDriverOptions options)
     : Protocol.Admin.V1.CollectionService.CollectionServiceBase
 {
     /// <inheritdoc/>
@@ -79,6 +81,33 @@ internal sealed class CollectionService(
         new RequestValidator().EnsureValid(command);
         await proposer.ProposeOrThrowAsync(command, request, context);
         return new SetDeleteProtectionResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<SplitCollectionResponse> SplitCollection(
+        SplitCollectionRequest request, ServerCallContext context)
+    {
+        var skipsBackup = options.BackupDirectory is null;
+        var command = new SplitCollection(request.Collection, request.Shards, skipsBackup);
+        new RequestValidator().EnsureValid(command);
+        if (skipsBackup && !request.WithoutBackup)
+        {
+            throw RpcStatus.FailedPrecondition(
+                "this node has no backup folder, and no older backup would know the new shards. "
+                + "Start the nodes with -backup-dir, or set without_backup and take a backup afterwards");
+        }
+
+        await proposer.ProposeOrThrowAsync(command, request, context);
+        return new SplitCollectionResponse();
+    }
+
+    /// <inheritdoc/>
+    public override async Task<CancelSplitResponse> CancelSplit(CancelSplitRequest request, ServerCallContext context)
+    {
+        var command = new CancelSplit(request.Collection);
+        new RequestValidator().EnsureValid(command);
+        await proposer.ProposeOrThrowAsync(command, request, context);
+        return new CancelSplitResponse();
     }
 
     private static void EnsureEnoughWorkers(PlacementSnapshot snapshot, SetCollectionPlacement command)

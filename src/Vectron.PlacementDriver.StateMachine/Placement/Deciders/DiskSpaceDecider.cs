@@ -60,6 +60,10 @@ internal sealed partial class DiskSpaceDecider : IDecider
         _ => ExplainRejection(request),
     };
 
+    /// <summary>Whether a worker's disk stays below the high-water mark with this many more bytes.</summary>
+    public static bool HasRoomFor(IPlacementState state, Worker worker, long bytes) =>
+        GetMilliPercentAfterAdding(worker, bytes) < state.Settings.DiskHighWaterMilliPercent;
+
     private static CodedMessage ExplainRejection(in PlacementRequest request)
     {
         var usedPercent = request.Worker.Load.DiskMilliPercent / 1000;

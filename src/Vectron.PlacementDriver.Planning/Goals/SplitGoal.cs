@@ -1,0 +1,65 @@
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Scheduling;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.TextFormats;
+
+namespace Vectron.PlacementDriver.Planning.Goals;
+
+/// <summary>A collection has at least a number of shards, and no requested split is left.</summary>
+public static class SplitGoal
+{
+    /// <summary>Counts the shards that are yet to be replaced.</summary>
+    public static GoalStatus Check(PlacementSnapshot state, string name, int shardCount)
+    {
+        if (state.FindCollection(name) is not { } collection)
+        {
+            return new(Remaining: 0, GoalVerdict.Withdrawn, $"collection {QuotedText.Of(name)} was deleted");
+        }
+
+        if (collection.Split is { } request)
+        {
+            return CheckRequest(state, collection, request);
+        }
+
+        var count = collection.Routes.ShardIds.Length;
+        var cause = collection.SplitFailure?.ToString() ?? "no split is requested";
+        var reason = $"the split was called off at {Plural.Of(count, "shard")}: {cause}";
+        return count >= shardCount ? GoalStatus.Reached : new(Remaining: 0, GoalVerdict.Withdrawn, reason);
+    }
+
+    private static GoalStatus CheckRequest(PlacementSnapshot state, Collection collection, SplitRequest request)
+    {
+        var pending = new GoalStatus(request.Origins.Length, GoalVerdict.Pending);
+        var starts = ReshapePlanner.FindRequestedSplits(state, collection);
+        if (state.Reshapes.Values.FirstOrDefault(reshape => reshape.Collection == collection.Name) is { } running)
+        {
+            var obstacle = ReshapeObstacle.Find(state, running);
+            var reason = $"the {ReshapeName.Of(running)} is {ReshapeName.Of(running.Phase)}: {obstacle}";
+            return pending with
+            {
+                Reason = reason,
+                ShardIdsToScrub = [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
+            };
+        }
+
+        if (!state.MaySchedule(SchedulingKind.Split))
+        {
+            return pending with { Reason = "splits are paused, or the cluster is frozen" };
+        }
+
+        var context = new PlacementContext(state);
+        var obstacles = starts.Select(start => ReshapeRule.FindObstacle(context, start)).ToArray();
+        var needsOperator = obstacles.All(obstacle => obstacle?.Code is MessageCode.SplitOfDamagedShard
+            or MessageCode.SplitNeedsFanOut or MessageCode.WorkerCannotSplit or MessageCode.DisksTooFullToSplit);
+        return pending with
+        {
+            Verdict = needsOperator ? GoalVerdict.NeedsOperator : GoalVerdict.Pending,
+            Reason = obstacles[0]?.ToString() ?? "the split is about to begin",
+            ShardIdsToScrub = [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
+        };
+    }
+}

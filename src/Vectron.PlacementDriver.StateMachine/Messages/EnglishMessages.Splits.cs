@@ -1,0 +1,45 @@
+namespace Vectron.PlacementDriver.StateMachine.Messages;
+
+/// <summary>Messages about vector counts, and about what a split needs.</summary>
+internal static partial class EnglishMessages
+{
+    private static (MessageCode Code, string Template)[] Splits =>
+    [
+        (MessageCode.CountsDiffer,
+            "at the same log index, worker {1} had {2:vector} in shard {0}, and worker {3} had {4}"),
+        (MessageCode.CountsDifferInShards, "vector counts show that the copies of {0:shard} differ: {1}"),
+
+        (MessageCode.SplitRequested, "collection {0:q} will be split from {1:shard} into {2}"),
+        (MessageCode.PlanRequestedSplit, "an operator wants {0} shards"),
+        (MessageCode.SplitOfShardIntoMany, "split of shard {0} into {1} to {2}"),
+        (MessageCode.SplitCalledOff, "the split of collection {0:q} was called off: {1}"),
+        (MessageCode.SplitCancelled, "an operator cancelled it"),
+        (MessageCode.CancelAwaitsLeader,
+            "shard {0} has no leader, so its successors may have the only copies. Try again once it has one"),
+
+        // Why a split is refused, or waits.
+        (MessageCode.SplitUnderWay, "a split or merge of collection {0:q} is under way. Wait for it, or call it off"),
+        (MessageCode.SplitNeedsMultiple, "collection {0:q} has {1:shard}, and {2} is no multiple of that"),
+        (MessageCode.SplitNeedsFanOut, "collection {0:q} has one shard, and a default gateway would search only one of "
+            + "its parts. Check that every gateway's environment has SEARCH_FANOUT_ENABLED=true. Then run "
+            + "'vectron-pd settings set gateways_fan_out=1'"),
+        (MessageCode.WorkersCannotSplit, "these workers do not announce both split and full_snapshots: {0}"),
+        (MessageCode.WorkersReportNoCounts,
+            "these workers have not reported how many vectors their copies have, which needs change 20: {0}"),
+        (MessageCode.DisksTooFullToSplit,
+            "the disks of these workers cannot hold both the old and the new shards: {0}"),
+        (MessageCode.MergeNeedsSameWorkers, "shards {0} and {1} are not on the same workers"),
+        (MessageCode.SplitOfDamagedShard,
+            "the copies of shard {0} may differ, and a split would make a loss final. See 'vectron-pd doctor'"),
+        (MessageCode.SplitAwaitsScrub,
+            "shard {0} needs a fresh, clean scrub first. Run {1:vectron-pd scrub NAME}, or keep a scrubber running"),
+        (MessageCode.ReshapeAwaitsBackup, "no node has saved a backup that knows the new shards"),
+        (MessageCode.SealedCopiesUnequal, "the copies of shard {0} have not all reported the same count and index"),
+        (MessageCode.SuccessorUncounted, "the leader of shard {0} has not reported its number of vectors"),
+        (MessageCode.SuccessorsDoNotAddUp, "the new shards have {0:vector}, but the old ones have {1}"),
+
+        (MessageCode.ThawWouldDeleteCollections, "workers that can split run unknown shards, and no longer run those "
+            + "of {0:collection}, such as {1}. After a split, those unknown shards have the only copies, and would be "
+            + "deleted. Restore a newer backup, or add --accept-loss"),
+    ];
+}

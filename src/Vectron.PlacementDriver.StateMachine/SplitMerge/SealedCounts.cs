@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+
+namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
+
+/// <summary>
+/// The last check before the routes change. All copies of each sealed origin must have the same number of vectors, and
+/// the successors must have as many together.
+/// </summary>
+/// <remarks>
+/// Each successor's leader has an origin's final count, because it has read that origin after the seal. Another copy
+/// has it too if it reports the same index.
+/// </remarks>
+internal static class SealedCounts
+{
+    /// <summary>How long the counts may disagree once all successors are complete. That is two heartbeats.</summary>
+    public const long PatienceMs = 12_000;
+
+    /// <summary>Explains what does not add up; null if everything does, or the feature level does not ask.</summary>
+    public static CodedMessage? FindMismatch(IPlacementState state, ShardReshape reshape)
+    {
+        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
+        {
+            return null;
+        }
+
+        var origins = reshape.Origins.Select(id => state.FindShard(id)!).ToArray();
+        if (Array.Find(origins, origin => !HasEqualCopies(state, origin)) is { } unequal)
+        {
+            return MessageCode.SealedCopiesUnequal.With(unequal.Id);
+        }
+
+        var successors = reshape.Successors.Select(id => state.FindShard(id)!).ToArray();
+        if (Array.Find(successors, successor => Count(state, successor, successor.LeaderId) is null) is { } uncounted)
+        {
+            return MessageCode.SuccessorUncounted.With(uncounted.Id);
+        }
+
+        var expected = origins.Sum(origin => Count(state, origin, origin.Replicas[0])!.Value);
+        var copied = successors.Sum(successor => Count(state, successor, successor.LeaderId)!.Value);
+        return copied == expected ? null : MessageCode.SuccessorsDoNotAddUp.With(copied, expected);
+    }
+
+    private static bool HasEqualCopies(IPlacementState state, Shard origin)
+    {
+        var counts = origin.Replicas.Select(id => Count(state, origin, id)).Distinct();
+        var indexes = state.GetReplicas(origin).Where(each => each.ReportsIndex).Select(each => each.AppliedIndex);
+        return counts.ToArray() is [not null] && indexes.Distinct().Count() <= 1;
+    }
+
+    private static long? Count(IPlacementState state, Shard shard, ulong workerId) =>
+        state.FindWorker(workerId)?.CountVectors(shard.Id);
+}

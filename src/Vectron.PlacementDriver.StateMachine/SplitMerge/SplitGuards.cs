@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Repairs;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
+
+/// <summary>
+/// What a split or merge needs from <see cref="Upgrades.FeatureLevels.GuardedSplits"/> on. Each successor copies from
+/// one replica, and the origin is then deleted. So a loss that nobody has noticed would become final.
+/// </summary>
+internal static class SplitGuards
+{
+    // The counts at the seal guard against what happens after the scrub.
+    private const long ScrubLifetimeMs = 300_000;
+
+    /// <summary>Explains why existing origins may not be split or merged now; null if they may.</summary>
+    public static CodedMessage? FindObstacle(IPlacementState state, ReshapeStart start)
+    {
+        var origins = start.Origins.Select(id => state.FindShard(id)!).ToArray();
+        var collection = state.FindCollection(origins[0].Collection)!;
+        if (collection.Split is not null && (start.Kind == ReshapeKind.Merge || !IsRequested(state, start)))
+        {
+            return MessageCode.SplitUnderWay.With(collection.Name);
+        }
+
+        if (!origins[0].Replicas.Order().SequenceEqual(origins[^1].Replicas.Order()))
+        {
+            return MessageCode.MergeNeedsSameWorkers.With(origins[0].Id, origins[^1].Id);
+        }
+
+        // The scrub comes last, so that none is asked for while something else is in the way.
+        var copiedNow = state.Reshapes.Values.SelectMany(reshape => reshape.Origins).Select(id => state.FindShard(id)!);
+        return FindUnableWorkers(state, origins)
+            ?? FindUndeclaredFanOut(state, collection)
+            ?? FindFullDisks(state, origins, [.. origins, .. copiedNow])
+            ?? origins.Select(origin => FindDoubt(state, origin)).FirstOrDefault(doubt => doubt is not null);
+    }
+
+    /// <summary>Whether an operator has asked for this split.</summary>
+    public static bool IsRequested(IPlacementState state, ReshapeStart start) =>
+        SplitRequest.Find(state, start.Origins[0]) is not null;
+
+    /// <summary>Names the workers that cannot split, or that report no counts; null if there are none.</summary>
+    public static CodedMessage? FindUnableWorkers(IPlacementState state, Shard[] origins)
+    {
+        var unable = FindWorkerIds(state, origins, (_, worker) =>
+            !worker.Capabilities.Contains(WorkerCapability.Split)
+            || (CopyProof.IsRequired(state) && !worker.HasFullSnapshots));
+        if (!unable.IsEmpty)
+        {
+            return MessageCode.WorkersCannotSplit.With(unable);
+        }
+
+        var uncounted = FindWorkerIds(state, origins, (shard, worker) => worker.CountVectors(shard.Id) is null);
+        return uncounted.IsEmpty ? null : MessageCode.WorkersReportNoCounts.With(uncounted);
+    }
+
+    /// <summary>Explains that a collection must keep its one shard; null if it may get more.</summary>
+    /// <remarks>The driver cannot see a gateway's settings, and by default a gateway searches only one shard.</remarks>
+    public static CodedMessage? FindUndeclaredFanOut(IPlacementState state, Collection collection) =>
+        collection.Routes.ShardIds.Length == 1 && state.Settings.GatewaysFanOut is null
+            ? MessageCode.SplitNeedsFanOut.With(collection.Name)
+            : null;
+
+    /// <summary>Names the workers that lack the space for the largest origins that are copied at once.</summary>
+    public static CodedMessage? FindFullDisks(IPlacementState state, Shard[] origins)
+    {
+        var largest = origins.OrderByDescending(origin => ReplicaSize.GetReportedBytes(state, origin));
+        return FindFullDisks(state, origins, [.. largest.Take(state.Settings.MaxReshapes)]);
+    }
+
+    private static CodedMessage? FindFullDisks(IPlacementState state, Shard[] origins, Shard[] copiedAtOnce)
+    {
+        var full = FindWorkerIds(
+            state, origins, (_, worker) => !DiskSpaceDecider.HasRoomFor(state, worker, SumBytes(worker)));
+        return full.IsEmpty ? null : MessageCode.DisksTooFullToSplit.With(full);
+
+        long SumBytes(Worker worker) =>
+            copiedAtOnce.Where(shard => worker.Hosts(shard.Id)).Sum(each => ReplicaSize.GetReportedBytes(state, each));
+    }
+
+    private static CodedMessage? FindDoubt(IPlacementState state, Shard origin)
+    {
+        if (!CopyDamage.GetDifferences(origin).IsEmpty || state.GetReplicas(origin).Any(CopyDamage.IsDamaged))
+        {
+            return MessageCode.SplitOfDamagedShard.With(origin.Id);
+        }
+
+        // A scrub needs two copies and a vector to compare.
+        var isEmpty = origin.Replicas.All(id => state.FindWorker(id)!.CountVectors(origin.Id) == 0);
+        return isEmpty || origin.Replicas.Length == 1 || HasFreshScrub(state, origin)
+            ? null
+            : MessageCode.SplitAwaitsScrub.With(origin.Id, origin.Collection);
+    }
+
+    // A restart can lose vectors.
+    private static bool HasFreshScrub(IPlacementState state, Shard origin) =>
+        origin is { NeedsScrub: false, Scrub: { WasEmpty: null } scrub }
+        && scrub.Covers(sinceRevision: 0, origin.Replicas)
+        && state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs
+        && !state.GetReplicas(origin).Any(replica => replica.Worker?.RegisteredUnixMs > scrub.ComparedUnixMs);
+
+    private static ImmutableArray<ulong> FindWorkerIds(
+        IPlacementState state, Shard[] origins, Func<Shard, Worker, bool> matches) =>
+    [
+        .. origins.SelectMany(origin => origin.Replicas.Where(id => matches(origin, state.FindWorker(id)!)))
+            .Distinct()
+            .Order(),
+    ];
+}
