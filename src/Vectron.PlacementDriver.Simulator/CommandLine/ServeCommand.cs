@@ -56,6 +56,11 @@ internal sealed class ServeCommand
         Description = "Let the workers return to shards that they have left; needs a kind with full snapshots",
     };
 
+    private readonly Option<bool> split = new("--split")
+    {
+        Description = "Let the workers report their vectors, and split shards; splits need a kind with full snapshots",
+    };
+
     private readonly Option<bool> outage = new("--outage")
     {
         Description = "Stop the last worker while the second half of the vectors is written",
@@ -77,8 +82,8 @@ internal sealed class ServeCommand
         damage.AcceptOnlyFromAmong(SilentDamage.Kinds);
         var command = new Command("serve", "Run simulated workers that hold vectors and answer Search and GetVector on loopback")
         {
-            address, workers, searchOnly, kind, rejoin, collection, vectors, dimension, outage, damage, damagedWorkers,
-            duration,
+            address, workers, searchOnly, kind, rejoin, split, collection, vectors, dimension, outage, damage,
+            damagedWorkers, duration,
         };
         command.SetAction(RunAsync);
         return command;
@@ -167,6 +172,7 @@ internal sealed class ServeCommand
     {
         var workerKind = WorkerKindsByName[parsed.GetValue(kind)!];
         liveWorkers.SupportRejoin = parsed.GetValue(rejoin);
+        liveWorkers.SupportSplits = parsed.GetValue(split);
         var addedWorkers = await liveWorkers.AddAsync(parsed.GetValue(workers), workerKind, cancellationToken);
         var lastWorker = addedWorkers[^1];
 

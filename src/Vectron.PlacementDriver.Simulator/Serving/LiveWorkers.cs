@@ -40,6 +40,9 @@ public sealed class LiveWorkers : IAsyncDisposable
     /// <summary>Whether workers with <c>full_snapshots</c> that are added from now on have <c>rejoin</c> too.</summary>
     public bool SupportRejoin { get; set; }
 
+    /// <summary>Whether workers that are added from now on report their vectors, and can split shards.</summary>
+    public bool SupportSplits { get; set; }
+
     /// <summary>The workers in the order in which they were added.</summary>
     public IReadOnlyList<LiveWorker> All => workers;
 
@@ -118,6 +121,7 @@ public sealed class LiveWorkers : IAsyncDisposable
             Kind = kind,
             AnnouncesDot = AnnounceDot,
             SupportsRejoin = SupportRejoin,
+            SupportsSplits = SupportSplits && !isSearchOnly,
             IsSearchOnly = isSearchOnly,
             HeartbeatInterval = HeartbeatInterval,
             MembershipReportInterval = 3 * HeartbeatInterval,

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Collections;
 
@@ -42,10 +41,8 @@ public sealed record Collection
     public bool IsDeleteProtected { get; init; }
 
     /// <summary>The split that an operator has asked for, until it is done or called off; null for none.</summary>
-    [SinceLevel(FeatureLevels.GuardedSplits)]
     public SplitRequest? Split { get; init; }
 
     /// <summary>Why the last requested split was called off; null if it was not.</summary>
-    [SinceLevel(FeatureLevels.GuardedSplits)]
     public CodedMessage? SplitFailure { get; init; }
 }

@@ -37,7 +37,7 @@ public sealed record RecordComparedCounts(ImmutableArray<ComparedCounts> Shards)
                 continue;
             }
 
-            var difference = result.Difference is { } found ? found with { Revision = draft.CurrentRevision } : null;
+            var difference = result.Difference is { } found ? found with { Revision = draft.NextRevision } : null;
             shard = shard with { CountDifference = difference };
             draft.Put(shard);
             if (difference is not null)

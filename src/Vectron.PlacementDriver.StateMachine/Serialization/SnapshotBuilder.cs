@@ -221,6 +221,10 @@ internal sealed class SnapshotBuilder
             CreatedUnixMs = collection.CreatedUnixMs,
             ChosenShards = collection.ChosenShards,
             IsDeleteProtected = collection.DeleteProtected == true,
+            Split = collection.Split?.Fits(collection.ShardIds) == false
+                ? throw new ArgumentException("the requested split does not fit the collection's shards")
+                : collection.Split,
+            SplitFailure = collection.SplitFailure,
             Routes = RouteTable.Create(collection.ShardIds.Select(id => (id, GetShardRange(id)))),
         });
 

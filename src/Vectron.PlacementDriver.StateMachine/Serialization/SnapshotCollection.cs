@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Serialization;
@@ -20,4 +22,10 @@ internal sealed record SnapshotCollection(
 
     [SinceLevel(FeatureLevels.CollectionOptions)]
     public bool? DeleteProtected { get; init; }
+
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public SplitRequest? Split { get; init; }
+
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public CodedMessage? SplitFailure { get; init; }
 }

@@ -68,6 +68,8 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
     {
         ChosenShards = collection.ChosenShards,
         DeleteProtected = collection.IsDeleteProtected ? true : null,
+        Split = collection.Split,
+        SplitFailure = collection.SplitFailure,
     };
 
     private static SnapshotGlobals CreateGlobals(PlacementSnapshot snapshot, int level) => new()

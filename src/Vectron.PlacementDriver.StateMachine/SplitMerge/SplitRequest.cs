@@ -16,4 +16,10 @@ public sealed record SplitRequest(int Shards, int Parts, ImmutableArray<ulong> O
         && request.Origins.Contains(shardId)
             ? request
             : null;
+
+    /// <summary>Whether a stored request can belong to a collection with these shards.</summary>
+    internal bool Fits(ImmutableArray<ulong> shardIds) =>
+        Parts is >= 2 and <= ReshapeRule.MaxShardsPerCollection
+        && !Origins.IsDefaultOrEmpty
+        && !Origins.Except(shardIds).Any();
 }

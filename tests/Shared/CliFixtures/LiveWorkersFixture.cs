@@ -63,7 +63,8 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         int dimension = 4,
         WorkerKind kind = WorkerKind.Today,
         TimeProvider? time = null,
-        bool supportsRejoin = false)
+        bool supportsRejoin = false,
+        bool supportsSplits = false)
     {
         time ??= TimeProvider.System;
         var replication = new InMemoryReplicationHost(time, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
@@ -73,6 +74,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         var fixture = new LiveWorkersFixture(server, server.Grpc.Authority, time) { Replication = replication };
         fixture.Workers.AnnounceDot = distance == "dot";
         fixture.Workers.SupportRejoin = supportsRejoin;
+        fixture.Workers.SupportSplits = supportsSplits;
         await fixture.Workers.AddAsync(3, kind);
         fixture.Docs = await fixture.Workers.CreateCollectionAsync("docs", dimension, distance);
         return fixture;

@@ -27,6 +27,7 @@ public sealed partial class AdviceTests
         new("index-poor", "restart them in turn", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
         new("shards-empty", "worker confirm 1 --allow-empty", () => FindNothing(Written()), ConfirmAsEmpty),
         new("shards-empty", "vectron-pd scrub --all", () => FindNothing(Written()), fleet => Scrub(fleet)),
+        new("counts-differ", "--worker ID", WithUnequalCounts, RepairSmallerCopy, [FleetKind.FullSnapshots]),
         new("copies-differ", "into a new collection", () => Scrub(Written(), differences: [new(1, 2, "a")]),
             DeleteDocs),
         new("copies", "workers that announce full_snapshots", Written,
@@ -82,6 +83,26 @@ public sealed partial class AdviceTests
     private static void Repair(Fleet fleet) => ScrubAndRun(Request(fleet));
 
     private static void ScrubAndRun(Fleet fleet) => Scrub(fleet).Workers.RunFor(15_000);
+
+    private Fleet WithUnequalCounts()
+    {
+        var fleet = Written();
+        var shard = fleet.Shards.First();
+        var followerId = shard.Replicas.First(id => id != shard.LeaderId);
+        var difference = new CountDifference(followerId, 400, shard.LeaderId, 600);
+        return Apply(fleet, new RecordComparedCounts([new(shard.Id, shard.Epoch) { Difference = difference }]));
+    }
+
+    private static void RepairSmallerCopy(Fleet fleet)
+    {
+        var shard = fleet.Shards.First();
+        var copy = new CopyToRepair(shard.Id, shard.CountDifference!.WorkerId, shard.Epoch, AcceptsLoss: false);
+        Apply(fleet, new RequestRepairs([copy]));
+        for (var round = 0; round < 10; round++)
+        {
+            ScrubAndRun(fleet);
+        }
+    }
 
     private static void DeleteDocs(Fleet fleet) => Apply(fleet, new DeleteCollection("docs"));
 

@@ -41,6 +41,7 @@ public sealed class PlanReasonTests
     {
         var reason = MessageCode.PlanSplitByVectors.With(1, 5_000, 1_000);
         var scenario = new SplittingCluster();
+        scenario.Scrub();
         scenario.Cluster.Apply(new StartReshapes([new ReshapeStart(ReshapeKind.Split, [1], [1], 1, reason)])).IsAccepted.Should().BeTrue();
 
         scenario.Reshape!.Reason.Should().Be(reason);

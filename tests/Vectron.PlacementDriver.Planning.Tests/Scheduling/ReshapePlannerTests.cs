@@ -25,6 +25,7 @@ public sealed class ReshapePlannerTests
         cluster.Cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 1)]));
         cluster.SendAllHeartbeats();
         cluster.SendAllHeartbeats();
+        cluster.Scrub();
         var state = cluster.Cluster.Current;
 
         var plan = ReshapePlanner.Plan(state, LoadMap.Of(state), allowsSplits);

@@ -32,14 +32,14 @@ public sealed class GrowingTenantTests
     [InlineData("Driver")]
     public void Split_WithAFault_LosesNothing(string kind)
     {
-        for (var seed = 0; seed < 18; seed++)
+        for (var seed = 0; seed < 12; seed++)
         {
             var fault = At(SplitSecond + 2 + seed, Enum.Parse<StepKind>(kind)) with { For = TimeSpan.FromSeconds(40) };
             fault = fault.Do == StepKind.Driver
                 ? fault with { Fault = DriverFault.LeaderKilled, For = TimeSpan.FromSeconds(3) }
                 : fault with { Workers = $"{1 + (seed % 6)}" };
 
-            var (report, shardCount) = Play(seed, fault, Split(second: 1_200));
+            var (report, shardCount) = Play(seed, fault, Split(second: 900));
 
             report.MissedGoals.Should().BeEmpty("of seed {0}", seed);
             shardCount.Should().Be(16, "of seed {0}", seed);

@@ -178,12 +178,14 @@ public sealed class CopyReasonTests
     }
 
     [Theory]
-    [InlineData(Late, None)]
-    [InlineData(Doubt, Doubt)]
-    [InlineData(Gap, Gap)]
-    [InlineData(Stale, Stale)]
-    public void EqualVectorCounts_ProveOnlyALateCopy(CopyReason before, CopyReason after)
+    [InlineData(13, Late, Late)]
+    [InlineData(12, Late, None)]
+    [InlineData(12, Doubt, Doubt)]
+    [InlineData(12, Gap, Gap)]
+    [InlineData(12, Stale, Stale)]
+    public void EqualVectorCounts_ProveOnlyALateCopy_AndOnlyBelowLevel13(int level, CopyReason before, CopyReason after)
     {
+        fixture = new(featureLevel: level);
         Cluster.SetReasons(1, before, 3);
 
         foreach (var id in (ulong[])[1, 3])

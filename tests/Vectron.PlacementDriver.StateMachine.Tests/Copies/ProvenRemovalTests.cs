@@ -131,8 +131,9 @@ public sealed class ProvenRemovalTests
     [InlineData(70, 1_400, true)]
     [InlineData(70, 1_399, false)]
     [InlineData(90, 1_400, false)]
-    public void VectorCount_ProvesAReplicaOnlyIfItIsEqualAtTheSameIndex(ulong index, long vectorCount, bool isProven)
+    public void VectorCount_AtLevel12_ProvesOnlyIfItIsEqualAtTheSameIndex(ulong index, long vectorCount, bool isProven)
     {
+        cluster = CreateCluster(FeatureLevels.ComparedCounts - 1);
         AddReplica(sourceId: 0, targetId: 4, index: 70);
         ReportVectorCount(2, index: 70, 1_400);
 

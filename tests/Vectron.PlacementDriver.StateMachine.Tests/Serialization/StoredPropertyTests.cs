@@ -52,7 +52,13 @@ public sealed class StoredPropertyTests
     private static PlacementSnapshot CreateSample()
     {
         var state = SampleSnapshot.FullyPopulated;
-        var collection = state.Collections["docs"] with { ChosenShards = 1, IsDeleteProtected = true };
+        var collection = state.Collections["docs"] with
+        {
+            ChosenShards = 1,
+            IsDeleteProtected = true,
+            Split = new(Shards: 2, Parts: 2, Origins: [9], SkipsBackup: true),
+            SplitFailure = MessageCode.SplitCancelled.With(),
+        };
         return state with
         {
             FeatureLevel = FeatureLevels.Newest,

@@ -40,9 +40,10 @@ public sealed class CopiesAfterUpgradeTests
     }
 
     [Fact]
-    public void IsComplete_NoInitialMemberLeft_IsTrueOnceAllReplicasReportTheSameVectorCount()
+    public void IsComplete_NoInitialMemberLeft_IsTrueAtLevel12OnceAllReplicasReportTheSameVectorCount()
     {
-        var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1 });
+        var settings = new ClusterSettings { ShardsPerCollection = 1 };
+        var cluster = TestCluster.WithWorkers(5, settings, FeatureLevels.ComparedCounts - 1);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.CreateCollection("docs");
         cluster.SetReasons(1, CopyReason.Late, 1, 2, 3);
