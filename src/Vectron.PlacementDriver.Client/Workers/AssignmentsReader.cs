@@ -35,7 +35,7 @@ internal static class AssignmentsReader
             Epoch: ReadNumber(info, "epoch"),
             Dimension: (int)ReadNumber(info, "dimension"),
             Distance: ReadString(info, "distance"),
-            Replicas: ReadNodeIds(info, "replicas"),
+            Replicas: ReadIds(info, "replicas"),
             LeaderId: ReadNumber(info, "leader_id"),
             InitialMembers: ReadAddressesByNodeId(element, "initial_members"),
             Bootstrap: ReadBoolean(element, "bootstrap"))
@@ -43,6 +43,9 @@ internal static class AssignmentsReader
             NodeId = FindProperty(element, "node_id")?.GetUInt64() ?? workerId,
             LearnerId = ReadNumber(element, "learner"),
             PreferredLeaderId = ReadNumber(info, "preferred_leader"),
+            Origins = ReadIds(info, "origins"),
+            IsSealed = ReadBoolean(info, "sealed"),
+            IsRetiring = ReadBoolean(info, "retiring"),
         };
     }
 
@@ -51,7 +54,7 @@ internal static class AssignmentsReader
     private static string ReadString(JsonElement element, string name) =>
         FindProperty(element, name)?.GetString() ?? "";
 
-    private static ImmutableArray<ulong> ReadNodeIds(JsonElement element, string name)
+    private static ImmutableArray<ulong> ReadIds(JsonElement element, string name)
     {
         if (FindProperty(element, name) is not { } ids)
         {

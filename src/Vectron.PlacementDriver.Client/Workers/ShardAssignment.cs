@@ -69,4 +69,30 @@ public sealed record ShardAssignment(
     /// <c>leader_transfer</c> hands over if this is another voter, and tries again until that has succeeded.
     /// </summary>
     public ulong PreferredLeaderId { get; init; }
+
+    /// <summary>
+    /// The shards that this one is to replace in a split or merge; empty for any other shard. Only workers that
+    /// announce <c>split</c> get any. The shard's leader copies their vectors in <see cref="Range"/>, and reports its
+    /// progress in <c>ShardOrigins</c>. It stops once <see cref="IsRetiring"/> is true.
+    /// </summary>
+    public ImmutableArray<ulong> Origins { get; init; } = [];
+
+    /// <summary>
+    /// Whether the shard is an origin that must take no more writes. Its leader commits a seal with
+    /// <see cref="Epoch"/>, and lifts it only for a list without this flag that has a higher epoch. Gets and writes
+    /// wait until then, or until <see cref="IsRetiring"/> is true.
+    /// </summary>
+    public bool IsSealed { get; init; }
+
+    /// <summary>
+    /// Whether the shard is deleted, replaced, or a successor of a split that was called off. It will leave the list.
+    /// Its gets and writes, also those that wait, must fail with FAILED_PRECONDITION.
+    /// </summary>
+    public bool IsRetiring { get; init; }
+
+    /// <summary>
+    /// Whether a search that names the collection, and no shard, must read this shard. Such a search then sees each
+    /// vector once, also during a split.
+    /// </summary>
+    public bool IsSearchedByName => Origins.IsEmpty && !IsRetiring;
 }

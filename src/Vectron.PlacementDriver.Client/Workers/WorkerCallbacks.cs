@@ -13,6 +13,8 @@ public sealed record WorkerCallbacks
     /// Returns the worker's load and shards. Called before each heartbeat. The library fills in the worker's id, the
     /// timestamp, and the node id of each running shard for which <c>ShardNodes</c> has none. After a leader has
     /// changed its group, the next three reports should have that shard's members, so that moves go on at once.
+    /// With <c>split</c>, it also returns <c>ShardOrigins</c>, and each replica's vectors in <c>ShardMetrics</c>. Read
+    /// that count together with the applied index in <c>ShardProgress</c>, because the driver compares copies by both.
     /// </summary>
     public required Func<HeartbeatRequest> Report { get; init; }
 

@@ -29,5 +29,23 @@ public sealed class ShardAssignmentTests
         (shard.IsLearner, shard.MustDeleteLearnerMark).Should().Be((isLearner, mustUnmark));
     }
 
+    [Fact]
+    public void Read_TakesTheOrigins() =>
+        Read("""[{"shard_info":{"origins":[3,18446744073709551615]}}]""").Origins.Should().Equal(3, ulong.MaxValue);
+
+    [Theory]
+    [InlineData("", false, false, true)]
+    [InlineData("\"origins\":[1]", false, false, false)]
+    [InlineData("\"sealed\":true", true, false, true)]
+    [InlineData("\"sealed\":true,\"retiring\":true", true, true, false)] // Replaced.
+    [InlineData("\"origins\":[1],\"retiring\":true", false, true, false)] // Called off.
+    [InlineData("\"retiring\":true", false, true, false)] // Deleted.
+    public void RoleInASplit_FollowsTheList(string fields, bool isSealed, bool isRetiring, bool isSearched)
+    {
+        var shard = Read($$"""[{"shard_info":{ {{fields}} } }]""");
+
+        (shard.IsSealed, shard.IsRetiring, shard.IsSearchedByName).Should().Be((isSealed, isRetiring, isSearched));
+    }
+
     private static ShardAssignment Read(string json) => AssignmentsReader.Read(json, WorkerId).Single();
 }
