@@ -28,7 +28,7 @@ public sealed class ProjectReferenceTests
         ["Cli"] = ["Client", "CommandLine", "Health", "Platform", "Scrubbing", "TextFormats"],
         ["Samples"] = ["Client"],
         ["Demo"] = ["Cli", "Platform", "Server", "Simulator"],
-        ["WorkerCheck"] = ["CommandLine", "GrpcServing", "Platform", "Protocol", "TextFormats"],
+        ["WorkerCheck"] = ["CommandLine", "GrpcServing", "Platform", "Protocol", "Routing", "TextFormats"],
     };
 
     // Packages that only certain projects may use, by name prefix.

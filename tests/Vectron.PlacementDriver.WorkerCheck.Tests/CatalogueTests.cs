@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.WorkerCheck.Lab;
 using Vectron.PlacementDriver.WorkerCheck.Recipes;
@@ -34,7 +35,7 @@ public sealed class CatalogueTests
     [Fact]
     public void Numbers_AreThoseOfAllChanges() =>
         (RecommendedChange.Numbers, string.Join(' ', RecommendedChange.All.Select(change => change.Number)))
-            .Should().Be(("1 to 16, or 18", $"{string.Join(' ', Enumerable.Range(1, 16))} 18"));
+            .Should().Be(("1 to 16, 18, or 21", $"{string.Join(' ', Enumerable.Range(1, 16))} 18 21"));
 
     [Fact]
     public void EveryChange_HasARecipe() =>
@@ -64,4 +65,30 @@ public sealed class CatalogueTests
             "distance":"cosine"},"initial_members":{"1":"raft-1","2":"raft-2"},"bootstrap":false}]
             """.ReplaceLineEndings(""));
     }
+
+    [Fact]
+    public void List_OfASplit_HasTheDriversFormat()
+    {
+        var record = new DriverRecord(1, "grpc-1", "raft-1");
+        var list = new SplitList(record);
+        list.Found();
+        list.Begin(parts: 2);
+        list.Seal();
+        var successor = list.Successors[1].ToJson(record)["shard_info"]!.ToJsonString();
+        list.ChangeRoutes();
+        var origin = list.Origin.ToJson(record)["shard_info"]!.ToJsonString();
+
+        successor.Should().Be("""
+            {"shard_id":3,"collection":"c1","replicas":[1],"epoch":1,"dimension":8,"distance":"euclidean",
+            "key_range_start":9223372036854775808,"key_range_end":18446744073709551615,"origins":[1]}
+            """.ReplaceLineEndings(""));
+        origin.Should().Contain("\"epoch\":3,").And.EndWith("\"sealed\":true,\"retiring\":true}");
+    }
+
+    // A successor without vectors could not show a defect of the copy.
+    [Fact]
+    public void IdsOfASplit_FallIntoEveryPart() => KeyRange.SplitWhole(4).Should().OnlyContain(
+        range => Enumerable.Range(6, 34).Any(number => range.Contains(Hash(number))));
+
+    private static ulong Hash(int number) => KeyHash.Of(SplitContents.GetId(number));
 }

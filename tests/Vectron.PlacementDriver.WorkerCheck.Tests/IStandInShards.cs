@@ -1,9 +1,7 @@
-using Vectron.PlacementDriver.Protocol.V1;
-
 namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>What a <see cref="StandInWorker"/> has in place of its Raft groups.</summary>
-internal interface IStandInShards
+internal interface IStandInShards : IStandInHost
 {
     /// <summary>Whether the replica is a member of a group that has a leader.</summary>
     bool IsReady(ulong shard);
@@ -11,8 +9,4 @@ internal interface IStandInShards
     string[] Read(ulong shard);
 
     void Write(ulong shard, IEnumerable<string> ids);
-
-    HeartbeatRequest CreateHeartbeat();
-
-    void Apply(string list);
 }

@@ -39,7 +39,9 @@ internal sealed class Sandbox : IDisposable
     /// <summary>Writes a worker that runs some shell commands, and then becomes a stand-in.</summary>
     public void WriteStandIn(string before = "") => WriteStandIn(Defect.None, before);
 
-    /// <summary>Writes a stand-in with a <see cref="Defect"/> or a <see cref="LearnerDefect"/>.</summary>
+    /// <summary>
+    /// Writes a stand-in with a <see cref="Defect"/>, a <see cref="LearnerDefect"/> or a <see cref="SplitDefect"/>.
+    /// </summary>
     public void WriteStandIn(Enum defect, string before = "") => WriteScript($"""
         {before}
         export DOTNET_EnableDiagnostics=0

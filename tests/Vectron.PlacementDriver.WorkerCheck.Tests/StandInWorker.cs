@@ -13,8 +13,9 @@ using Vectron.PlacementDriver.WorkerCheck.Lab;
 namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>
-/// Just enough of a worker for the recipes of changes 5, 10, 12, 14, 16 and 18. Its flags, status codes, exit codes
-/// and log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real builds.
+/// Just enough of a worker for the recipes of changes 5, 10, 12, 14, 16, 18 and 21. Its flags, status codes, exit
+/// codes and log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real
+/// builds.
 /// </summary>
 internal sealed class StandInWorker(Defect defect, string store, IStandInShards shards)
     : WorkerService.WorkerServiceBase
@@ -31,7 +32,10 @@ internal sealed class StandInWorker(Defect defect, string store, IStandInShards 
     {
         string Flag(string name) => args[Array.IndexOf(args, name) + 1];
         var hasLearners = Enum.TryParse<LearnerDefect>(args[0], out var learnerDefect);
-        var defect = hasLearners ? Defect.LacksRejoin : Enum.Parse<Defect>(args[0]);
+        var splits = Enum.TryParse<SplitDefect>(args[0], out var splitDefect)
+            ? new StandInSplits(splitDefect, Flag("-data-dir"))
+            : null;
+        var defect = hasLearners || splits is not null ? Defect.LacksRejoin : Enum.Parse<Defect>(args[0]);
         var store = Path.Combine(Flag("-data-dir"), "shared-pebble");
         var logs = Directory.CreateDirectory(Path.Combine(Flag("-data-dir"), $"node-{Flag("-node-id")}")).FullName;
         var id = ulong.Parse(Flag("-node-id"), CultureInfo.InvariantCulture);
@@ -46,7 +50,7 @@ internal sealed class StandInWorker(Defect defect, string store, IStandInShards 
         await driver.RegisterWorkerAsync(new RegisterWorkerRequest
         {
             RaftAddress = Flag("-raft-addr"),
-            Capabilities = { worker.GetCapabilities() },
+            Capabilities = { worker.GetCapabilities(), splits is null ? Array.Empty<string>() : ["split"] },
             DataIncarnation =
                 worker.GetIncarnation(defect == Defect.KeepsIncarnationInRaftFolder ? logs : Flag("-data-dir")),
         });
@@ -55,14 +59,16 @@ internal sealed class StandInWorker(Defect defect, string store, IStandInShards 
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(
             IPEndPoint.Parse(Flag("-grpc-addr")), listener => listener.Protocols = HttpProtocols.Http2));
         builder.Services.AddSingleton(worker).AddGrpc();
+        builder.Services.AddSingleton(_ => new StandInSplitService(splitDefect, splits!));
         await using var app = builder.Build();
-        app.MapGrpcService<StandInWorker>();
+        _ = splits is null ? app.MapGrpcService<StandInWorker>() : app.MapGrpcService<StandInSplitService>();
         using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, _ => worker.DumpGoroutines());
         await app.StartAsync();
+        var host = splits ?? (IStandInHost)shards;
         using var ticker = new PeriodicTimer(HeartbeatInterval);
         do
         {
-            shards.Apply((await driver.HeartbeatAsync(shards.CreateHeartbeat())).Message);
+            host.Apply((await driver.HeartbeatAsync(host.CreateHeartbeat())).Message);
         }
         while (await ticker.WaitForNextTickAsync());
     }

@@ -55,6 +55,15 @@ public sealed class SummaryTests
     }
 
     [Fact]
+    public void Text_WhenSplitsFail_NamesTheirRisk()
+    {
+        var lines = GetLines(new CheckSummary([Result(18, "Works"), Result(21, "Fails")]));
+
+        lines[0].Should().Match("*it announces split, although change 21 fails*A split could lose vectors*");
+        lines[2].Should().Be("  21: docs/appendices/optional-worker-changes.md#change-21-splits");
+    }
+
+    [Fact]
     public void Line_OfAnUntestedChange_EscapesWhatAWorkerLogged() =>
         new ChangeResult(2, ChangeVerdict.Untested, "\u001b[2J").ToLine().Should().Be(@" 2  not tested  \u001b[2J");
 

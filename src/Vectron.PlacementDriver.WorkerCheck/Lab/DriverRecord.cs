@@ -36,6 +36,10 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
     /// <summary>Adds or replaces an entry. A running worker gets it with its next heartbeat, within 5 s.</summary>
     public void List(ListedShard shard) => shards = shards.SetItem(shard.Id, shard);
 
+    /// <summary>Replaces the whole list at once, so that no heartbeat gets a part of the change.</summary>
+    public void ReplaceList(IEnumerable<ListedShard> list) =>
+        shards = list.ToImmutableSortedDictionary(shard => shard.Id, shard => shard);
+
     public void ClearList() => shards = shards.Clear();
 
     public string FormatList() =>

@@ -6,8 +6,6 @@ namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 // The calls to the worker. Each has a deadline, because the worker refuses a read without one.
 internal sealed partial class LabWorker
 {
-    private const ulong Epoch = ListedShard.Epoch;
-
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(5);
@@ -21,26 +19,29 @@ internal sealed partial class LabWorker
     private WorkerService.WorkerServiceClient Client =>
         new(channel ?? throw new InvalidOperationException($"worker {Id} is stopped"));
 
-    public Task WriteAsync(ulong shard, Point point) => WriteAsync("a write", shard, options =>
-        Client.StoreVectorAsync(new StoreRequest { ShardId = shard, ShardEpoch = Epoch, Vector = point }, options));
+    public Task WriteAsync(ulong shard, Point point)
+    {
+        var request = new StoreRequest { ShardId = shard, ShardEpoch = GetEpoch(shard), Vector = point };
+        return WriteAsync("a write", shard, options => Client.StoreVectorAsync(request, options));
+    }
 
     /// <summary>Writes points in one batch, which is one log entry.</summary>
     public Task WriteAllAsync(ulong shard, IEnumerable<Point> points)
     {
-        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = Epoch, Vectors = { points } };
+        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = GetEpoch(shard), Vectors = { points } };
         return WriteAsync("a batch", shard, options => Client.BatchStoreVectorAsync(request, options));
     }
 
     /// <summary>Sends one batch, and returns whether the worker has acknowledged it in time.</summary>
     public async Task<bool> TryWriteAllAsync(ulong shard, IEnumerable<Point> points, TimeSpan timeout)
     {
-        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = Epoch, Vectors = { points } };
+        var request = new BatchStoreRequest { ShardId = shard, ShardEpoch = GetEpoch(shard), Vectors = { points } };
         var (_, status) = await CallAsync(options => Client.BatchStoreVectorAsync(request, options), timeout);
         return status.StatusCode == StatusCode.OK;
     }
 
     public Task DeleteAsync(ulong shard, string id) => WriteAsync("a delete", shard, options =>
-        Client.DeleteVectorAsync(new IdRequest { ShardId = shard, ShardEpoch = Epoch, Id = id }, options));
+        Client.DeleteVectorAsync(new IdRequest { ShardId = shard, ShardEpoch = GetEpoch(shard), Id = id }, options));
 
     /// <summary>Returns how many of the ids the shard's store holds.</summary>
     public async Task<int> CountStoredAsync(ulong shard, IEnumerable<string> ids)
@@ -81,10 +82,19 @@ internal sealed partial class LabWorker
             : hits;
     }
 
-    // The call is repeated, because an election may follow a join.
-    private async Task<Point?> GetAsync(ulong shard, string id)
+    /// <summary>Searches a collection linearizably by its name, as a gateway that fans out does.</summary>
+    public async Task<SearchResponse> SearchByNameAsync(string collection, float[] vector, int k)
     {
-        var request = new IdRequest { ShardId = shard, ShardEpoch = Epoch, Id = id };
+        var request = new SearchRequest { Collection = collection, Vector = { vector }, K = k, Linearizable = true };
+        var (hits, status) = await CallAsync(options => Client.SearchAsync(request, options), SearchTimeout);
+        return hits ?? throw new UntestedException(
+            $"a search by name on worker {Id} ended with {status.StatusCode} {status.Detail}".TrimEnd());
+    }
+
+    /// <summary>Returns a stored point, or null. It repeats the call, because an election may follow a join.</summary>
+    public async Task<Point?> GetAsync(ulong shard, string id)
+    {
+        var request = new IdRequest { ShardId = shard, ShardEpoch = GetEpoch(shard), Id = id };
         GetResponse? response = null;
         await lab.WaitUntilAsync($"worker {Id} answers a get of shard {shard}", async () =>
         {
@@ -93,6 +103,8 @@ internal sealed partial class LabWorker
         });
         return response?.Vector;
     }
+
+    private ulong GetEpoch(ulong shard) => record.Shards.GetValueOrDefault(shard)?.Epoch ?? ListedShard.FirstEpoch;
 
     private async Task WriteAsync(string kind, ulong shard, Func<CallOptions, AsyncUnaryCall<EmptyResponse>> start)
     {
@@ -110,7 +122,7 @@ internal sealed partial class LabWorker
         var request = new SearchRequest
         {
             ShardId = shard,
-            ShardEpoch = Epoch,
+            ShardEpoch = GetEpoch(shard),
             Vector = { vector },
             K = k,
             Linearizable = linearizable,

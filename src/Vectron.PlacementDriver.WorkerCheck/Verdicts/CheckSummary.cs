@@ -49,7 +49,7 @@ internal sealed class CheckSummary(IReadOnlyList<ChangeResult> results)
             // An optional change is checked only if the build announces it.
             return doubtful.Find(change => change.IsOptional) is { } optional
                 ? $"This build is not safe to use yet: it announces {optional.Capability}, although change "
-                    + $"{optional.Number} fails or is not tested. A move could crash a worker, or stop a shard."
+                    + $"{optional.Number} fails or is not tested. {optional.Risk}"
                 : null;
         }
     }

@@ -14,7 +14,7 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
     public const string OptionalPage = "docs/appendices/optional-worker-changes.md";
 
     /// <summary>The numbers of <see cref="All"/>, for people.</summary>
-    public const string Numbers = "1 to 16, or 18";
+    public const string Numbers = "1 to 16, 18, or 21";
 
     private const string LostVectors = "prevent-lost-vectors";
     private const string Crashes = "prevent-crashes";
@@ -44,15 +44,23 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
         new(18, "change-18-learners", "a learner votes only after its promotion, and survives restarts")
         {
             Capability = "learner",
-            IsOptional = true,
+            Risk = "A move could crash a worker, or stop a shard.",
+        },
+        new(21, "change-21-splits", "a split holds calls, survives kills, and keeps each vector once")
+        {
+            Capability = "split",
+            Risk = "A split could lose vectors, or fail calls.",
         },
     ];
 
     /// <summary>The capability without which a build is not checked for this change; null if every build is.</summary>
     public string? Capability { get; private init; }
 
+    /// <summary>For an optional change, what may happen if a build announces it wrongly. Null for any other.</summary>
+    public string? Risk { get; private init; }
+
     /// <summary>Whether a build is complete without this change.</summary>
-    public bool IsOptional { get; private init; }
+    public bool IsOptional => Risk is not null;
 
     /// <summary>The page and the anchor of its section.</summary>
     public string Link => $"{(IsOptional ? OptionalPage : MainPage)}#{Section}";
