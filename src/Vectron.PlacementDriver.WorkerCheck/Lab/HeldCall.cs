@@ -3,10 +3,22 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.WorkerCheck.Lab;
 
 /// <summary>A call that was sent to a shard, and may still wait there.</summary>
-/// <param name="Kind">What it is, such as "a delete".</param>
-/// <param name="Outcome">Completes when the call has ended.</param>
-internal sealed record HeldCall(string Kind, Task<Status> Outcome)
+internal sealed class HeldCall
 {
+    private readonly Task end;
+    private StatusCode code;
+
+    public HeldCall(string kind, Task<Status> outcome)
+    {
+        Kind = kind;
+        end = WaitForEndAsync(outcome);
+    }
+
+    /// <summary>What the call is, such as "a delete".</summary>
+    public string Kind { get; }
+
     /// <summary>The call's status, or null while it waits.</summary>
-    public StatusCode? Code => Outcome.IsCompletedSuccessfully ? Outcome.Result.StatusCode : null;
+    public StatusCode? Code => end.IsCompletedSuccessfully ? code : null;
+
+    private async Task WaitForEndAsync(Task<Status> outcome) => code = (await outcome).StatusCode;
 }
