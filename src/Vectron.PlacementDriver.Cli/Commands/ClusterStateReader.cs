@@ -15,9 +15,9 @@ internal static class ClusterStateReader
         Session session, ulong workerId, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest { WorkerId = workerId }, null, cancellationToken);
 
-    /// <summary>Asks for the health of the shards that are not sound. The sound ones may only be counted.</summary>
+    /// <summary>Asks for sizes, and the health of the unsound shards. The sound ones may only be counted.</summary>
     public static WatchRequest CreateSummaryRequest(string collection = "") =>
-        new() { Collection = collection, ShardHealth = true, SkipSoundShards = true };
+        new() { Collection = collection, ShardHealth = true, SkipSoundShards = true, Sizes = true };
 
     /// <summary>Checks the nodes' versions, and fetches what <see cref="CreateSummaryRequest"/> asks for.</summary>
     public static async Task<ClusterPicture> FetchSummaryAsync(Session session, CancellationToken cancellationToken)

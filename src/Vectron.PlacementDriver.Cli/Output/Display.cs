@@ -22,6 +22,16 @@ internal static class Display
     /// <summary>Formats a worker's id, or returns a dash for 0, which stands for no worker.</summary>
     public static string FormatWorkerOrDash(ulong workerId) => workerId == 0 ? "-" : Format(workerId);
 
+    /// <summary>Formats a count, or returns a dash if it is unknown.</summary>
+    public static string FormatCountOrDash(long? count) => count is { } known ? Format(known) : "-";
+
+    /// <summary>Formats a number of bytes, or returns a dash if it is unknown.</summary>
+    public static string FormatBytesOrDash(long? bytes) => bytes is { } known ? FormatBytes(known) : "-";
+
+    /// <summary>Formats a number of vectors with their size, or returns null if they are unknown.</summary>
+    public static string? FormatVectors(long? vectors, long? bytes) =>
+        vectors is { } known ? $"{Format(known)} ({FormatBytesOrDash(bytes)})" : null;
+
     /// <summary>Formats a time in UTC, or returns a dash for 0.</summary>
     public static string FormatTime(long unixMs) => unixMs == 0
         ? "-"

@@ -18,7 +18,9 @@ internal sealed record CollectionReport(
     int ReplicationFactor,
     ImmutableArray<string> RequiredCapabilities,
     ImmutableArray<string> UseZones,
-    ImmutableArray<string> AvoidZones) : Report
+    ImmutableArray<string> AvoidZones,
+    long? Vectors,
+    long? Bytes) : Report
 {
     private PlacementReport Placement =>
         new(Name, ChangeSummary: "", ReplicationFactor, RequiredCapabilities, UseZones, AvoidZones);
@@ -36,7 +38,9 @@ internal sealed record CollectionReport(
         rules.ReplicationFactor,
         [.. rules.RequiredCapabilities],
         [.. rules.UseZones],
-        [.. rules.AvoidZones]);
+        [.. rules.AvoidZones],
+        row.Vectors,
+        row.Bytes);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -47,6 +51,7 @@ internal sealed record CollectionReport(
             ("dimension", Display.Format(Dimension)),
             ("distance", Distance),
             ("shards", $"{Shards}; {Shards - LedShards} without leader, {UnderReplicatedShards} with too few replicas"),
+            ("vectors", Display.FormatVectors(Vectors, Bytes) ?? "not reported"),
             ("created", Display.FormatTime(CreatedUnixMs)),
             ("protected", DeleteProtected ? "yes" : "no"),
         ];

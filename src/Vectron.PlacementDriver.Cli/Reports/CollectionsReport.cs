@@ -24,7 +24,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
     {
         // A trailing '#' marks a right-aligned column of numbers. The "led" column counts shards that have a leader.
         var table = new TextTable(
-            "collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
+            "collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#",
+            "vectors#", "size#", "created", "");
         foreach (var collection in Collections)
         {
             var protection = collection.DeleteProtected ? "protected" : "";
@@ -36,6 +37,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
                 Display.Format(collection.Shards),
                 Display.Format(collection.LedShards),
                 Display.Format(collection.UnderReplicatedShards),
+                Display.FormatCountOrDash(collection.Vectors),
+                Display.FormatBytesOrDash(collection.Bytes),
                 Display.FormatTime(collection.CreatedUnixMs),
                 protection);
         }
@@ -52,9 +55,13 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         LedShards: collection.SkippedShards + shards.Count(shard => shard.Health is { HasLeader: true }),
         UnderReplicatedShards: shards.Count(shard => shard.Health is { UnderReplicated: true }),
         collection.CreatedUnixMs,
-        collection.DeleteProtected);
+        collection.DeleteProtected,
+        collection.Size?.Vectors,
+        collection.Size?.Bytes);
 
-    /// <summary>One collection. <c>LedShards</c> is the number of its shards that have a leader.</summary>
+    /// <summary>
+    /// One collection. <c>LedShards</c> is the number of its shards that have a leader. An unknown size is null.
+    /// </summary>
     internal sealed record CollectionRow(
         string Name,
         int Dimension,
@@ -64,5 +71,7 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         int LedShards,
         int UnderReplicatedShards,
         long CreatedUnixMs,
-        bool DeleteProtected);
+        bool DeleteProtected,
+        long? Vectors,
+        long? Bytes);
 }

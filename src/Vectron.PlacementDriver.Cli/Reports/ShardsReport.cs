@@ -43,7 +43,8 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     {
         // A trailing # aligns a column to the right.
         var table = new TextTable(
-            "shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
+            "shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "vectors#", "size#", "scrubbed",
+            "health", "");
         foreach (var shard in Shards)
         {
             var problemUnlessRepeated = shard.Problem == shard.Health ? "" : shard.Problem;
@@ -55,6 +56,8 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
                 Display.Format(shard.Epoch),
                 Display.FormatWorkerOrDash(shard.LeaderId),
                 Display.Format(shard.Replicas),
+                Display.FormatCountOrDash(shard.Vectors),
+                Display.FormatBytesOrDash(shard.Bytes),
                 FormatScrubAge(shard),
                 shard.Health,
                 problemUnlessRepeated);
@@ -81,7 +84,9 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
             problem,
             shard.PlacementReason,
             shard.Health.Status,
-            GetCleanScrubAgeMs(shard, nowUnixMs));
+            GetCleanScrubAgeMs(shard, nowUnixMs),
+            shard.Size?.Vectors,
+            shard.Size?.Bytes);
     }
 
     private static long? GetCleanScrubAgeMs(ShardView shard, long nowUnixMs)
@@ -95,7 +100,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     private static string FormatScrubAge(ShardRow shard) =>
         shard.CleanScrubAgoMs is { } agoMs ? Display.FormatAge(TimeSpan.FromMilliseconds(agoMs)) : "-";
 
-    /// <summary>One shard. <c>CleanScrubAgoMs</c> is null if no clean scrub is recorded.</summary>
+    /// <summary>One shard. <c>CleanScrubAgoMs</c> is null without a clean scrub, and so is an unknown size.</summary>
     internal sealed record ShardRow(
         ulong ShardId,
         string Collection,
@@ -107,7 +112,9 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         string Problem,
         string PlacementReason,
         string Health,
-        long? CleanScrubAgoMs)
+        long? CleanScrubAgoMs,
+        long? Vectors,
+        long? Bytes)
     {
         /// <summary>The first key as 16 hex digits. Programs such as jq round a number of this size.</summary>
         public string KeyRangeStartHex => FormatKey(KeyRangeStart);

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -53,6 +54,18 @@ internal sealed record StatusReport(
     /// </summary>
     public bool ServesNoShard { get; init; }
 
+    /// <summary>The vectors of the shards whose size is known; null if there are no such shards.</summary>
+    public long? Vectors { get; init; }
+
+    /// <summary>The size of those vectors; null if there are no such shards.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>The number of shards that <see cref="Vectors"/> lacks.</summary>
+    public long UnreportedShards { get; init; }
+
+    /// <summary>The fullest disk of any worker; null if none reports its disk.</summary>
+    public StatusDisk? FullestDisk { get; init; }
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Health == ClusterVerdict.Unavailable ? ExitCode.Unreachable : ExitCode.Done;
@@ -76,6 +89,9 @@ internal sealed record StatusReport(
             })
             .ToImmutableArray();
         var problems = findings.Where(finding => finding.Degrades).Select(finding => finding.What);
+
+        // A node of an earlier version sends no sizes.
+        var sizes = status.Sizes ?? new ClusterSizes { UnreportedShards = status.Counts.Shards };
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
@@ -102,6 +118,12 @@ internal sealed record StatusReport(
             WorkerHealth = ToStatusCounts(status.Health.Workers),
             ShardHealth = ToStatusCounts(status.Health.Shards),
             Zones = [.. status.Health.Zones.Select(zone => new StatusZone(zone.Zone, zone.StoppedShards))],
+            Vectors = sizes.HasVectors ? sizes.Vectors : null,
+            Bytes = sizes.HasBytes ? sizes.Bytes : null,
+            UnreportedShards = sizes.UnreportedShards,
+            FullestDisk = sizes.FullestDiskWorkerId == 0
+                ? null
+                : new StatusDisk(sizes.FullestDiskWorkerId, sizes.FullestDiskMilliPercent / 1000.0),
         };
     }
 
@@ -114,6 +136,7 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"workers      {Workers}{FormatBreakdown(WorkerHealth)}");
         console.MarkupLineInterpolated($"collections  {Collections}");
         console.MarkupLineInterpolated($"shards       {DescribeShards()}");
+        RenderSizes(console);
         if (!Zones.IsEmpty)
         {
             var counts = string.Join(", ", Zones.Select(zone => $"{zone.Zone}: {zone.StoppedShards}"));
@@ -127,6 +150,20 @@ internal sealed record StatusReport(
     private string DescribeShards() =>
         $"{Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, "
         + $"{UnderReplicatedShards} with too few replicas, {RetiringShards} retiring";
+
+    private void RenderSizes(IAnsiConsole console)
+    {
+        if (Display.FormatVectors(Vectors, Bytes) is { } total)
+        {
+            var gap = UnreportedShards > 0 ? $", without {Plural.Of(UnreportedShards, "shard")} of unknown size" : "";
+            console.WriteLine($"vectors      {total}{gap}");
+        }
+
+        if (FullestDisk is { } disk)
+        {
+            console.WriteLine($"disks        the fullest is {(int)disk.Percent}% full, on worker {disk.WorkerId}");
+        }
+    }
 
     private string DescribeRevision() =>
         $"{Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}";
@@ -170,6 +207,9 @@ internal sealed record StatusReport(
 
     /// <summary>A zone, and the number of shards that would lose their majority without it.</summary>
     internal sealed record StatusZone(string Zone, int StoppedShards);
+
+    /// <summary>A worker, and how much of its disk is in use.</summary>
+    internal sealed record StatusDisk(ulong WorkerId, double Percent);
 
     /// <summary>The number of workers or shards with one status.</summary>
     internal sealed record StatusCount(string Status, int Count);

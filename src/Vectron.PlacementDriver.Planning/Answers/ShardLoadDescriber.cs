@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -10,18 +11,17 @@ internal static class ShardLoadDescriber
 {
     public static IEnumerable<string> Describe(PlacementSnapshot snapshot, Shard shard)
     {
-        var loads = LoadMap.Of(snapshot);
-        if (!loads.HasAnyReports || shard.Retiring)
+        if (shard.Retiring || DataSize.Of(snapshot, shard) is not { } size)
         {
             yield break;
         }
 
-        var vectorCount = loads.GetVectorCount(shard.Id);
-        var size = Wording.FormatBytes(loads.GetBytes(shard.Id));
+        var loads = LoadMap.Of(snapshot);
+        var bytes = Wording.FormatBytes(size.Bytes);
         var queryRate = Wording.FormatQueryRate(loads.GetMilliQueryRate(shard.Id));
         var comparison = CompareWithMean(loads, shard);
         yield return InvariantText.Of(
-            $"It holds {vectorCount} vectors ({size}) and answers {queryRate}; {comparison}.");
+            $"It holds {size.Vectors} vectors ({bytes}) and answers {queryRate}; {comparison}.");
     }
 
     private static string CompareWithMean(LoadMap loads, Shard shard)

@@ -53,6 +53,7 @@ internal static class CheckerList
         new CollectionSpreadChecker(),
         new LimitChecker(),
         new CrowdedWorkerChecker(),
+        new LargeShardChecker(),
         new ChangedWorkerChecker(),
         new LocationSpellingChecker(),
         new ZoneLayoutChecker(),

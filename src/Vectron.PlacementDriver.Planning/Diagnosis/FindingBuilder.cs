@@ -94,7 +94,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             violation.Severity,
             degradesCluster,
             Count: Math.Max(violation.WorkerIds.Length, 1),
-            ShardIds: [],
+            ShardIds: [.. violation.ShardIds.Take(MaxListedIds)],
             WorkerIds: [.. violation.WorkerIds.Take(MaxListedIds)],
             violation.Problem,
             violation.Outlook,

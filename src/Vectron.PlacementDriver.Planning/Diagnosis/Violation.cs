@@ -17,6 +17,9 @@ internal sealed record Violation(Severity Severity, string Problem, AdviceText A
     /// <summary>The workers that a violation of the whole cluster concerns, in ascending order.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
 
+    /// <summary>The shards that a violation of the whole cluster concerns, in ascending order.</summary>
+    public ImmutableArray<ulong> ShardIds { get; init; } = [];
+
     /// <inheritdoc cref="Finding.RelatedWorkerIds"/>
     public ImmutableArray<ulong> RelatedWorkerIds { get; init; } = [];
 

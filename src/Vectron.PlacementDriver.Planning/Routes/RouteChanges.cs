@@ -123,6 +123,7 @@ public static class RouteChanges
             RetiringShards = current.RetiringShards,
 
             // Routes do not use these.
+            DiskRelief = current.DiskRelief,
             LastShard = current.LastShard,
             LeaderlessReportUnixSeconds = current.LeaderlessReportUnixSeconds,
             LeftFolders = current.LeftFolders,

@@ -22,6 +22,7 @@ internal static class DiagnosticsSetup
             .AddSingleton<SlowCallCounter>()
             .AddSingleton<ServerMetrics>()
             .AddSingleton<StateMetrics>()
+            .AddSingleton<SizeMetrics>()
             .AddSingleton<HealthMetrics>()
             .AddSingleton<SchedulingMetrics>()
             .AddSingleton<StateReporter>();
@@ -33,6 +34,7 @@ internal static class DiagnosticsSetup
         // Creating these instances registers their observable gauges.
         _ = endpoints.ServiceProvider.GetRequiredService<ServerMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<StateMetrics>();
+        _ = endpoints.ServiceProvider.GetRequiredService<SizeMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
         endpoints.MapPrometheusScrapingEndpoint(

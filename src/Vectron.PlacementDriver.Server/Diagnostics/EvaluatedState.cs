@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -11,6 +12,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport report)
 {
     private readonly Lazy<StateSummary> summary = new(() => StateSummary.Of(snapshot));
+    private readonly Lazy<SizeMap> sizes = new(() => SizeMap.Of(snapshot));
     private readonly Lazy<ImmutableArray<ZoneLoss>> zoneLosses = new(() => ZoneLoss.Of(snapshot));
     private readonly Lazy<HealthFinding[]> addressFindings = new(() => CheckAddresses(snapshot));
 
@@ -22,6 +24,9 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 
     /// <summary>The state's totals.</summary>
     public StateSummary Summary => summary.Value;
+
+    /// <summary>The sizes of the shards and collections.</summary>
+    public SizeMap Sizes => sizes.Value;
 
     /// <summary>What the loss of each zone would stop.</summary>
     public ImmutableArray<ZoneLoss> ZoneLosses => zoneLosses.Value;

@@ -17,9 +17,12 @@ internal static class LibraryMetrics
     // By default, the exporter preallocates 2,000 series for each instrument. Most instruments need only a few.
     private const int MaxSeries = 100;
 
-    // These instruments have labels with many values: methods, status codes, checks, or types of errors.
+    // These instruments have labels with many values: methods, status codes, checks, types of errors, or collections.
     private static readonly string[] HighCardinalityNames =
-        ["vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.connection.duration", "kestrel.tls_handshake.duration", "dotnet.exceptions"];
+    [
+        "vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.connection.duration",
+        "kestrel.tls_handshake.duration", "dotnet.exceptions", SizeMetrics.VectorsName, SizeMetrics.BytesName,
+    ];
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
     public static MetricStreamConfiguration? ConfigureView(Instrument instrument)

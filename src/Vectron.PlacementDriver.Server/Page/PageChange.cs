@@ -56,6 +56,9 @@ internal sealed record PageChange
     /// <summary>The ids of removed shards.</summary>
     public required IReadOnlyList<ulong> ShardsGone { get; init; }
 
+    /// <summary>The sizes of shards and collections that are new, have changed, or are no longer known.</summary>
+    public required IEnumerable<PageSize> Sizes { get; init; }
+
     /// <summary>The new events.</summary>
     public required PageHistory History { get; init; }
 
@@ -100,6 +103,7 @@ internal sealed record PageChange
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
             Shards = changedShards.Select(shard => PageShard.Of(current, shard)),
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
+            Sizes = PageSize.Between(previous?.Source.Sizes, current.Source.Sizes),
             History = PageHistory.Between(oldSnapshot, newSnapshot),
         };
     }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.StateMachine.Collections;
@@ -108,6 +109,10 @@ internal static class StateMessages
         view.Move = shard.Move is { } move ? Of(move) : null;
         return view;
     }
+
+    /// <summary>Converts a size. An unknown one stays null.</summary>
+    public static SizeView? Of(DataSize? size) =>
+        size is { } known ? new SizeView { Vectors = known.Vectors, Bytes = known.Bytes } : null;
 
     /// <summary>Converts a node.</summary>
     public static NodeView Of(Peer peer) => new()

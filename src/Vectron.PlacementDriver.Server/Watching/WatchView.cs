@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -25,6 +26,9 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Whether snapshots with health only count the shards with which nothing is wrong.</summary>
     public bool SkipsSoundShards { get; init; }
 
+    /// <summary>Whether snapshots include the sizes of collections and shards. Routes never do.</summary>
+    public bool ShowsSizes { get; init; }
+
     private bool ShowsOnlyRoutes => Kind != WatchKind.Everything;
 
     private bool ShowsAllCollections => Collection.Length == 0;
@@ -35,6 +39,8 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     public IEnumerable<SnapshotPart> GetSnapshotParts(PlacementSnapshot snapshot)
     {
         var health = ShowsHealth && !ShowsOnlyRoutes ? new ShardHealthDescriber(snapshot) : null;
+        var hasSizes = ShowsSizes && !ShowsOnlyRoutes && DataSize.IsAnyReported(snapshot);
+        StateView Complete(StateView part) => hasSizes ? AddSizes(part, snapshot) : part;
         var skipped = new SkippedShards();
         var listedShards = FindCandidateShards(snapshot).Where(ShowsShard);
         if (SkipsSoundShards && health is not null)
@@ -49,13 +55,14 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         foreach (var collections in FindVisibleCollections(snapshot).Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => BuildPart(collections, skipped));
+            yield return new SnapshotPart(() => Complete(BuildPart(collections, skipped)));
         }
 
         var toShardView = ChooseShardConversion(snapshot, health);
         foreach (var shards in listedShards.Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => new() { Shards = { ToVisibleMessages(shards, toShardView) } });
+            yield return new SnapshotPart(
+                () => Complete(new StateView { Shards = { ToVisibleMessages(shards, toShardView) } }));
         }
 
         // The last part is returned even if it is empty, so that every snapshot has a part.
@@ -154,6 +161,21 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         foreach (var collection in part.Collections)
         {
             collection.SkippedShards = skipped.CountOf(collection.Name);
+        }
+
+        return part;
+    }
+
+    private static StateView AddSizes(StateView part, PlacementSnapshot snapshot)
+    {
+        foreach (var collection in part.Collections)
+        {
+            collection.Size = StateMessages.Of(DataSize.Of(snapshot, snapshot.Collections[collection.Name]));
+        }
+
+        foreach (var shard in part.Shards)
+        {
+            shard.Size = StateMessages.Of(DataSize.Of(snapshot, snapshot.Shards[shard.ShardId]));
         }
 
         return part;

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
@@ -132,6 +133,7 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
+        DiskRelief.RecordRelease(draft, move);
         var updated = Learners.Forget(ShardLeadership.RemoveLeavingView(shard), move.SourceId);
         updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
         if (move.IsRollBack)

@@ -28,17 +28,20 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
         return new ReplicaSize(reportedBytes, estimatedBytes);
     }
 
+    /// <summary>Calculates only <see cref="ReportedBytes"/>.</summary>
+    public static long GetReportedBytes(IPlacementState state, Shard shard) =>
+        LoadMap.GetBytes(shard, FindVectorCount(state, shard) ?? 0);
+
     /// <summary>
-    /// Calculates only <see cref="ReportedBytes"/>. Like <see cref="LoadMap"/>, this method uses the lower median of the
-    /// vector counts that the replicas report.
+    /// The lower median of the vector counts that the replicas report, as in <see cref="LoadMap"/>; null if none does.
     /// </summary>
-    public static long GetReportedBytes(IPlacementState state, Shard shard)
+    public static long? FindVectorCount(IPlacementState state, Shard shard, ulong ignoredWorkerId = 0)
     {
         Span<long> vectorCounts = stackalloc long[MaxReportsPerShard];
         var reportCount = 0;
         foreach (var id in shard.Replicas)
         {
-            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            if (id == ignoredWorkerId || state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
             {
                 continue;
             }
@@ -50,13 +53,7 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
             }
         }
 
-        if (reportCount == 0)
-        {
-            return 0;
-        }
-
-        var medianCount = LoadMap.SortAndGetMedian(vectorCounts[..reportCount]);
-        return LoadMap.GetBytes(shard, medianCount);
+        return reportCount == 0 ? null : LoadMap.SortAndGetMedian(vectorCounts[..reportCount]);
     }
 
     /// <summary>Returns the sum of this size and another size.</summary>

@@ -351,6 +351,9 @@ public static class FeatureLevels
     /// <summary>The limits on moves count only copies, and the new voters in each answer to a leader.</summary>
     internal const int CopyLimits = 13;
 
+    /// <summary>A worker records the replicas that have left its full disk without freeing space.</summary>
+    internal const int DiskReliefs = 13;
+
     /// <summary>A move's target joins without a vote, if all workers of the move support that.</summary>
     public const int Learners = 13;
 

@@ -202,6 +202,10 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
+    /// <summary>The replicas that have left the worker's full disk without freeing space yet; null for none.</summary>
+    [SinceLevel(FeatureLevels.DiskReliefs)]
+    public DiskRelief? DiskRelief { get; init; }
+
     /// <summary>
     /// When the worker first registered. For a while after that, some balancing moves to the worker must wait (see
     /// <see cref="Scheduling.NewWorkerWait"/>). Null if the time was not recorded, or if the wait was ended early.

@@ -12,7 +12,7 @@ public sealed class CheckClassTests
         Checks.Copies, Checks.CopiesDiffer, Checks.CopiesRepairing, Checks.CopiesUnproven, Checks.ShardsStarting,
         Checks.ShardsOverReplicated, Checks.MovesNeedScrub, Checks.ScrubDue, Checks.ScrubOverdue, Checks.TrustReplicas,
         Checks.BasicWorkers, Checks.WorkerChanged, Checks.WorkerCrowded, Checks.WorkerDraining, Checks.WorkerDrained,
-        Checks.DeletedShardFolders, Checks.SearchOnly,
+        Checks.DeletedShardFolders, Checks.SearchOnly, Checks.ShardsLarge,
         Checks.HostSpread, Checks.RackSpread, Checks.ZoneSpread, Checks.ZoneLayout, Checks.CollectionSpread,
         Checks.CollectionRules, Checks.RuleTooNarrow, Checks.RuleUnknownName, Checks.NoSpare, Checks.BalancingWaits,
         Checks.Paused, Checks.Limits, Checks.LocationSpelling,

@@ -131,7 +131,7 @@ public sealed class SmallQuestionTests : IAsyncLifetime
         Apply(new DeleteCollection("docs"));
 
         var summary = await client.GetPictureAsync(ClusterStateReader.CreateSummaryRequest());
-        var whole = await client.GetPictureAsync(new WatchRequest { ShardHealth = true });
+        var whole = await client.GetPictureAsync(new WatchRequest { ShardHealth = true, Sizes = true });
 
         summary.Shards.Should().HaveCount(2 * SmallShardCount);
         whole.Shards.Should().HaveCount((2 * SmallShardCount) + LargeShardCount);

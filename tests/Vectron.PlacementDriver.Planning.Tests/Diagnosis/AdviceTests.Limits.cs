@@ -1,9 +1,10 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Diagnosis;
 
-/// <content>The advice about limits, and about workers with many replicas.</content>
+/// <content>The advice about limits, workers with many replicas, and large shards.</content>
 public sealed partial class AdviceTests
 {
     private Advice[] LimitAdvice =>
@@ -13,7 +14,20 @@ public sealed partial class AdviceTests
         new("limits", "delete some", () => Set(Running(), "max_collections", 1),
             fleet => Apply(fleet, new DeleteCollection("docs"))),
         new("worker-crowded", "fewer shards", WithCrowdedWorker, RecreateWithFewerShards, [FleetKind.FullSnapshots]),
+        new("shards-large", "a new collection with 16 shards", WithLargeShards, RecreateWithMoreShards, Extended),
     ];
+
+    // Each collection holds 800,000 vectors.
+    private Fleet WithLargeShards()
+    {
+        var fleet = Running();
+        fleet.Workers.ShardLoadProvider = (_, shardId) =>
+            new ShardLoad(shardId, 800_000 / fleet.State.Settings.ShardsPerCollection, 0);
+        return Run(fleet, 1);
+    }
+
+    private static void RecreateWithMoreShards(Fleet fleet) =>
+        Set(Apply(fleet, new DeleteCollection("docs")), "shards_per_collection", 16).CreateCollection("more");
 
     private Fleet WithCrowdedWorker()
     {

@@ -15,9 +15,12 @@ internal static class CollectionsCommand
     private const string SomeShardsStay =
         "A worker with no other shard still runs one of them, and a silent worker may still have them all";
 
+    private static readonly Option<string?> Sort = SizeOrder.CreateOption();
+
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("collections", "Lists the collections and the state of their shards")
     {
+        Sort,
         BuildShow(),
         CreateCollectionCommand.Build(),
         BuildDelete(),
@@ -25,8 +28,12 @@ internal static class CollectionsCommand
         BuildProtect("unprotect", "Allows a protected collection to be deleted again", isProtected: false),
     }.WithReport(ListAsync);
 
-    private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken) =>
-        CollectionsReport.Of(await ClusterStateReader.FetchSummaryAsync(session, cancellationToken));
+    private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken)
+    {
+        var report = CollectionsReport.Of(await ClusterStateReader.FetchSummaryAsync(session, cancellationToken));
+        var rows = SizeOrder.Sort(report.Collections, session.Get(Sort), row => row.Vectors, row => row.Bytes);
+        return report with { Collections = rows };
+    }
 
     private static Command BuildShow()
     {

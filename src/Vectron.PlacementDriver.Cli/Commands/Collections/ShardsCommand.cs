@@ -19,9 +19,10 @@ internal static class ShardsCommand
         };
         var worker = WorkerReference.CreateOption<ulong?>("--worker", "Only shards with a replica on this worker");
         var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
-        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health")
+        var sort = SizeOrder.CreateOption();
+        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, sizes, health")
         {
-            collection, worker, problems,
+            collection, worker, problems, sort,
         }.WithReport(async (session, cancellationToken) =>
         {
             await VersionGuard.CheckClusterAsync(session, cancellationToken);
@@ -40,7 +41,9 @@ internal static class ShardsCommand
                 await RequireFormerWorkerAsync(session, id, cancellationToken);
             }
 
-            return ShardsReport.Of(picture, collectionFilter, session.Get(worker), session.Get(problems));
+            var report = ShardsReport.Of(picture, collectionFilter, session.Get(worker), session.Get(problems));
+            var rows = SizeOrder.Sort(report.Shards, session.Get(sort), row => row.Vectors, row => row.Bytes);
+            return report with { Shards = rows };
         });
     }
 
@@ -50,6 +53,7 @@ internal static class ShardsCommand
         WorkerId = workerId ?? 0,
         ShardHealth = true,
         SkipSoundShards = problemsOnly,
+        Sizes = true,
     };
 
     // An empty list for a mistyped id would suggest that the intended worker holds nothing.

@@ -11,17 +11,26 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Scheduling.Fixes;
 
 /// <summary>
 /// Moves replicas off workers whose disk is above the high-water mark, until the expected usage is below that mark.
+/// It stops if the replicas that have left freed no space.
 /// </summary>
 /// <remarks>These are balancing moves, so their targets must stay a margin below the high-water mark (see
 /// <see cref="DiskSpaceDecider"/>), and they never put too many of a shard's replicas in one zone or rack.</remarks>
 internal sealed class DiskChecker : WorkerChecker
 {
     private const int CriticalMilliPercent = 95_000;
+
+    // One replica may have been empty, and a few small ones may free less than new writes take.
+    private const int MinReplicasToJudge = 2;
+    private const int MinMilliPercentToJudge = 5_000;
+
+    // A store frees the space of deleted keys only when it compacts its files.
+    private const long CompactionMs = 300_000;
 
     public override CheckDefinition Definition => Checks.WorkerDiskFull;
 
@@ -35,21 +44,28 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         var percent = worker.Load.DiskMilliPercent / 1000;
+        var problem = InvariantText.Of($"the disk of {DescribeWorker(worker)} is {percent}% full");
+        var isCritical = worker.Load.DiskMilliPercent >= CriticalMilliPercent;
+        if (FindFutileRelief(worker) is { } relief)
+        {
+            return DescribeFutileMoves(context.Snapshot, problem, relief) with { DegradesCluster = isCritical };
+        }
+
         var advice = worker.Location.Zone is ""
             ? "add workers and rebalance"
             : $"add workers and rebalance (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})";
         return new Violation(
             Severity.Warning,
-            InvariantText.Of($"the disk of {DescribeWorker(worker)} is {percent}% full, so it gets no new replicas"),
+            $"{problem}, so it gets no new replicas",
             "give this worker a larger disk, or "
                 + context.Advice.PrependRemedyIfUnmovable(worker.Shards, advice),
-            DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent);
+            DegradesCluster: isCritical);
     }
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)
     {
         var isInService = worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false };
-        if (!IsAboveHighWaterMark(planning.Snapshot, worker) || !isInService)
+        if (!IsAboveHighWaterMark(planning.Snapshot, worker) || !isInService || FindFutileRelief(worker) is not null)
         {
             return [];
         }
@@ -76,6 +92,31 @@ internal sealed class DiskChecker : WorkerChecker
 
     private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
+
+    // Returns null unless so many replicas have left that the disk should be emptier.
+    private static DiskRelief? FindFutileRelief(Worker worker) =>
+        worker.DiskRelief is { Replicas: >= MinReplicasToJudge, ExpectedMilliPercent: >= MinMilliPercentToJudge } relief
+            ? relief
+            : null;
+
+    private static Violation DescribeFutileMoves(PlacementSnapshot snapshot, string problem, DiskRelief relief)
+    {
+        var replicas = Plural.Of(relief.Replicas, "replica");
+        var mayStillCompact = snapshot.ClockUnixMs - relief.UnixMs < CompactionMs;
+        if (mayStillCompact)
+        {
+            return new Violation(
+                Severity.Warning,
+                $"{problem}, and the driver waits for it to free the space of {replicas} before it moves more",
+                "wait a few minutes, or give this worker a larger disk");
+        }
+
+        return new Violation(
+            Severity.Warning,
+            $"{problem}, and moving {replicas} off it freed no space, so the driver moves no more",
+            "give this worker a larger disk, or delete other files from it. If it keeps the keys of the shards that it "
+                + "drops, restart it with a build that deletes them; the driver then tries again");
+    }
 
     private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Planning.Restoring;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.Memory;
@@ -25,6 +26,7 @@ internal static class ClusterDescription
         var snapshot = state.Snapshot;
         var response = DescribeStateAndNodes(snapshot, localNode, members);
         response.Counts = GetCounts(state);
+        response.Sizes = GetSizes(state);
         response.Health = HealthDescription.Of(state.Report);
         response.Health.Zones.AddRange(state.ZoneLosses
             .Select(loss => new ZoneExposure { Zone = loss.Zone, StoppedShards = loss.StoppedShardCount }));
@@ -98,6 +100,24 @@ internal static class ClusterDescription
         ImpairedWorkers = state.Report.CountOf(WorkerHealth.Impaired),
         DoubtfulShards = state.Report.SuspectShardCount,
     };
+
+    private static ClusterSizes GetSizes(EvaluatedState state)
+    {
+        var disk = FullestDisk.Find(state.Snapshot);
+        var sizes = new ClusterSizes
+        {
+            UnreportedShards = state.Sizes.UnreportedShardCount,
+            FullestDiskWorkerId = disk?.WorkerId ?? 0,
+            FullestDiskMilliPercent = disk?.MilliPercent ?? 0,
+        };
+        if (state.Sizes.Total is { } total)
+        {
+            sizes.Vectors = total.Vectors;
+            sizes.Bytes = total.Bytes;
+        }
+
+        return sizes;
+    }
 
     private static List<NodeStatus> DescribeNodes(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members)
     {

@@ -1,11 +1,20 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVEL_DESCRIPTIONS, formatElapsed, matchesShardId, model } from "./model.js";
+import { LEVEL_DESCRIPTIONS, formatBytes, formatCompact, formatElapsed, matchesShardId, model } from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
 import { Grid } from "./virtual.js";
-import { Name, SearchField, ShardStatusBadge } from "./parts.js";
+import { Figure, Name, SearchField, ShardStatusBadge } from "./parts.js";
 
 const LEVELS_WORST_FIRST = ["none", "no_majority", "reduced", "full"];
+
+// An unknown size sorts below an empty collection.
+function sizeColumn(key, title, format) {
+  const getValue = row => store.collectionSizes.get(row.name)?.[key];
+  return {
+    key, title, width: "minmax(5.25rem, .7fr)", alignRight: true,
+    sortValue: row => getValue(row) ?? -1, cell: row => html`<${Figure} value=${getValue(row)} format=${format} />`,
+  };
+}
 
 /** The Collections view: a searchable table of all collections. */
 export function Collections() {
@@ -20,11 +29,13 @@ export function Collections() {
       const shardLevels = new Set(shards.map(shard => levels.get(shard.id)));
       return { ...collection, shards: shards.length, shardsWithLeader: shards.filter(shard => shard.led).length, worstLevel: LEVELS_WORST_FIRST.find(level => shardLevels.has(level)) ?? "full" };
     });
+  const sizeColumns = [sizeColumn("vectors", "Vectors", formatCompact), sizeColumn("bytes", "Size", formatBytes)];
   const columns = [
     { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true,
       sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
     { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
+    ...(store.collectionSizes.size ? sizeColumns : []),
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
     { key: "factor", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },
     { key: "dimension", title: "Dimension", width: "minmax(6.25rem, .6fr)", alignRight: true, sortValue: row => row.dimension, cell: row => row.dimension },

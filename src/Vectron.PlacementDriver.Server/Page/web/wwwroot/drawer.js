@@ -1,6 +1,6 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store, isOutdated } from "./store.js";
-import { capitalize, formatElapsed, model, formatLocation, formatCompact } from "./model.js";
+import { capitalize, formatElapsed, model, formatLocation, formatCompact, formatSize } from "./model.js";
 import { usePolledAnswer } from "./polling.js";
 import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
@@ -49,6 +49,7 @@ function ShardDetails({ id }) {
     <dl class="facts">
       <dt>Collection</dt><dd><a href=${`#/collections/${encodeURIComponent(shard.c)}`}>${shard.c}</a></dd>
       <dt>Hashes</dt><dd><code>${shard.s}</code> to <code>${shard.e}</code></dd>
+      <dt>Size</dt><dd><${Figure} value=${store.shardSizes.get(shard.id)} format=${formatSize} /></dd>
       <dt>Leader</dt><dd><${Leader} shard=${shard} /></dd>
       <dt>Epoch</dt><dd>${shard.ep}</dd>
       <dt>Last clean scrub</dt><dd>${shard.sc ? `${formatElapsed(shard.sc)} ago` : "none recorded"}</dd>
@@ -167,6 +168,7 @@ function CollectionDetails({ id }) {
     <dl class="facts">
       <dt>Dimension</dt><dd>${collection.dimension}</dd><dt>Distance</dt><dd>${collection.distance}</dd>
       <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${formatElapsed(collection.created)} ago</dd>
+      <dt>Size</dt><dd><${Figure} value=${store.collectionSizes.get(id)} format=${formatSize} /></dd>
       <dt>Zones to use</dt><dd>${collection.useZones.join(", ") || "any"}</dd>
       <dt>Zones to avoid</dt><dd>${collection.avoidZones.join(", ") || "none"}</dd>
       <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>

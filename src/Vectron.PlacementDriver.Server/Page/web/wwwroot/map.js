@@ -1,6 +1,6 @@
 import { html, memo, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVEL_DESCRIPTIONS, model, formatCount, matchesShardId } from "./model.js";
+import { LEVEL_DESCRIPTIONS, model, formatCount, formatSize, matchesShardId } from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
 import { useIsNarrowScreen, useVirtualRows } from "./virtual.js";
 import { LevelBar, Name, SearchField } from "./parts.js";
@@ -10,6 +10,7 @@ const SHARDS_PER_NARROW_LINE = 8;
 const MAX_SHARDS_PER_LABELED_LINE = 16;
 const SHORT_ID_DIGITS = 3;
 const FILTER_LEVELS = Object.keys(LEVEL_DESCRIPTIONS).filter(level => level !== "retiring");
+const SIZE_ORDERS = ["vectors", "bytes"];
 const HASH_SPACE_SIZE = 2n ** 64n;
 
 /**
@@ -23,9 +24,13 @@ export function ShardMap({ selectedId }) {
   const levelFilter = FILTER_LEVELS.includes(requestedLevel) ? requestedLevel : "";
   const [requestedWorkerId, setHighlightedWorkerId] = bindParameter("worker");
   const highlightedWorkerId = Number.isFinite(Number(requestedWorkerId)) ? requestedWorkerId : "";
+  const [requestedOrder, setOrder] = bindParameter("sort");
+  const order = SIZE_ORDERS.includes(requestedOrder) ? requestedOrder : "";
   const [activeId, setActiveId] = useState(null);
   const { byCollection, levels, counts } = model();
-  const lines = buildLines(byCollection, search.trim().toLowerCase(), isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE, levelFilter && (shard => levels.get(shard.id) === levelFilter));
+  const shardsPerLine = isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE;
+  const shardFilter = levelFilter && (shard => levels.get(shard.id) === levelFilter);
+  const lines = buildLines(byCollection, order, search.trim().toLowerCase(), shardsPerLine, shardFilter);
   const { scroller, virtualizer } = useVirtualRows(lines.length, isNarrowScreen ? 72 : 54);
   const items = virtualizer.getVirtualItems();
   const openShard = shard => selectItem(shard.id);
@@ -53,6 +58,11 @@ export function ShardMap({ selectedId }) {
         <option value="">all</option>
         ${FILTER_LEVELS.map(key => html`
           <option key=${key} value=${key}>${key.replace("_", " ")}</option>`)}</select></label>
+      ${store.shardSizes.size > 0 && html`
+        <label>Order <select value=${order} onChange=${event => setOrder(event.target.value)}>
+          <option value="">name</option>
+          ${SIZE_ORDERS.map(key => html`<option key=${key} value=${key}>most ${key} in a shard</option>`)}
+        </select></label>`}
       <p class="muted" role="status">${formatCount(lines.reduce((sum, line) => sum + line.shards.length, 0), "shard")}</p>
     </div>
     ${!lines.length ? html`<p class="empty card">${store.shards.size ? "No shard matches." : "There is no shard yet: create a collection."}</p>` : html`
@@ -79,7 +89,7 @@ function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, s
       <div role="presentation" class="space">
         ${line.shards.map(shard => html`
           <${Cell} key=${shard.id} shard=${shard} level=${levels.get(shard.id)} hasServingLeader=${Boolean(shard.led)} hashSpaceShare=${getHashSpaceShare(shard)}
-            highlight=${getHighlight(shard, highlightedWorkerId)}
+            highlight=${getHighlight(shard, highlightedWorkerId)} size=${store.shardSizes.get(shard.id)}
             isActive=${shard.id === activeId} isSelected=${shard.id === selectedId} showsText=${line.shards.length <= MAX_SHARDS_PER_LABELED_LINE} onOpen=${onOpen} onActivate=${onActivate} />`)}
       </div>
     </div>`;
@@ -91,10 +101,13 @@ function getHighlight(shard, workerId) {
   return shard.r.includes(workerId) ? "holds" : "dim";
 }
 
-const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, isActive, isSelected, showsText, onOpen, onActivate }) => {
+const Cell = memo(({
+  shard, size, level, hasServingLeader, hashSpaceShare, highlight, isActive, isSelected, showsText, onOpen, onActivate,
+}) => {
   const leaderText = hasServingLeader ? `leader worker ${shard.l}` : "no leader";
   const notLiveText = shard.d ? `, not live on ${shard.d.join(", ")}` : "";
-  const description = `of ${shard.c}: ${level.replace("_", " ")}, ${leaderText}${notLiveText}, replicas`;
+  const sizeText = size ? `${formatSize(size)}, ` : "";
+  const description = `of ${shard.c}: ${level.replace("_", " ")}, ${sizeText}${leaderText}${notLiveText}, replicas`;
   const idStart = `${shard.id}`.slice(0, -SHORT_ID_DIGITS);
   const label = `Shard ${shard.id} ${description} ${shard.r.join(", ")}`;
   return html`
@@ -109,9 +122,18 @@ const Cell = memo(({ shard, level, hasServingLeader, hashSpaceShare, highlight, 
     </div>`;
 });
 
-function buildLines(byCollection, search, shardsPerLine, shardFilter) {
+/** Sorts the collections' names. With an order, those with the largest shard come first. */
+function sortNames(byCollection, order) {
+  const names = [...byCollection.keys()].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  if (!order) return names;
+  const getSize = shard => store.shardSizes.get(shard.id)?.[order] ?? -1;
+  const largest = new Map(names.map(name => [name, Math.max(-1, ...byCollection.get(name).map(getSize))]));
+  return names.sort((a, b) => largest.get(b) - largest.get(a));
+}
+
+function buildLines(byCollection, order, search, shardsPerLine, shardFilter) {
   const lines = [];
-  for (const name of [...byCollection.keys()].sort((a, b) => a.localeCompare(b, "en", { numeric: true }))) {
+  for (const name of sortNames(byCollection, order)) {
     const allShards = byCollection.get(name);
     const found = name.toLowerCase().includes(search)
       ? allShards

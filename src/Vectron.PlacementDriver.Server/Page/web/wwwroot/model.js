@@ -113,6 +113,11 @@ export function formatBytes(n = 0) {
   return `${new Intl.NumberFormat("en", { maximumSignificantDigits: 3 }).format(n / 1024 ** unitIndex)} ${["B", "KiB", "MiB", "GiB", "TiB"][unitIndex]}`;
 }
 
+/** Formats the size of a shard or collection, such as "737 vectors, 369 KiB". */
+export function formatSize({ vectors, bytes }) {
+  return `${formatCount(vectors, "vector")}, ${formatBytes(bytes)}`;
+}
+
 /** Formats a worker's region, zone and rack, omitting any that are unknown. */
 export function formatLocation(worker) {
   return [worker.region, worker.zone, worker.rack].filter(Boolean).join(" / ");

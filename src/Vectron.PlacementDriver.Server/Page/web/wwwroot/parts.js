@@ -35,9 +35,9 @@ export function WorkerStatusBadge({ worker }) {
   return html`<span class="badge" data-level=${level}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${formatWorkerStatus(worker)}</span>`;
 }
 
-/** A worker's figure. It is missing if the worker does not measure it, or sends no heartbeats. */
-export function Figure({ value }) {
-  return value === undefined ? html`<span class="muted unreported">not reported</span>` : formatCompact(value);
+/** A figure from the workers. It is missing if they do not measure it, or send no heartbeats. */
+export function Figure({ value, format = formatCompact }) {
+  return value === undefined ? html`<span class="muted unreported">not reported</span>` : format(value);
 }
 
 /** A percentage as a small bar. */

@@ -2,7 +2,7 @@
 export const store = {
   connected: false, loaded: false, updatedAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
-  samples: [], hasSeenQueries: false, version: 0,
+  shardSizes: new Map(), collectionSizes: new Map(), samples: [], hasSeenQueries: false, version: 0,
 };
 
 // A node sends a message at least every five seconds, even if nothing has changed.
@@ -74,6 +74,8 @@ function applyChange(change) {
     store.workers.clear();
     store.collections.clear();
     store.shards.clear();
+    store.shardSizes.clear();
+    store.collectionSizes.clear();
     store.samples = [];
   }
   upsertAll(store.workers, change.workers, worker => worker.id);
@@ -82,6 +84,7 @@ function applyChange(change) {
   change.workersGone?.forEach(id => store.workers.delete(id));
   change.collectionsGone?.forEach(name => store.collections.delete(name));
   change.shardsGone?.forEach(id => store.shards.delete(id));
+  change.sizes?.forEach(applySize);
   const newEvents = change.history.events.map(event => ({ ...event, key: ++lastEventKey })).reverse();
   const keptEvents = change.whole || change.history.whole ? [] : store.events;
   store.events = [...newEvents, ...keptEvents].slice(0, MAX_EVENTS);
@@ -93,6 +96,12 @@ function applyChange(change) {
   store.samples = [...store.samples, ...samples].slice(-MAX_SAMPLES);
   // A worker that does not count queries sends 0. Once any has counted some, 0 is a measurement, and must stay visible.
   store.hasSeenQueries ||= samples.some(sample => sample.queries) || (change.workers ?? []).some(worker => worker.qps);
+}
+
+// See PageSize in the server.
+function applySize({ id, name, v: vectors, b: bytes }) {
+  const [sizes, key] = id ? [store.shardSizes, id] : [store.collectionSizes, name];
+  if (vectors === undefined) sizes.delete(key); else sizes.set(key, { vectors, bytes });
 }
 
 function upsertAll(map, values, getKey) {
