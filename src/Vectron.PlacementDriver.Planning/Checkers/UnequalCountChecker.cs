@@ -1,10 +1,8 @@
 using Vectron.PlacementDriver.Health;
-using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
-using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.TextFormats;

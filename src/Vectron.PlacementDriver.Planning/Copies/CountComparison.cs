@@ -18,7 +18,7 @@ public sealed class CountComparison
     private const int RoundsForFinding = 3;
 
     // How many rounds have seen unequal counts since one saw equal ones, by shard id.
-    private readonly Dictionary<ulong, int> unequalRounds = [];
+    private readonly SortedDictionary<ulong, int> unequalRounds = [];
 
     /// <summary>Compares one new heartbeat of each worker, and returns the findings that begin or end.</summary>
     public ImmutableArray<ComparedCounts> Compare(PlacementSnapshot state, IEnumerable<RecordHeartbeat> heartbeats)
@@ -36,7 +36,7 @@ public sealed class CountComparison
             }
         }
 
-        foreach (var shardId in unequalRounds.Keys.Where(id => !reports.Contains(id)))
+        foreach (var shardId in unequalRounds.Keys.Where(id => !reports.Contains(id)).ToArray())
         {
             unequalRounds.Remove(shardId);
         }

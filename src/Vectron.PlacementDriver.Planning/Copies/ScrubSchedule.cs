@@ -51,7 +51,7 @@ public static class ScrubSchedule
     {
         var hasThresholds = snapshot.Settings.HasSplitLimit || snapshot.Settings.MergeVectors > 0;
         var reshapes = ReshapePlanner.FindNeededReshapes(snapshot, hasThresholds ? LoadMap.Of(snapshot) : LoadMap.None);
-        var originIds = reshapes.Count == 0 ? [] : ReshapePlanner.FindOriginsToScrub(snapshot, reshapes).ToHashSet();
+        SortedSet<ulong> originIds = [.. ReshapePlanner.FindOriginsToScrub(snapshot, reshapes)];
         foreach (var shard in snapshot.Shards.Values)
         {
             var isSkipped = skips is not null && skips(shard);

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.CommandLine;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.TextFormats;
 
