@@ -52,8 +52,8 @@ public sealed class SplitCommandTests
 
     [Theory]
     [InlineData("--shards 3", ExitCode.Refused, "3 is no multiple")]
-    [InlineData("--shards 8192", ExitCode.Usage, "from 1 to 4096")]
-    [InlineData("--shards 4 --cancel", ExitCode.Usage, "either --shards N or --cancel")]
+    [InlineData("--shards 8192", ExitCode.WrongUsage, "from 1 to 4096")]
+    [InlineData("--shards 4 --cancel", ExitCode.WrongUsage, "either --shards N or --cancel")]
     internal async Task Refusal_NamesTheCause_BeforeAnyQuestion(string options, ExitCode code, string cause)
     {
         await using var fixture = await StartAsync();

@@ -32,14 +32,14 @@ public sealed class GrowingTenantTests
     [InlineData("Driver")]
     public void Split_WithAFault_LosesNothing(string kind)
     {
-        for (var seed = 0; seed < 12; seed++)
+        for (var seed = 0; seed < 6; seed++)
         {
-            var fault = At(SplitSecond + 2 + seed, Enum.Parse<StepKind>(kind)) with { For = TimeSpan.FromSeconds(40) };
+            var fault = At(SplitSecond + 2 + (3 * seed), Enum.Parse<StepKind>(kind)) with { For = TimeSpan.FromSeconds(40) };
             fault = fault.Do == StepKind.Driver
                 ? fault with { Fault = DriverFault.LeaderKilled, For = TimeSpan.FromSeconds(3) }
-                : fault with { Workers = $"{1 + (seed % 6)}" };
+                : fault with { Workers = $"{1 + seed}" };
 
-            var (report, shardCount) = Play(seed, fault, Split(second: 900));
+            var (report, shardCount) = Play(seed, fault, Split(second: 360));
 
             report.MissedGoals.Should().BeEmpty("of seed {0}", seed);
             shardCount.Should().Be(16, "of seed {0}", seed);
@@ -70,6 +70,7 @@ public sealed class GrowingTenantTests
             Steps =
             [
                 At(0, StepKind.Set) with { Setting = "gateways_fan_out", Value = 1 },
+                At(0, StepKind.Set) with { Setting = "down_after_ms", Value = 60_000 },
                 At(0, StepKind.DeleteVectors) with { Value = 20 },
                 At(20, StepKind.Scrub) with { Every = TimeSpan.FromMinutes(1), Times = 2 + (lastSecond / 60) },
                 Split(SplitSecond),

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Goals;
 using Vectron.PlacementDriver.Planning.Scheduling;
-using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Messages;
@@ -9,7 +8,6 @@ using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
-using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.SplitMerge;
 
