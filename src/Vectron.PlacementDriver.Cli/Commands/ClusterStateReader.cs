@@ -20,9 +20,12 @@ internal static class ClusterStateReader
         new() { Collection = collection, ShardHealth = true, SkipSoundShards = true, Sizes = true };
 
     /// <summary>Checks the nodes' versions, and fetches what <see cref="CreateSummaryRequest"/> asks for.</summary>
-    public static async Task<ClusterPicture> FetchSummaryAsync(Session session, CancellationToken cancellationToken)
+    public static async Task<ClusterPicture> FetchSummaryAsync(
+        Session session, bool needsSizes, CancellationToken cancellationToken)
     {
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
-        return await session.Client.GetPictureAsync(CreateSummaryRequest(), call: null, cancellationToken);
+        var request = CreateSummaryRequest();
+        request.Sizes = needsSizes;
+        return await session.Client.GetPictureAsync(request, call: null, cancellationToken);
     }
 }

@@ -82,6 +82,10 @@ public sealed class RandomClusterTests
         fleet.Workers.AddedReplicaCount.Should().Be(addedAfter, "nothing may move again:\n{0}", FormatRecentHistory(fleet));
     }
 
+    // A simulated disk may hold more than fits. It then stays at 100 % although replicas leave, so the moves stop.
+    private static bool StaysCompletelyFull(Worker worker) =>
+        worker.DiskRelief is { PeakMilliPercent: 100_000, Replicas: >= 2 };
+
     private static string FormatRecentHistory(Fleet fleet) => string.Join('\n', fleet.State.History.Entries.TakeLast(10).Select(entry => entry.Text));
 
     private static Fleet CreateFleetWithRandomEvents(Random random, bool sharesHosts, bool canReturn)
@@ -153,7 +157,8 @@ public sealed class RandomClusterTests
             {
                 yield return ("worker-draining", member.Id, isIntact && targets.Length > 0);
             }
-            else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWaterMilliPercent })
+            else if (member is { IsServing: true, Load.DiskMilliPercent: >= HighWaterMilliPercent }
+                && !StaysCompletelyFull(member))
             {
                 yield return ("worker-disk-full", member.Id, isIntact && targetsWithSpace.Any(target => CountNeighbours(target, member).CompareTo(currentNeighbours) <= 0));
             }
