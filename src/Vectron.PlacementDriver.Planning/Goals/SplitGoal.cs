@@ -58,7 +58,7 @@ public static class SplitGoal
         return pending with
         {
             Verdict = needsOperator ? GoalVerdict.NeedsOperator : GoalVerdict.Pending,
-            Reason = obstacles[0]?.ToString() ?? "the split is about to begin",
+            Reason = obstacles[0]?.ToString() ?? "the split begins soon, unless a node is short of memory",
             ShardIdsToScrub = [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
         };
     }

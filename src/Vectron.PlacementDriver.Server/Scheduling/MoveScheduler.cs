@@ -154,7 +154,9 @@ internal sealed class MoveScheduler(
     private bool IsBalancingResting(PlacementSnapshot snapshot)
     {
         var restSeconds = Math.Min(snapshot.Shards.Count / ShardsPerSecondOfRest, MaxRestSeconds);
-        return restStartTimestamp is { } start && time.GetElapsedTime(start).TotalSeconds < restSeconds;
+        return restStartTimestamp is { } start
+            && time.GetElapsedTime(start).TotalSeconds < restSeconds
+            && snapshot.Collections.Values.All(collection => collection.Split is null);
     }
 
     private Command? PlanEverything(PlacementSnapshot snapshot)

@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Collections;
 
@@ -35,6 +37,34 @@ public sealed class SplitCommandTests
         run.ExitCode.Should().NotBe(0);
         run.Errors.Should().ContainAll("no backup folder", "--yes");
         fixture.Replication.Current.Collections["docs"].Split.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData("collections-split", "--yes")]
+    [InlineData("collections-split-json", "--yes -o json")]
+    [InlineData("collections-split-dry-run", "--dry-run")]
+    public async Task Output_MatchesItsGoldenFile(string name, string options)
+    {
+        await using var fixture = await StartAsync();
+
+        await fixture.ShouldMatchGoldenAsync(
+            name, ["collections", "split", "docs", "--shards", "4", .. options.Split(' ')]);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Wait_TimesOutDuringAPause_AndExitsWith5AfterACancellation()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", "pause", "split");
+        (await SplitAsync(fixture, "--shards", "4", "--wait", "--wait-timeout", "1s", "--yes")).ExitCode.Should().Be(8);
+        await SplitAsync(fixture, "--cancel");
+
+        var wait = SplitAsync(fixture, "--shards", "4", "--wait", "--yes");
+        await Eventually.TrueAsync(() => fixture.Replication.Current.Collections["docs"].Split is not null);
+        fixture.Replication.Apply(new CancelSplit("docs"));
+
+        (await wait).ExitCode.Should().Be(5);
     }
 
     [Fact]

@@ -56,12 +56,12 @@ public sealed class WaitTests
         select new object[] { scenario.Key, ending };
 
     // "freeze leave" waits before its change, and not after it: see ObstacleWaitTests.
-    // "repair" needs workers that hold vectors: see RepairCommandTests.
+    // The other two need workers that hold vectors: see RepairCommandTests and SplitCommandTests.
     [Fact]
     public void EveryCommandThatWaits_HasAScenario() => CommandPaths.All
         .Where(entry => entry.Value.Options.Any(option => option.Name == "--wait"))
         .Select(entry => entry.Key)
-        .Should().BeEquivalentTo(Scenarios.Keys.Append("freeze leave").Append("repair"));
+        .Should().BeEquivalentTo(Scenarios.Keys.Concat(["freeze leave", "repair", "collections split"]));
 
     [Theory]
     [MemberData(nameof(Runs))]

@@ -27,7 +27,7 @@ internal static class SplitCommand
         };
         var command = new Command("split", "Cuts each shard of a collection into equal parts, without downtime")
         {
-            name, shards, cancel,
+            name, shards, cancel, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
         };
         var isBackupWaived = false;
         return new ChangeCommand
@@ -44,6 +44,7 @@ internal static class SplitCommand
                 : SplitAsync(session, new(change.SplitCollection) { WithoutBackup = isBackupWaived }, token),
             IsLongRunning = true,
             WaitsForGoal = true,
+            WaitOptions = [ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption],
         }.AttachTo(command);
 
         DryRunRequest BuildRequest(Session session) => (session.Get(shards), session.Get(cancel)) switch
@@ -91,6 +92,8 @@ internal static class SplitCommand
     private static async Task<ChangeCommand.Result> SplitAsync(
         Session session, SplitCollectionRequest request, CancellationToken cancellationToken)
     {
+        // This checks the scrub's options, so it comes before the change.
+        var scrub = new SplitScrub(session, TimeProvider.System);
         var answer = await session.Admin.SplitCollectionAsync(request, call: null, cancellationToken);
         var (name, shards) = (request.Collection, Plural.Of(request.Shards, "shard"));
         var result = new ChangeCommand.Result(
@@ -102,7 +105,7 @@ internal static class SplitCommand
             Changed = answer.Changed,
         };
         var goal = new Goal { Split = new() { Collection = name, Shards = request.Shards } };
-        return new GoalWait(new SplitScrub(session, TimeProvider.System).AskAsync, goal, TimeProvider.System)
+        return new GoalWait(scrub.AskAsync, goal, TimeProvider.System)
         {
             ObstaclePrefix = "the split cannot go on; call it off with --cancel, or remove the cause: ",
         }.AddTo(result);

@@ -25,6 +25,16 @@ internal static class ChangeRows
             Rpc(new SetDeleteProtectionRequest { Collection = "first", DeleteProtected = true })
                 .Then(Rpc(new SetDeleteProtectionRequest { Collection = "first" }).Run),
             .. Pair(Command("collections protect first"), Command("collections unprotect first")),
+
+            // These workers cannot split, so the rows have nothing to change.
+            Rpc(new SplitCollectionRequest
+            {
+                Collection = "small",
+                Shards = SweepSite.SmallShardCount,
+                WithoutBackup = true,
+            }),
+            Rpc(new CancelSplitRequest { Collection = "small" }),
+            Command("collections split small --cancel"),
             Rpc(otherRules).Then(resetRules),
             Command("placement set small --avoid-zone closed").Then(resetRules),
         ];
