@@ -14,7 +14,6 @@ namespace Vectron.PlacementDriver.Benchmarks.Sweeps;
 internal sealed partial class SweepSite
 {
     private const int ConcurrentCreations = 8;
-    private const int SmallShardCount = 12;
 
     private static readonly string[] NodeArguments = ["-first-routes-wait", "0s"];
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(20);
@@ -122,7 +121,7 @@ internal sealed partial class SweepSite
         };
         await Parallel.ForEachAsync(
             requests
-                .Append(new() { Name = "small", Dimension = 4, Shards = SmallShardCount })
+                .Append(new() { Name = "small", Dimension = 4, Shards = ISweepSite.SmallShardCount })
                 .Append(new() { Name = "switch", Dimension = 4, Shards = 1 }),
             options,
             async (request, token) => await client.Admin.CreateCustomCollectionAsync(request, call: null, token));

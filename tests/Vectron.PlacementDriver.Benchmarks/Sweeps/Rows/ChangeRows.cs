@@ -30,7 +30,7 @@ internal static class ChangeRows
             Rpc(new SplitCollectionRequest
             {
                 Collection = "small",
-                Shards = SweepSite.SmallShardCount,
+                Shards = ISweepSite.SmallShardCount,
                 WithoutBackup = true,
             }),
             Rpc(new CancelSplitRequest { Collection = "small" }),

@@ -11,6 +11,9 @@ namespace Vectron.PlacementDriver.Benchmarks.Sweeps.Rows;
 /// </summary>
 internal interface ISweepSite
 {
+    /// <summary>The shards of the collection "small".</summary>
+    const int SmallShardCount = 12;
+
     /// <summary>What the rows know about the cluster, and have learned from earlier answers.</summary>
     SweepFacts Facts { get; }
 
