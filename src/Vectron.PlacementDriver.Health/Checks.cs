@@ -64,6 +64,7 @@ public static class Checks
     public static readonly CheckDefinition ShardsStarting = Add(new("shards-starting", CanFailCalls));
     public static readonly CheckDefinition ShardsOverReplicated = Add(new("shards-over-replicated", Harmless));
     public static readonly CheckDefinition ShardsLarge = Add(new("shards-large", Harmless));
+    public static readonly CheckDefinition SplitRequested = Add(new("split-requested", Harmless));
     public static readonly CheckDefinition ShardsNeedWrite = Add(new("shards-need-write", Harmless));
     public static readonly CheckDefinition MovesNeedScrub = Add(new("moves-need-scrub", Harmless));
     public static readonly CheckDefinition ScrubDue = Add(new("scrub-due", Harmless));

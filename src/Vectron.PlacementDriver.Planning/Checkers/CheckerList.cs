@@ -55,6 +55,7 @@ internal static class CheckerList
         new LimitChecker(),
         new CrowdedWorkerChecker(),
         new LargeShardChecker(),
+        new RequestedSplitChecker(),
         new ChangedWorkerChecker(),
         new LocationSpellingChecker(),
         new ZoneLayoutChecker(),

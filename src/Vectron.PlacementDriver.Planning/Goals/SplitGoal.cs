@@ -53,13 +53,24 @@ public static class SplitGoal
 
         var context = new PlacementContext(state);
         var obstacles = starts.Select(start => ReshapeRule.FindObstacle(context, start)).ToArray();
-        var needsOperator = obstacles.All(obstacle => obstacle?.Code is MessageCode.SplitOfDamagedShard
-            or MessageCode.SplitNeedsFanOut or MessageCode.WorkerCannotSplit or MessageCode.DisksTooFullToSplit);
+        var needsOperator = request.Origins.Zip(obstacles).All(each => IsLasting(state, each.First, each.Second));
         return pending with
         {
             Verdict = needsOperator ? GoalVerdict.NeedsOperator : GoalVerdict.Pending,
             Reason = obstacles[0]?.ToString() ?? "the split begins soon, unless a node is short of memory",
-            ShardIdsToScrub = [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
+            ShardIdsToScrub = obstacles[0]?.Code == MessageCode.ReplicaMightLackVectors && !needsOperator
+                ? [request.Origins[0]]
+                : [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
         };
     }
+
+    // Moves end, silent workers return or are replaced, and scrubs clear doubts. Anything else stays.
+    private static bool IsLasting(PlacementSnapshot state, ulong originId, CodedMessage? obstacle) =>
+        obstacle?.Code switch
+        {
+            MessageCode.ReplicaMightLackVectors => SplitGuards.FindDamage(state, state.Shards[originId]) is not null,
+            MessageCode.SplitOfDamagedShard or MessageCode.SplitNeedsFanOut or MessageCode.TooManyShards => true,
+            MessageCode.WorkerCannotSplit or MessageCode.DisksTooFullToSplit or MessageCode.DeciderListFull => true,
+            _ => false,
+        };
 }

@@ -32,7 +32,7 @@ internal sealed partial class MovePlanning
     private bool MayHoldLostWrites(Shard shard, ulong workerId)
     {
         // Testing the shard first saves looking up the worker, which balancing would do very often.
-        if (shard is { CopyRecords: null, Scrub: null or { Differences: null } })
+        if (shard is { CopyRecords: null, CountDifference: null, Scrub: null or { Differences: null } })
         {
             return false;
         }

@@ -78,6 +78,12 @@ public sealed record LeaveFreeze(bool Force) : Command
             ReshapeSteps.Complete(draft, reshape);
         }
 
+        foreach (var reshape in draft.Reshapes.Values.Where(reshape => reshape.Traces is not null))
+        {
+            var traces = ReshapeTraces.Of(draft.FindShard(reshape.Id)!, draft.FindShard(reshape.Successors[0])!);
+            draft.Put(reshape with { Traces = traces });
+        }
+
         var code = Force ? MessageCode.ClusterThawedByForce : MessageCode.ClusterThawed;
         var frozenSeconds = (draft.ClockUnixMs - freeze.SinceUnixMs) / 1000;
         var differingShardCount = review.ShardsWithDifferentMembers.Length;

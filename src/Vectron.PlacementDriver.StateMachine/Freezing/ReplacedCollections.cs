@@ -8,30 +8,40 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.Freezing;
 
 /// <summary>
-/// Finds the collections that were probably split after the backup. Their vectors are then only in shards that the
-/// state does not know, and that the workers delete once the freeze ends.
+/// Finds the collections that were probably split after the backup, although the state cannot complete that split.
+/// Their latest vectors are then only in shards that the workers would delete after the freeze.
 /// </summary>
 internal static class ReplacedCollections
 {
-    /// <summary>Returns their names in order. Scans all shards if a worker runs an unknown one.</summary>
+    /// <summary>Returns their names in order.</summary>
     public static ImmutableArray<string> Find(IPlacementState state, IEnumerable<Shard> shards, ClusterFreeze freeze)
     {
-        if (state.FeatureLevel < FeatureLevels.GuardedSplits || !state.AllWorkers.Any(MayRunUnknownSuccessor))
+        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
         {
             return [];
         }
 
-        var knownOriginIds = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToArray();
-        return
-        [
-            .. shards.Where(shard => shard is { Retiring: false, Bootstrapped: true, Reported: null })
-                .Where(shard => !knownOriginIds.Contains(shard.Id))
-                .Where(shard => !CompletedReshapes.IsRedundantSuccessor(state, shard))
-                .Where(shard => state.GetReplicas(shard).Any(IsReplaced))
-                .Select(shard => shard.Collection)
-                .Distinct()
-                .Order(StringComparer.Ordinal),
-        ];
+        var completed = CompletedReshapes.Find(state, freeze);
+        var knownOriginIds = completed.SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
+        var withUnknownSuccessors = shards
+            .Where(shard => shard is { Retiring: false, Bootstrapped: true, Reported: null })
+            .Where(shard => !knownOriginIds.Contains(shard.Id))
+            .Where(shard => !CompletedReshapes.IsRedundantSuccessor(state, shard))
+            .Where(shard => state.GetReplicas(shard).Any(IsReplaced))
+            .Select(shard => shard.Collection);
+        var undecided = state.Reshapes.Values.Except(completed)
+            .Where(reshape => IsUndecided(state, reshape))
+            .Select(reshape => reshape.Collection);
+        return [.. withUnknownSuccessors.Union(undecided).Order(StringComparer.Ordinal)];
+    }
+
+    // Some successors have finished, or the origin is gone, and other successors have not reported.
+    private static bool IsUndecided(IPlacementState state, ShardReshape reshape)
+    {
+        var isOriginGone = state.FindShard(reshape.Id) is { Reported: null } origin
+            && state.GetReplicas(origin).Any(replica => replica.IsStopped);
+        return (isOriginGone || CompletedReshapes.MayHaveTakenWrites(reshape))
+            && reshape.Successors.Any(id => state.FindShard(id)!.Reported is null);
     }
 
     private static bool IsReplaced(Replica replica) =>

@@ -75,7 +75,8 @@ internal static partial class EnglishMessages
         // {0} is a Raft address. {1} and {2} are the ids of the new and the old data directory.
         (MessageCode.OtherDiskAtAddress, "a worker registered at {0} with data disk {1:q} instead of {2:q}"),
         (MessageCode.HeartbeatOfRetired,
-            "worker '{0}' lost its disk or was decommissioned: it must register again to get a new id"),
+            "worker '{0}' lost its disk or was decommissioned, and its id is retired: "
+                + "it must register again to get a new id"),
         (MessageCode.HeartbeatOfRemoved, "worker '{0}' was removed by an operator: it must register again"),
         (MessageCode.HeartbeatOfUnknown, "worker '{0}' is not registered: it must register before it sends heartbeats"),
 

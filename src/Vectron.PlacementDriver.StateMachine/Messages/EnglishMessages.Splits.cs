@@ -14,8 +14,6 @@ internal static partial class EnglishMessages
         (MessageCode.SplitOfShardIntoMany, "split of shard {0} into {1} to {2}"),
         (MessageCode.SplitCalledOff, "the split of collection {0:q} was called off: {1}"),
         (MessageCode.SplitCancelled, "an operator cancelled it"),
-        (MessageCode.CancelAwaitsLeader,
-            "shard {0} has no leader, so its successors may have the only copies. Try again once it has one"),
 
         // Why a split is refused, or waits.
         (MessageCode.SplitUnderWay, "a split or merge of collection {0:q} is under way. Wait for it, or call it off"),
@@ -38,8 +36,8 @@ internal static partial class EnglishMessages
         (MessageCode.SuccessorUncounted, "the leader of shard {0} has not reported its number of vectors"),
         (MessageCode.SuccessorsDoNotAddUp, "the new shards have {0:vector}, but the old ones have {1}"),
 
-        (MessageCode.ThawWouldDeleteCollections, "workers that can split run unknown shards, and no longer run those "
-            + "of {0:collection}, such as {1}. After a split, those unknown shards have the only copies, and would be "
-            + "deleted. Restore a newer backup, or add --accept-loss"),
+        (MessageCode.ThawWouldDeleteCollections, "the workers seem to have split {0:collection} after the backup, "
+            + "such as {1}. The new shards then have the only copies, and would be deleted. "
+            + "Start all workers, restore a newer backup, or add --accept-loss"),
     ];
 }

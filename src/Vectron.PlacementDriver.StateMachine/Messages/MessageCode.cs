@@ -248,7 +248,7 @@ internal enum MessageCode
     ListOfMemberFull, DrainDoesNotFit,
     WorkerDecommissioning, WorkerDecommissioned,
     CountsDiffer, CountsDifferInShards,
-    SplitRequested, PlanRequestedSplit, SplitOfShardIntoMany, SplitCalledOff, SplitCancelled, CancelAwaitsLeader,
+    SplitRequested, PlanRequestedSplit, SplitOfShardIntoMany, SplitCalledOff, SplitCancelled,
     SplitUnderWay, SplitNeedsMultiple, SplitNeedsFanOut, WorkersCannotSplit, WorkersReportNoCounts, DisksTooFullToSplit,
     MergeNeedsSameWorkers, SplitOfDamagedShard, SplitAwaitsScrub, ReshapeAwaitsBackup,
     SealedCopiesUnequal, SuccessorUncounted, SuccessorsDoNotAddUp, ThawWouldDeleteCollections,

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
 /// <summary>
-/// Calls off the requested split of a collection. The shards that are already replaced stay so. Without a request, it
-/// changes nothing.
+/// Calls off a collection's request for a split, and its running splits and merges. The shards that are already
+/// replaced stay so.
 /// </summary>
 public sealed record CancelSplit(string Name) : Command
 {
@@ -23,7 +23,8 @@ public sealed record CancelSplit(string Name) : Command
             return CommandOutcome.Rejected(RejectionReason.NotFound, CollectionRule.CreateNotFoundMessage(Name));
         }
 
-        if (collection.Split is null)
+        var running = draft.Reshapes.Values.Where(reshape => reshape.Collection == Name).ToArray();
+        if (collection.Split is null && running.Length == 0)
         {
             return CommandOutcome.Accepted();
         }
@@ -33,18 +34,19 @@ public sealed record CancelSplit(string Name) : Command
             return freeze.Reject(MessageCode.NothingReshaped.With());
         }
 
-        var running = draft.Reshapes.Values.Where(reshape => reshape.Collection == Name).ToArray();
-        if (Array.Find(running, reshape => !ReshapeReview.IsAbortSafe(draft, reshape)) is { } unsafeToAbort)
-        {
-            var reason = MessageCode.CancelAwaitsLeader.With(unsafeToAbort.Id);
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
-        }
-
         var cause = MessageCode.SplitCancelled.With();
         ReshapeSteps.CallOffRequest(draft, Name, cause);
         foreach (var reshape in running)
         {
-            ReshapeSteps.Abort(draft, reshape, cause);
+            if (ReshapeReview.IsAbortSafe(draft, reshape))
+            {
+                ReshapeSteps.Abort(draft, reshape, cause);
+            }
+            else
+            {
+                // The review aborts it once its origins have leaders.
+                draft.Put(reshape with { DeadlineUnixMs = draft.ClockUnixMs });
+            }
         }
 
         return CommandOutcome.Accepted();

@@ -37,21 +37,45 @@ internal static class CompletedReshapes
     public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) =>
         state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming
-        && shard.Origins.All(id => HasLeaderReportedSinceFreeze(state, id));
+        && shard.Origins.All(id => HasLeaderReportedSinceFreeze(state, id))
+        && !(state.Reshapes.TryGetValue(shard.ReshapeId, out var reshape) && MayHaveTakenWrites(reshape));
 
-    private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
-        reshape.Successors.All(id => HasLeaderReportedSinceFreeze(state, id))
-        && reshape.Origins.All(id => WasDroppedEverywhere(state, freeze, id));
+    /// <summary>Whether the routes may have changed, so that only the successors have the latest writes.</summary>
+    public static bool MayHaveTakenWrites(ShardReshape reshape) =>
+        reshape.Traces is { CompletedOn.IsEmpty: false } or { Finished.IsEmpty: false, ReopenedOn.IsEmpty: true };
+
+    private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape)
+    {
+        // Once all successors are finished, the routes may have changed before any worker has heard of it.
+        var areAllFinished = reshape.Traces is { ReopenedOn.IsEmpty: true } traces
+            && traces.Finished.Length == reshape.Successors.Length;
+        if (areAllFinished || reshape.Traces is { CompletedOn.IsEmpty: false })
+        {
+            return true;
+        }
+
+        return reshape.Successors.All(id => HasLeaderReportedSinceFreeze(state, id))
+            && reshape.Origins.All(id => WasDropped(state, freeze, id));
+    }
 
     private static bool HasLeaderReportedSinceFreeze(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { } shard && HasLeaderReportedSinceFreeze(shard);
 
     private static bool HasLeaderReportedSinceFreeze(Shard shard) => shard.Reported is not null;
 
-    private static bool WasDroppedEverywhere(IPlacementState state, ClusterFreeze freeze, ulong originId) =>
-        state.FindShard(originId) is { } origin
-        && !HasLeaderReportedSinceFreeze(origin)
-        && state.GetReplicas(origin).All(replica => WasDropped(replica, freeze));
+    // A group that most members have dropped can never serve again. Lower levels need the word of all members.
+    private static bool WasDropped(IPlacementState state, ClusterFreeze freeze, ulong originId)
+    {
+        if (state.FindShard(originId) is not { } origin || HasLeaderReportedSinceFreeze(origin))
+        {
+            return false;
+        }
+
+        var droppedCount = state.GetReplicas(origin).Count(replica => WasDropped(replica, freeze));
+        return state.FeatureLevel >= FeatureLevels.GuardedSplits
+            ? droppedCount > origin.Replicas.Length / 2
+            : droppedCount == origin.Replicas.Length;
+    }
 
     private static bool WasDropped(in Replica replica, ClusterFreeze freeze)
     {

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
@@ -29,6 +30,9 @@ internal static class ReshapeSteps
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + draft.Settings.ReshapePatienceMs,
             AwaitsBackup = awaitsBackup ? true : null,
+            Traces = draft.FeatureLevel >= FeatureLevels.GuardedSplits
+                ? ReshapeTraces.Of(origins[0], draft.FindShard(successorIds[0])!)
+                : null,
         };
         draft.Put(reshape);
         foreach (var origin in origins)

@@ -54,4 +54,8 @@ public sealed record ShardReshape
     /// <summary>True until a backup has the successors; otherwise null. Until then, the origins stay open.</summary>
     [SinceLevel(FeatureLevels.GuardedSplits)]
     public bool? AwaitsBackup { get; init; }
+
+    /// <summary>What a freeze needs to tell whether the workers have gone on; null below its feature level.</summary>
+    [SinceLevel(FeatureLevels.GuardedSplits)]
+    public ReshapeTraces? Traces { get; init; }
 }

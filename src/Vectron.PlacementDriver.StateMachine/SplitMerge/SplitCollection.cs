@@ -35,6 +35,11 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
         var shardIds = collection.Routes.ShardIds;
         if (Shards == (collection.Split?.Shards ?? shardIds.Length))
         {
+            if (collection.Split is null && collection.ChosenShards != Shards)
+            {
+                draft.Put(collection with { ChosenShards = Shards });
+            }
+
             return CommandOutcome.Accepted();
         }
 
@@ -81,6 +86,7 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
         }
 
         return SplitGuards.FindUnableWorkers(draft, origins)
+            ?? origins.Select(origin => SplitGuards.FindDamage(draft, origin)).FirstOrDefault(each => each is not null)
             ?? SplitGuards.FindFullDisks(draft, origins)
             ?? FindFullList(new PlacementContext(draft), origins)
             ?? SplitGuards.FindUndeclaredFanOut(draft, collection);

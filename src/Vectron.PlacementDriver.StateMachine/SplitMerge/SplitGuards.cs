@@ -35,6 +35,11 @@ internal static class SplitGuards
             return MessageCode.MergeNeedsSameWorkers.With(origins[0].Id, origins[^1].Id);
         }
 
+        if (state.ShardCount + ReshapeRule.CountSuccessors(state, start) > state.Settings.MaxShards)
+        {
+            return MessageCode.TooManyShards.With(state.ShardCount, state.Settings.MaxShards);
+        }
+
         // The scrub comes last, so that none is asked for while something else is in the way.
         var copiedNow = state.Reshapes.Values.SelectMany(reshape => reshape.Origins).Select(id => state.FindShard(id)!);
         return FindUnableWorkers(state, origins)
@@ -86,11 +91,21 @@ internal static class SplitGuards
             copiedAtOnce.Where(shard => worker.Hosts(shard.Id)).Sum(each => ReplicaSize.GetReportedBytes(state, each));
     }
 
+    /// <summary>Explains that the copies of a shard may differ; null if nothing says so.</summary>
+    public static CodedMessage? FindDamage(IPlacementState state, Shard origin) =>
+        !CopyDamage.GetDifferences(origin).IsEmpty || state.GetReplicas(origin).Any(IsDamaged)
+            ? MessageCode.SplitOfDamagedShard.With(origin.Id)
+            : null;
+
+    // A move's newcomer is unverified only until it has its copy.
+    private static bool IsDamaged(Replica replica) =>
+        replica.WorkerId != replica.Shard.Move?.TargetId && CopyDamage.IsDamaged(replica);
+
     private static CodedMessage? FindDoubt(IPlacementState state, Shard origin)
     {
-        if (!CopyDamage.GetDifferences(origin).IsEmpty || state.GetReplicas(origin).Any(CopyDamage.IsDamaged))
+        if (FindDamage(state, origin) is { } damage)
         {
-            return MessageCode.SplitOfDamagedShard.With(origin.Id);
+            return damage;
         }
 
         // A scrub needs two copies and a vector to compare.

@@ -47,6 +47,9 @@ public interface IPlacementState
     /// <summary>The kinds of scheduling that are paused.</summary>
     ImmutableArray<SchedulingPause> Pauses { get; }
 
+    /// <summary>The number of shards, including those that form or retire.</summary>
+    int ShardCount { get; }
+
     /// <summary>Splits and merges in progress, by id.</summary>
     ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; }
 

@@ -199,6 +199,8 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <inheritdoc/>
     IEnumerable<Worker> IPlacementState.AllWorkers => Workers.Values;
 
+    int IPlacementState.ShardCount => Shards.Count;
+
     /// <inheritdoc/>
     public Worker? FindWorker(ulong id) => Workers.GetValueOrDefault(id);
 

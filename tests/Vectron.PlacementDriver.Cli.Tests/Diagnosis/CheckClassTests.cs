@@ -13,7 +13,7 @@ public sealed class CheckClassTests
         Checks.CountsDiffer,
         Checks.ShardsOverReplicated, Checks.MovesNeedScrub, Checks.ScrubDue, Checks.ScrubOverdue, Checks.TrustReplicas,
         Checks.BasicWorkers, Checks.WorkerChanged, Checks.WorkerCrowded, Checks.WorkerDraining, Checks.WorkerDrained,
-        Checks.DeletedShardFolders, Checks.SearchOnly, Checks.ShardsLarge,
+        Checks.DeletedShardFolders, Checks.SearchOnly, Checks.ShardsLarge, Checks.SplitRequested,
         Checks.HostSpread, Checks.RackSpread, Checks.ZoneSpread, Checks.ZoneLayout, Checks.CollectionSpread,
         Checks.CollectionRules, Checks.RuleTooNarrow, Checks.RuleUnknownName, Checks.NoSpare, Checks.BalancingWaits,
         Checks.Paused, Checks.Limits, Checks.LocationSpelling,

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
@@ -14,6 +15,8 @@ public sealed partial class AdviceTests
         new("limits", "delete some", () => Set(Running(), "max_collections", 1),
             fleet => Apply(fleet, new DeleteCollection("docs"))),
         new("worker-crowded", "fewer shards", WithCrowdedWorker, RecreateWithFewerShards, [FleetKind.FullSnapshots]),
+        new("split-requested", "collections split --cancel", WithRequestedSplit,
+            fleet => Apply(fleet, new CancelSplit("docs")), [FleetKind.FullSnapshots]),
         new("shards-large", "a new collection with 16 shards", WithLargeShards, RecreateWithMoreShards, Extended),
     ];
 
@@ -40,4 +43,15 @@ public sealed partial class AdviceTests
 
     private static void RecreateWithFewerShards(Fleet fleet) =>
         Set(Apply(fleet, new DeleteCollection("docs")), "shards_per_collection", 1).CreateCollection();
+
+    // These workers cannot split, as if they had been downgraded after the request.
+    private Fleet WithRequestedSplit()
+    {
+        var fleet = Written();
+        var docs = fleet.State.Collections["docs"];
+        var request = new SplitRequest(2 * docs.Routes.ShardIds.Length, Parts: 2, docs.Routes.ShardIds, true);
+        var collections = fleet.State.Collections.SetItem("docs", docs with { Split = request });
+        fleet.Cluster.Machine.Restore(fleet.State with { Collections = collections });
+        return fleet;
+    }
 }

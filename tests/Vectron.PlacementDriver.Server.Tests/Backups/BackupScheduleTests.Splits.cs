@@ -14,7 +14,11 @@ public sealed partial class BackupScheduleTests
         createFile = path => isDiskFull ? throw new IOException("the disk has failed") : File.Create(path);
         using var schedule = CreateSchedule(replication);
         await schedule.RunOnceAsync(CancellationToken.None);
-        replication.Restore(scenario.Cluster.Current with { Identity = replication.Current.Identity });
+        replication.Restore(scenario.Cluster.Current with
+        {
+            Identity = replication.Current.Identity,
+            AppliedIndex = replication.Current.AppliedIndex,
+        });
 
         isDiskFull = true;
         await schedule.RunOnceAsync(CancellationToken.None);

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
@@ -20,7 +21,8 @@ public sealed class SplitRefusalTests
         var state = BusyFleet.Create(workerCount: 3, shardCount: 1);
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(state.ClockUnixMs));
         var replication = new InMemoryReplicationHost(time) { HeapLimitBytes = heapLimitBytes };
-        replication.Restore(state with { Settings = state.Settings with { SplitVectors = 1_000 } });
+        var settings = state.Settings with { SplitVectors = 1_000, GatewaysFanOut = 1 };
+        replication.Restore(state with { Settings = settings });
         using var members = new MemberMonitor(replication, new ClientCertificateTracker(time), time);
         await members.StartAsync(CancellationToken.None);
         await members.FirstSurvey;
@@ -44,6 +46,10 @@ public sealed class SplitRefusalTests
                 replication.Apply(heartbeat with { ShardLoads = [new ShardLoad(1, 5_000, 0)] });
             }
         }
+
+        var shard = replication.Current.Shards[1];
+        var clean = new ScrubResult(replication.Current.Revision, 1, [], []);
+        replication.Apply(new RecordScrub([new ScrubbedShard(1, shard.Epoch, shard.Replicas, [], clean)]));
 
         (scheduler.GetNextCommand() is StartReshapes).Should().Be(splits);
     }

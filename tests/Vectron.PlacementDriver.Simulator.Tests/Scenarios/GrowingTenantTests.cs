@@ -34,7 +34,8 @@ public sealed class GrowingTenantTests
     {
         for (var seed = 0; seed < 6; seed++)
         {
-            var fault = At(SplitSecond + 2 + (3 * seed), Enum.Parse<StepKind>(kind)) with { For = TimeSpan.FromSeconds(40) };
+            var second = SplitSecond + 2 + (3 * seed);
+            var fault = At(second, Enum.Parse<StepKind>(kind)) with { For = TimeSpan.FromSeconds(40) };
             fault = fault.Do == StepKind.Driver
                 ? fault with { Fault = DriverFault.LeaderKilled, For = TimeSpan.FromSeconds(3) }
                 : fault with { Workers = $"{1 + seed}" };

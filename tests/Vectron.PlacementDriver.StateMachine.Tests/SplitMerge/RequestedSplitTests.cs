@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.SplitMerge;
 
@@ -93,12 +94,15 @@ public sealed class RequestedSplitTests
     [Fact]
     public void Start_OfAShardWithUnequalCounts_NeedsAnOperator()
     {
-        Cluster.Apply(new RecordComparedCounts([new(1, Epoch: 1) { Difference = new(3, 4_999, 1, 5_000) }]));
-
         Request(2);
+
+        Cluster.Apply(new RecordComparedCounts([new(1, Epoch: 1) { Difference = new(3, 4_999, 1, 5_000) }]));
 
         scenario.PlanReshapes().Should().BeEmpty();
         Check(2).Verdict.Should().Be(GoalVerdict.NeedsOperator);
+        Cluster.Current.GetFindingsText("split-requested").Should().Contain("would make a loss final");
+        Cluster.Apply(new CancelSplit("docs"));
+        Request(2).Message.Code.Should().Be(MessageCode.SplitOfDamagedShard);
     }
 
     [Theory]
@@ -170,6 +174,62 @@ public sealed class RequestedSplitTests
         Cluster.Apply(new LeaveFreeze(Force: true) { AcceptsLoss = true }).Message.Should().BeEmpty();
     }
 
+    // The origin has epoch 1 until its seal. The second successor may lack a leader that reports.
+    [Theory]
+    [InlineData(3, 1, 0, true)]
+    [InlineData(2, 1, 2, true)]
+    [InlineData(2, 1, 1, false)]
+    [InlineData(3, 2, 2, false)]
+    [InlineData(1, 1, 0, false)]
+    public void Thaw_OfTheSplitsBackup_CompletesIt_IfTheRoutesMayHaveChanged_AlthoughTheOriginStillRuns(
+        ulong originEpoch, ulong successorEpoch, int finishedCount, bool completes)
+    {
+        FreezeWhileCopying();
+        foreach (var id in new ulong[] { 1, 2, 3 })
+        {
+            var finished = new ulong[] { 2, 3 }.Take(id == 1 ? finishedCount : 0);
+            Report(id, [new(1, 9, originEpoch), new(2, 9, successorEpoch), new(3, 9, successorEpoch)], finished);
+        }
+
+        Cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty();
+
+        scenario.RoutedShardIds.Should().Equal(completes ? [2, 3] : [1UL]);
+    }
+
+    [Fact]
+    public void Thaw_OfTheSplitsBackup_CompletesIt_IfMostWorkersHaveDroppedTheOrigin()
+    {
+        FreezeWhileCopying();
+        Report(1, [new(2, 9, 1), new(3, 9, 1)], finishedIds: []);
+        Report(2, [new(2, 9, 1), new(3, 9, 1)], finishedIds: []);
+
+        Cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty();
+
+        scenario.RoutedShardIds.Should().Equal(2, 3);
+    }
+
+    [Fact]
+    public void Thaw_AfterAnAbortThatReachedOnlyOneWorker_KeepsTheOrigin()
+    {
+        FreezeWhileCopying();
+        Report(1, [new(1, 9, 2), new(2, 9, 1), new(3, 9, 1)], finishedIds: [2, 3]);
+        Report(2, [new(1, 9, 3), new(2, 9, 2), new(3, 9, 2)], finishedIds: []);
+
+        Cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty();
+
+        scenario.RoutedShardIds.Should().Equal(1);
+    }
+
+    [Fact]
+    public void Thaw_WhileOneSuccessorHasFinishedAndTheOtherIsUnheard_NeedsConsent()
+    {
+        FreezeWhileCopying();
+        Report(1, [new(1, 9, 2), new(2, 9, 1)], finishedIds: [2]);
+
+        Cluster.Apply(new LeaveFreeze(Force: false)).IsAccepted.Should().BeFalse();
+        Cluster.Apply(new LeaveFreeze(Force: true)).Message.Code.Should().Be(MessageCode.ThawWouldDeleteCollections);
+    }
+
     [Fact]
     public void Merge_OfShardsOnDifferentWorkers_IsRefused()
     {
@@ -190,6 +250,28 @@ public sealed class RequestedSplitTests
     private CommandOutcome Request(int shards) => Cluster.Apply(new SplitCollection("docs", shards, SkipsBackup: true));
 
     private GoalStatus Check(int shards) => SplitGoal.Check(Cluster.Current, "docs", shards);
+
+    private void FreezeWhileCopying()
+    {
+        Request(2);
+        scenario.StartPlannedReshapes();
+        scenario.SendAllHeartbeats();
+        Cluster.Apply(new DeclareRestore(""));
+        Cluster.UnixMs += 20_000;
+    }
+
+    // Worker 1 leads every shard.
+    private void Report(ulong workerId, ShardProgressReport[] shards, IEnumerable<ulong> finishedIds) =>
+        Cluster.Apply(TestCluster.Heartbeat(workerId) with
+        {
+            RunningShards = [.. shards.Select(shard => shard.ShardId)],
+            Leaders = [.. shards.Select(shard => new ShardLeaderReport(shard.ShardId, 1))],
+            Memberships = workerId == 1
+                ? [.. shards.Select(shard => new ShardMembershipReport(shard.ShardId, 3, [1, 2, 3]))]
+                : [],
+            Progress = [.. shards],
+            Origins = [.. finishedIds.Select(id => new OriginReport(id, 1, IsFollowing: true, SealedEpoch: 2))],
+        });
 
     private void RunHeartbeats()
     {

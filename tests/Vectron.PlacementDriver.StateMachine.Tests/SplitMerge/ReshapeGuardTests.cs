@@ -44,7 +44,7 @@ public sealed class ReshapeGuardTests
     }
 
     [Fact]
-    public void RestoredSplit_IsCompletedOnlyIfEveryWorkerShowsThatItDroppedTheOrigin()
+    public void RestoredSplit_IsCompletedOnlyIfMostWorkersShowThatTheyDroppedTheOrigin()
     {
         scenario.StartPlannedReshapes();
         scenario.SendAllHeartbeats();
@@ -75,7 +75,8 @@ public sealed class ReshapeGuardTests
 
     private bool IsCompletedWith(Worker worker)
     {
-        var state = Cluster.Current with { Workers = Cluster.Current.Workers.SetItem(worker.Id, worker) };
+        var workers = Cluster.Current.Workers.SetItem(2, Cluster.Worker(2) with { Healthy = false });
+        var state = Cluster.Current with { Workers = workers.SetItem(worker.Id, worker) };
         return !CompletedReshapes.Find(state, state.Freeze!).IsEmpty;
     }
 }

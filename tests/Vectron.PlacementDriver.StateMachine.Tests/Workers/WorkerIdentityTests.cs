@@ -25,7 +25,8 @@ public sealed class WorkerIdentityTests
         cluster.Worker(2).RaftAddress.Should().Be("worker-1:9191");
         cluster.SendHeartbeat(1).ShouldBeRejected(
             RejectionReason.NotFound,
-            "worker '1' lost its disk or was decommissioned: it must register again to get a new id");
+            "worker '1' lost its disk or was decommissioned, and its id is retired: "
+            + "it must register again to get a new id");
         cluster.SendHeartbeat(2).IsAccepted.Should().BeTrue();
     }
 

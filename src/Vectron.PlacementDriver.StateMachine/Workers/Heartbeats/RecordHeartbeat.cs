@@ -195,6 +195,10 @@ public sealed record RecordHeartbeat(
             LearnerReports.ApplyHeartbeat(draft, before, this);
             ReshapeEvidence.ApplyHeartbeat(draft, after, this);
         }
+        else
+        {
+            ReshapeTraces.ApplyHeartbeat(draft, this);
+        }
 
         ShardRetirement.ApplyHeartbeat(draft, after, this);
     }
