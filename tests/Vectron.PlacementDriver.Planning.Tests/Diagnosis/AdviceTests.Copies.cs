@@ -86,7 +86,7 @@ public sealed partial class AdviceTests
 
     private Fleet WithUnequalCounts()
     {
-        var fleet = Written();
+        var fleet = Run(Distrust(Start("a a a a")).CreateCollection(), 1);
         var shard = fleet.Shards.First();
         var followerId = shard.Replicas.First(id => id != shard.LeaderId);
         var difference = new CountDifference(followerId, 400, shard.LeaderId, 600);
