@@ -93,7 +93,11 @@ internal static class ReshapeSteps
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
-            ShardRetirement.Start(draft, origin with { ReshapeId = 0, Published = Shard.PublishCurrent });
+
+            // A restored state may have missed the seal, and its next list must not lift it.
+            var isSealed = origin.Sealed || CompletedReshapes.MayHaveTakenWrites(reshape);
+            var replaced = origin with { ReshapeId = 0, Published = Shard.PublishCurrent, Sealed = isSealed };
+            ShardRetirement.Start(draft, replaced);
         }
 
         var elapsedSeconds = (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000;

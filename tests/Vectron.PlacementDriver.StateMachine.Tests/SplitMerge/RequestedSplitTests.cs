@@ -194,6 +194,7 @@ public sealed class RequestedSplitTests
         Cluster.Apply(new LeaveFreeze(Force: false)).Message.Should().BeEmpty();
 
         scenario.RoutedShardIds.Should().Equal(completes ? [2, 3] : [1UL]);
+        Cluster.Shard(1).Sealed.Should().Be(completes);
     }
 
     [Fact]
