@@ -43,6 +43,9 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         // Nothing awaits the request if a majority is reached first.
         ObserveException(request);
         var firstFinished = await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken);
+
+        // The wait ignores the token if the request had already ended.
+        cancellationToken.ThrowIfCancellationRequested();
         if (firstFinished != request)
         {
             return null;
