@@ -17,4 +17,4 @@ plan=$(vectron-pd plan --output json | grep -oP '"hash": *"\K\w+')
 send STOP simulator
 vectron-pd plan apply "$plan" --yes
 example roughly placement.md 'explain 1 --worker 4'
-prints 'moves in progress' vectron-pd moves
+prints '1 move in progress' vectron-pd moves
