@@ -18,7 +18,7 @@ public sealed partial class PlacementDriverAdmin
             call,
             cancellationToken);
 
-    /// <summary>Revokes the credentials that a name has now. The call carries an idempotency key.</summary>
+    /// <summary>Revokes all credentials of a name, until it is admitted. The call carries an idempotency key.</summary>
     /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
     public Task<PlacementAnswer<RevokeNameResponse>> RevokeNameAsync(
         RevokeNameRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
@@ -26,6 +26,30 @@ public sealed partial class PlacementDriverAdmin
             nameof(AccessService.AccessServiceClient.RevokeName),
             CallKind.Write,
             static (node, message, options) => node.Access.RevokeNameAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Lets in a revoked name's new credentials. The call carries an idempotency key.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<AdmitNameResponse>> AdmitNameAsync(
+        AdmitNameRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(AccessService.AccessServiceClient.AdmitName),
+            CallKind.Write,
+            static (node, message, options) => node.Access.AdmitNameAsync(message, options),
+            request,
+            call,
+            cancellationToken);
+
+    /// <summary>Returns the credentials that the nodes know, with their last use.</summary>
+    /// <inheritdoc cref="PlacementDriverAdmin" path="/exception"/>
+    public Task<PlacementAnswer<ListCallersResponse>> ListCallersAsync(
+        ListCallersRequest request, PlacementCallOptions? call = null, CancellationToken cancellationToken = default) =>
+        runner.RunAsync(
+            nameof(AccessService.AccessServiceClient.ListCallers),
+            CallKind.Read,
+            static (node, message, options) => node.Access.ListCallersAsync(message, options),
             request,
             call,
             cancellationToken);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Commands;
@@ -72,6 +73,11 @@ public interface IReplicationHost
     /// </summary>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Asks every member which credentials it knows. The answer for a member that stays silent only names that member.
+    /// </summary>
+    Task<ListCallersResponse[]> AskCallersAsync(ListCallersRequest query, CancellationToken cancellationToken);
 
     /// <summary>Changes the cluster's members or its leader. A follower forwards the request.</summary>
     Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken);

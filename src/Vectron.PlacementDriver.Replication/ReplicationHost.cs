@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -40,6 +41,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly FeatureLevelKeeper levelKeeper;
     private readonly NodeDescriber describer;
     private readonly MemberSurvey survey;
+    private readonly CallerSurvey callerSurvey;
     private readonly MemberChangeRouter memberChanges;
     private readonly Quarantine quarantine;
     private readonly StateComparison comparison;
@@ -78,6 +80,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         // These parts query and change the members.
         describer = new NodeDescriber(node, statusReporter, unreachableLeader, options, time, logger);
         survey = new MemberSurvey(node, describer, time);
+        callerSurvey = new CallerSurvey(node, options);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
         memberChanges = new MemberChangeRouter(node, Members, new MemberChangeRecorder(this, time, logger));
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
@@ -245,6 +248,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         survey.QueryAllAsync(cancellationToken);
 
     /// <inheritdoc/>
+    public Task<ListCallersResponse[]> AskCallersAsync(ListCallersRequest query, CancellationToken cancellationToken) =>
+        callerSurvey.QueryAllAsync(query, cancellationToken);
+
+    /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>
         ServingGate.FindLevelProblem(placement.Current) is { } problem
             ? Task.FromResult(new MemberChangeResult(MemberChangeOutcome.NotLeader, problem))
@@ -297,6 +304,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return memberChanges.HandleForwardedAsync(request, cancellationToken);
         };
         handlers.Describe = describer.DescribeThisNode;
+        handlers.AskCallers = callerSurvey.Answer;
         handlers.CompareState = quarantine.HandleCompareStateAsync;
         handlers.ReadIndex = async (follower, context) =>
         {

@@ -79,6 +79,9 @@ public sealed record ReplicationOptions
     /// <summary>Optional. Returns the advertised host if this node's certificate lacks it; otherwise null.</summary>
     public Func<string?>? FindHostMissingFromCertificate { get; init; }
 
+    /// <summary>Optional. Lists the credentials that this node knows.</summary>
+    public Func<ListCallersRequest, ListCallersResponse>? ListCallers { get; init; }
+
     /// <summary>Optional. Returns this node's <see cref="MemberReport.ClientCertificates"/>.</summary>
     public Func<ImmutableArray<ClientCertificateUse>>? GetClientCertificates { get; init; }
 

@@ -132,7 +132,8 @@ public static class FuzzTargets
     }
 
     private static void ReadTokens(byte[] text) =>
-        IgnoreExpectedException<CredentialException>(() => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text)));
+        IgnoreExpectedException<CredentialException>(
+            () => _ = TokenList.Parse("tokens", Encoding.UTF8.GetString(text).Split('\n')));
 
     private static void ReadRequest(byte[] bytes)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -155,6 +156,12 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         await SurveyDelay.WaitAsync(cancellationToken);
         return [report];
     }
+
+    /// <summary>Gives each member's answer to <see cref="AskCallersAsync"/>.</summary>
+    public List<Func<ListCallersRequest, ListCallersResponse>> CallerSources { get; } = [];
+
+    public Task<ListCallersResponse[]> AskCallersAsync(ListCallersRequest query, CancellationToken cancellationToken) =>
+        Task.FromResult(CallerSources.Select(source => source(query)).ToArray());
 
     /// <inheritdoc/>
     public Task<MemberChangeResult> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken) =>

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -108,6 +109,11 @@ public sealed class RunningServer : IAsyncDisposable
                 configureServices?.Invoke(builder.Services);
             },
             mapPeerEndpoints ?? (_ => { }));
+        if (replication is InMemoryReplicationHost host && app.Services.GetService<CallerTracker>() is { } callers)
+        {
+            host.CallerSources.Add(callers.List);
+        }
+
         await app.StartAsync().ConfigureAwait(false);
         return new RunningServer(app);
     }

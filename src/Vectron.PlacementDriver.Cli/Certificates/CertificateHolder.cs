@@ -27,7 +27,7 @@ internal sealed record CertificateHolder(ulong ClusterId, string Role, string Na
 
     /// <summary>The roles of all callers but nodes.</summary>
     public static ImmutableArray<string> ClientRoles { get; } =
-        [WorkerRole, "gateway", "viewer", "scrubber", "tenant-admin", "operator"];
+        [WorkerRole, "gateway", "viewer", "scrubber", "backup", "tenant-admin", "operator"];
 
     /// <summary>The URI by which a node recognizes the holder.</summary>
     public string Identity => $"vectron://{ClusterId}/{Role}/{Name}";

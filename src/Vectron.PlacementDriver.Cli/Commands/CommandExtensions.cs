@@ -65,6 +65,13 @@ internal static class CommandExtensions
             return (error.Code, error.Message + tlsHint);
         }
 
+        var isDenied = failure is PlacementDriverException { StatusCode: StatusCode.PermissionDenied };
+        if (isDenied && RequiredRoles.Describe(parsed) is { } roles
+            && !error.Message.EndsWith($"the role {roles}", StringComparison.Ordinal))
+        {
+            return (error.Code, $"{error.Message}. The whole command needs the role {roles}");
+        }
+
         return error;
     }
 

@@ -61,7 +61,17 @@ internal static class VersionGuard
     /// <exception cref="RefusedException">A member that has answered cannot.</exception>
     public static async Task CheckGoalsAsync(Session session, CancellationToken cancellationToken)
     {
-        var status = await session.FetchNodesAsync(cancellationToken);
+        GetClusterStatusResponse status;
+        try
+        {
+            status = await session.FetchNodesAsync(cancellationToken);
+        }
+        catch (PlacementDriverException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
+        {
+            // A worker may wait for its own drain, but not read the nodes. The wait itself notices an old node.
+            return;
+        }
+
         if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithGoals)) is { } node)
         {
             throw RefuseWait($"nothing was changed: node {node.NodeId} runs {node.Version}");

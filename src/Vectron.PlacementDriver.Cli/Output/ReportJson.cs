@@ -27,6 +27,8 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(RestoreReport))]
 [JsonSerializable(typeof(RevocationReport))]
 [JsonSerializable(typeof(RevocationsReport))]
+[JsonSerializable(typeof(AdmissionReport))]
+[JsonSerializable(typeof(CallersReport))]
 [JsonSerializable(typeof(RouteReport))]
 [JsonSerializable(typeof(SchedulingReport))]
 [JsonSerializable(typeof(ScrubReport))]

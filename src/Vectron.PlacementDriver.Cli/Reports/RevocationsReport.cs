@@ -10,7 +10,7 @@ internal sealed record RevocationsReport(ImmutableArray<RevocationsReport.Revoca
 {
     /// <summary>Creates the report from a response.</summary>
     public static RevocationsReport Of(ListRevocationsResponse response) =>
-        new([.. response.Revocations.Select(entry => new RevocationRow(entry.Name, entry.IssuedUpToUnixMs))]);
+        new([.. response.Revocations.Select(ToRow)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -21,15 +21,19 @@ internal sealed record RevocationsReport(ImmutableArray<RevocationsReport.Revoca
             return;
         }
 
-        var table = new TextTable("name", "issued up to");
+        var table = new TextTable("name", "refused");
         foreach (var row in Revocations)
         {
-            table.AddTextRow(row.Name, Display.FormatTime(row.IssuedUpToUnixMs));
+            var time = Display.FormatTime(row.IssuedUpToUnixMs);
+            table.AddTextRow(row.Name, row.UntilAdmitted ? "all, until admitted" : $"if issued up to {time}");
         }
 
         Display.WriteTable(console, table);
     }
 
-    /// <summary>A name, whose credentials are refused if they were issued at the given time or earlier.</summary>
-    internal sealed record RevocationRow(string Name, long IssuedUpToUnixMs);
+    private static RevocationRow ToRow(Revocation entry) =>
+        new(entry.Name, entry.IssuedUpToUnixMs, entry.UntilAdmitted);
+
+    /// <summary>A name, whose credentials are refused up to a time of issue, or all until it is admitted.</summary>
+    internal sealed record RevocationRow(string Name, long IssuedUpToUnixMs, bool UntilAdmitted);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -36,6 +37,7 @@ internal sealed class LimitChecker : ClusterChecker
                 "delete collections and lower shards_per_collection for new ones", settings.ShardsPerCollection),
             MeasureLists(context),
             MeasureLongestAnswer(state.ListSizes),
+            MeasureRevocations(state),
         ];
     }
 
@@ -104,6 +106,22 @@ internal sealed class LimitChecker : ClusterChecker
         var problem = $"the list of {entries} takes {FormatShare(use)} of the 4 MiB that clients accept; "
             + "Vectron's programs cannot read a longer one";
         return use with { Warning = new Violation(Severity.Warning, problem, cure) };
+    }
+
+    private static LimitUse MeasureRevocations(PlacementSnapshot state)
+    {
+        var count = state.Revocations?.Length ?? 0;
+        var limit = RevocationList.GetLimit(state.FeatureLevel);
+        var use = new LimitUse("revoked_names", (double)count / limit);
+        if (!IsNear(count, limit, step: 1))
+        {
+            return use;
+        }
+
+        var problem = InvariantText.Of($"the cluster has {count} revoked names, {FormatShare(use)} of its limit ")
+            + InvariantText.Of($"of {limit}; beyond it, no leaked key can be revoked");
+        const string Advice = "keep the rest for leaks: give workers short-lived certificates, and let those expire";
+        return use with { Warning = new Violation(Severity.Warning, problem, Advice) };
     }
 
     // Every worker gets its share of a new collection, so one full list refuses it, however empty the others are.

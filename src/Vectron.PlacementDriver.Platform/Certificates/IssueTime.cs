@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Platform.Certificates;
 
@@ -9,7 +10,7 @@ namespace Vectron.PlacementDriver.Platform.Certificates;
 /// Writes and reads the time at which a credential was issued, which decides whether a revocation covers it. The holder
 /// cannot change that time: a certificate's signature covers it, and so does a token's hash.
 /// </summary>
-public static class IssueTime
+public static partial class IssueTime
 {
     private const string TokenPrefix = "vpd1";
     private const int TokenSecretDigits = 64;
@@ -33,6 +34,9 @@ public static class IssueTime
         CultureInfo.InvariantCulture,
         $"{TokenPrefix}_{issuedUnixMs}_{RandomNumberGenerator.GetHexString(TokenSecretDigits, lowercase: true)}");
 
+    /// <summary>Whether a text holds something in the form of our tokens, even one that is cut short.</summary>
+    public static bool ContainsToken(string text) => TokenRegex().IsMatch(text);
+
     /// <summary>The time in a certificate's serial number, or else its start, in Unix milliseconds.</summary>
     public static long Of(X509Certificate2 certificate)
     {
@@ -48,4 +52,7 @@ public static class IssueTime
         && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var unixMs)
             ? unixMs
             : 0;
+
+    [GeneratedRegex(TokenPrefix + "_[0-9]{1,19}_[0-9a-f]{16}", RegexOptions.IgnoreCase)]
+    private static partial Regex TokenRegex();
 }

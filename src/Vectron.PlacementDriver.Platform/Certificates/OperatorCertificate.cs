@@ -27,7 +27,7 @@ public static class OperatorCertificate
             // The URI has the form vectron://CLUSTER/ROLE/NAME.
             return SubjectAlternativeNames.GetUris(certificate)
                 .Any(uri => uri.Split('/')
-                    is ["vectron:", "", _, "viewer" or "scrubber" or "tenant-admin" or "operator", _]);
+                    is ["vectron:", "", _, "viewer" or "scrubber" or "backup" or "tenant-admin" or "operator", _]);
         }
         catch (Exception failure) when (PemFile.IsFileFault(failure))
         {

@@ -118,6 +118,11 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     public Task<CompareStateResponse> CompareStateAsync(CompareStateRequest request, CancellationToken cancellationToken) =>
         CallAsync(bulkClient.CompareStateAsync, request, timings.CompareStateTimeout, cancellationToken);
 
+    /// <summary>Asks for the credentials that the peer knows.</summary>
+    public Task<AskCallersResponse> AskCallersAsync(
+        AskCallersRequest request, TimeSpan deadline, CancellationToken cancellationToken) =>
+        CallAsync(bulkClient.AskCallersAsync, request, deadline, cancellationToken);
+
     /// <summary>Passes proposals to the leader.</summary>
     /// <exception cref="RpcException">
     /// FAILED_PRECONDITION when the peer appended nothing, because it is not the leader or the request was damaged.

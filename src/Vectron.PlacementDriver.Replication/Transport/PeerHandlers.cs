@@ -15,6 +15,9 @@ internal sealed class PeerHandlers
     /// <summary>Handles the CompareState call.</summary>
     public Func<CompareStateRequest, ServerCallContext, Task<CompareStateResponse>>? CompareState { get; set; }
 
+    /// <summary>Handles the AskCallers call.</summary>
+    public Func<AskCallersRequest, AskCallersResponse>? AskCallers { get; set; }
+
     /// <summary>Handles the Propose call.</summary>
     public Func<ProposeRequest, ServerCallContext, Task<ProposeResponse>>? Propose { get; set; }
 

@@ -258,6 +258,15 @@ internal sealed class PeerServer(
     }
 
     /// <inheritdoc />
+    public override Task<AskCallersResponse> AskCallers(AskCallersRequest request, ServerCallContext context)
+    {
+        RequireServingWithoutConflict();
+        _ = RequireIntactFromMember(request, context);
+        var handler = handlers.AskCallers ?? throw CreateNotServingError();
+        return Task.FromResult(PeerChecksum.Add(handler(request)));
+    }
+
+    /// <inheritdoc />
     public override async Task<ProposeResponse> Propose(ProposeRequest request, ServerCallContext context)
     {
         RequireServingWithoutConflict();

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -70,11 +71,22 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
     public bool HasBackupWithPlacementOf(PlacementSnapshot state, DateTimeOffset now)
     {
         var backups = SortNewestFirst(ListByNameUpTo(state), now);
-        var lastRevokedUnixMs = state.Revocations?.Max(revocation => revocation.RevokedUnixMs) ?? 0;
+        var lastDecidedUnixMs = FindLastDecision(state);
         return backups.Select(backup => BackupOutline.ReadTotals(backup.Path)).Any(totals =>
             totals.NextWorkerId == state.NextWorkerId
             && totals.AssignmentsEpoch == state.AssignmentsEpoch
-            && totals.ClockUnixMs >= lastRevokedUnixMs);
+            && totals.ClockUnixMs >= lastDecidedUnixMs);
+    }
+
+    /// <summary>Whether a frozen cluster has revoked or admitted a name since its last backup.</summary>
+    public bool LacksRevocationsOf(PlacementSnapshot state, ClusterFreeze freeze)
+    {
+        // A restored cluster has no backups yet, and its older revocations come from the one that it has restored.
+        var savedUnixMs = ListByNameUpTo(state)
+            .Select(backup => BackupOutline.ReadTotals(backup.Path).ClockUnixMs)
+            .DefaultIfEmpty(freeze.SinceUnixMs)
+            .Max();
+        return FindLastDecision(state) > savedUnixMs;
     }
 
     /// <summary>Protects the <see cref="NewerBackups"/>, and returns this node's backups of the cluster.</summary>
@@ -96,6 +108,9 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
         var backups = SortNewestFirst(ListByNameUpTo(state), now);
         return [.. backups.Select(backup => backup.Path).Where(filesOfCluster.Contains)];
     }
+
+    private static long FindLastDecision(PlacementSnapshot state) =>
+        state.Revocations?.Max(revocation => revocation.DecidedUnixMs) ?? 0;
 
     private void CreateFolder()
     {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Vectron.PlacementDriver.Platform.Files;
+using Vectron.PlacementDriver.StateMachine.Access;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -12,6 +13,9 @@ internal sealed class BackupOutline
     // These lines are much shorter, so a file with a longer one is not worth reading.
     private const int MaxTotalsBytes = 1 << 20;
 
+    private static readonly EnumerationOptions AnyLetterCase =
+        new() { MatchCasing = MatchCasing.CaseInsensitive, IgnoreInaccessible = false };
+
     private readonly HashSet<string> raftAddresses = new(StringComparer.OrdinalIgnoreCase);
 
     private BackupOutline(string file) => Path = file;
@@ -19,6 +23,8 @@ internal sealed class BackupOutline
     public string Path { get; }
 
     public string ClusterUid { get; private set; } = "";
+
+    public ulong ClusterNumber { get; private set; }
 
     public long AppliedIndex { get; private set; }
 
@@ -33,20 +39,32 @@ internal sealed class BackupOutline
 
     public ulong AssignmentsEpoch { get; private set; }
 
+    /// <summary>The revoked names; complete only after <see cref="ReadRevocations"/>.</summary>
+    public List<Revocation> Revocations { get; } = [];
+
     /// <summary>Why the lines could not be read; null if they could. Earlier lines still count.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Reads the totals of every backup in a folder, of any cluster and node.</summary>
+    /// <exception cref="IOException">The folder cannot be listed.</exception>
+    public static BackupOutline[] ReadAllTotals(string directory) =>
+        [.. Directory.GetFiles(directory, "*.jsonl", AnyLetterCase).Select(ReadTotals)];
+
     /// <summary>Reads only the totals.</summary>
-    public static BackupOutline ReadTotals(string file) => Read(file, MaxTotalsBytes, lastKind: "totals");
+    public static BackupOutline ReadTotals(string file) => Read(file, MaxTotalsBytes, goesOnAfter: _ => false);
+
+    /// <summary>Reads the totals and the revoked names, which follow them, or in format 12 are part of them.</summary>
+    public static BackupOutline ReadRevocations(string file) =>
+        Read(file, FileSizeLimit.MaxBackupLineBytes, goesOnAfter: kind => kind is "totals" or "revocation");
 
     /// <summary>Reads the totals and the workers, which a backup lists before its shards.</summary>
     public static BackupOutline ReadWorkers(string file) =>
-        Read(file, FileSizeLimit.MaxBackupLineBytes, lastKind: "shard");
+        Read(file, FileSizeLimit.MaxBackupLineBytes, goesOnAfter: kind => kind != "shard");
 
     /// <summary>Whether the worker may have the cluster's vectors, even of deleted or moved shards.</summary>
     public bool MayHaveVectorsAt(string raftAddress) => NextShardId > 1 && raftAddresses.Contains(raftAddress);
 
-    private static BackupOutline Read(string file, int maxLineBytes, string lastKind)
+    private static BackupOutline Read(string file, int maxLineBytes, Func<string, bool> goesOnAfter)
     {
         var backup = new BackupOutline(file);
         try
@@ -55,7 +73,7 @@ internal sealed class BackupOutline
             new BackupLineReader(input, "the file") { MaxLineBytes = maxLineBytes }.Read(content =>
             {
                 backup.Add(content);
-                return content.Name != lastKind;
+                return goesOnAfter(content.Name);
             });
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -71,6 +89,10 @@ internal sealed class BackupOutline
         if (content.Name == "totals")
         {
             SetTotals(content.Value);
+        }
+        else if (content.Name == "revocation")
+        {
+            Revocations.Add(ReadRevocation(content.Value));
         }
         else if (content.Name == "worker")
         {
@@ -90,7 +112,22 @@ internal sealed class BackupOutline
             .FirstOrDefault(NextShardId) - 1;
         AssignmentsEpoch = totals.GetProperty("assignmentsEpoch").GetUInt64();
 
+        if (totals.TryGetProperty("revocations", out var revocations))
+        {
+            Revocations.AddRange(revocations.EnumerateArray().Select(ReadRevocation));
+        }
+
         // This comes last, so that a file with incomplete totals belongs to no cluster.
+        ClusterNumber = totals.GetProperty("identity").GetProperty("number").GetUInt64();
         ClusterUid = totals.GetProperty("identity").GetProperty("uid").ToString();
     }
+
+    private static Revocation ReadRevocation(JsonElement entry) => new(
+        entry.GetProperty("name").ToString(),
+        entry.GetProperty("issuedUpToUnixMs").GetInt64(),
+        entry.GetProperty("revokedUnixMs").GetInt64())
+    {
+        BlockedUnixMs = entry.TryGetProperty("blockedUnixMs", out var blocked) ? blocked.GetInt64() : null,
+        AdmittedUnixMs = entry.TryGetProperty("admittedUnixMs", out var admitted) ? admitted.GetInt64() : null,
+    };
 }

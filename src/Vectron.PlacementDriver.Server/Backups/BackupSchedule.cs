@@ -107,6 +107,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         folderMonitor.CheckIfDue();
         await ReviewFolderIfDueAsync(backups, cancellationToken);
         await SaveForReshapesAsync(backups, cancellationToken);
+        await SaveRevocationsOfFreezeAsync(backups, cancellationToken);
         await SaveIfDueAsync(backups, cancellationToken);
     }
 

@@ -15,8 +15,8 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     // Extra backups wait so that the node spends at most a twentieth of its time on backups.
     private const int TimeShareDivisor = 20;
 
-    // Changes come in bursts, and one backup should cover a burst.
-    private static readonly TimeSpan BurstDelay = TimeSpan.FromSeconds(15);
+    /// <summary>Changes come in bursts, and one backup should cover a burst.</summary>
+    public static readonly TimeSpan BurstDelay = TimeSpan.FromSeconds(15);
 
     // If scheduled backups are at least this frequent, no extra backups are taken.
     private static readonly TimeSpan SufficientInterval = TimeSpan.FromSeconds(30);

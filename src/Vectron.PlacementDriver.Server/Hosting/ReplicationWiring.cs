@@ -88,6 +88,7 @@ internal static class ReplicationWiring
             GetExpiringAuthority = () => credentials.Current.Tls.ExpiringAuthority,
             FindHostMissingFromCertificate = () => credentials.Current.MissingHost,
             GetClientCertificates = services.GetRequiredService<ClientCertificateTracker>().Describe,
+            ListCallers = services.GetRequiredService<CallerTracker>().List,
             GetClientRefusals = services.GetRequiredService<ClientRefusalTracker>().Describe,
         };
     }

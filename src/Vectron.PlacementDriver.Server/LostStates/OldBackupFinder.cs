@@ -13,9 +13,6 @@ namespace Vectron.PlacementDriver.Server.LostStates;
 internal sealed partial class OldBackupFinder(
     PlacementDriverOptions options, TimeProvider time, ILogger<OldBackupFinder> logger)
 {
-    private static readonly EnumerationOptions AnyLetterCase =
-        new() { MatchCasing = MatchCasing.CaseInsensitive, IgnoreInaccessible = false };
-
     private readonly Lock sync = new();
     private readonly ConcurrentDictionary<string, BackupOutline> backupsByPath = new(StringComparer.Ordinal);
     private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
@@ -77,13 +74,13 @@ internal sealed partial class OldBackupFinder(
     {
         try
         {
-            var files = Directory.GetFiles(directory, "*.jsonl", AnyLetterCase);
-            foreach (var deletedFile in backupsByPath.Keys.Except(files))
+            var backups = BackupOutline.ReadAllTotals(directory);
+            foreach (var deletedFile in backupsByPath.Keys.Except(backups.Select(backup => backup.Path)))
             {
                 backupsByPath.TryRemove(deletedFile, out _);
             }
 
-            var newestFirst = files.Select(BackupOutline.ReadTotals).OrderByDescending(backup => backup.AppliedIndex);
+            var newestFirst = backups.OrderByDescending(backup => backup.AppliedIndex);
             foreach (var backupsOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid))
             {
                 ReadUntilOneIsUsable(backupsOfCluster);

@@ -90,6 +90,7 @@ internal static class RpcSetup
             .AddSingleton<OperatorNotices>()
             .AddSingleton<LostStateGuard>()
             .AddSingleton<OldBackupFinder>()
+            .AddSingleton<OldRevocationFinder>()
             .AddSingleton<RaftAddressIndex>()
             .AddSingleton<WorkerAddressChecker>()
             // Register reflection manually, because AddGrpcReflection would also list the services of other listeners.

@@ -18,6 +18,7 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, CountMonitor>()
         .AddSingleton<IScheduledTask, MoveScheduler>()
         .AddSingleton<IScheduledTask, LostStateMonitor>()
+        .AddSingleton<IScheduledTask>(services => services.GetRequiredService<OldRevocationFinder>())
         .AddSingleton<IScheduledTask, FreezeMonitor>()
         .AddSingleton<IScheduledTask, ServingMonitor>()
         .AddSingleton<IScheduledTask, RestoreMonitor>()

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog,
     SecurityMetrics metrics, ClientCertificateTracker certificates, ClientRefusalTracker refusals,
-    LimitRefusalTracker limitRefusals, RevocationMonitor revocations)
+    LimitRefusalTracker limitRefusals, RevocationMonitor revocations, CallerTracker callers)
 {
     /// <summary>Calls the next handler, or refuses the call.</summary>
     /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
@@ -54,9 +54,13 @@ internal sealed class AccessControl(
             return RefusalResponse.WriteAsync(context, refusal);
         }
 
-        return MayLastLong(endpoint)
-            ? revocations.ServeUntilRevokedAsync(context, result.Credential!, next)
-            : next(context);
+        if (!MayLastLong(endpoint))
+        {
+            return next(context);
+        }
+
+        var call = revocations.ServeUntilRevokedAsync(context, result.Credential!, next);
+        return callers.RecordUseUntilAsync(result.Credential!, call);
     }
 
     // That is a stream, or a request to the HTTP listener, such as the page's feed.

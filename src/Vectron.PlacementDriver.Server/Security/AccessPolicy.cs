@@ -11,8 +11,10 @@ internal static class AccessPolicy
     /// <summary>The roles that may record the results of a scrub.</summary>
     public const Role Scrubbers = Role.Scrubber | Role.Operator;
 
+    /// <summary>The roles that may read the status, the settings and the nodes.</summary>
+    public const Role Viewers = Role.Viewer | Role.Backup | Scrubbers | TenantAdmins;
+
     private const Role TenantAdmins = Role.TenantAdmin | Role.Operator;
-    private const Role Viewers = Role.Viewer | Scrubbers | TenantAdmins;
     private const Role ClientRoles = Role.Worker | Role.Gateway | Viewers;
 
     private static readonly FrozenDictionary<string, AccessRule> RulesByMethod = new[]
@@ -35,7 +37,7 @@ internal static class AccessPolicy
                 ("ListRerankers", new(ClientRoles)),
                 ("GetReranker", new(ClientRoles)),
                 ("ListWorkersForCollection", new(ClientRoles)),
-                ("DrainWorker", new(Role.Operator, IsAudited: true)),
+                ("DrainWorker", new(Role.Operator, IsAudited: true) { AllowsSelfService = true }),
                 ("RemoveWorker", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(
@@ -46,13 +48,13 @@ internal static class AccessPolicy
                 ("RemoveMember", new(Role.Operator, IsAudited: true)),
                 ("TransferLeadership", new(Role.Operator, IsAudited: true)),
             ]),
-        // Watch exposes only data that workers and gateways can also read through other calls.
+        // The service leaves out the settings and the nodes for those who may not read them.
         CreateServiceRules("vectron.placementdriver.admin.v1.WatchService", [("Watch", new(ClientRoles))]),
         CreateServiceRules("vectron.placementdriver.admin.v1.ImportService", [("ImportCluster", new(Role.Operator, IsAudited: true))]),
         CreateServiceRules(
             "vectron.placementdriver.admin.v1.BackupService",
             [
-                ("TakeBackup", new(Role.Operator, IsAudited: true)),
+                ("TakeBackup", new(Role.Backup | Role.Operator, IsAudited: true)),
                 ("BeginRestore", new(Role.Operator, IsAudited: true)),
                 ("AddRestorePart", new(Role.Operator)),
                 ("FinishRestore", new(Role.Operator, IsAudited: true)),
@@ -70,12 +72,12 @@ internal static class AccessPolicy
             "vectron.placementdriver.admin.v1.WorkerService",
             [
                 ("UndrainWorker", new(Role.Operator, IsAudited: true)),
-                ("SetMaintenance", new(Role.Operator, IsAudited: true)),
+                ("SetMaintenance", new(Role.Operator, IsAudited: true) { AllowsSelfService = true }),
                 ("DeclareDiskLost", new(Role.Operator, IsAudited: true)),
                 ("DeclareDiskSound", new(Role.Operator, IsAudited: true)),
                 ("DecommissionWorkers", new(Role.Operator, IsAudited: true)),
-                ("DescribeWorkers", new(Viewers)),
-                ("DescribeCopies", new(Viewers)),
+                ("DescribeWorkers", new(Viewers) { AllowsSelfService = true }),
+                ("DescribeCopies", new(Viewers) { AllowsSelfService = true }),
                 ("MarkCopies", new(Scrubbers, IsAudited: true)),
                 ("RecordScrub", new(Scrubbers, IsAudited: true)),
                 ("ConfirmCopies", new(Role.Operator, IsAudited: true)),
@@ -99,8 +101,8 @@ internal static class AccessPolicy
                 ("ApplyPlan", new(Role.Operator, IsAudited: true)),
                 ("MoveReplica", new(Role.Operator, IsAudited: true)),
                 ("CancelMove", new(Role.Operator, IsAudited: true)),
-                ("CanStop", new(Viewers)),
-                ("GetProgress", new(Viewers)),
+                ("CanStop", new(Viewers) { AllowsSelfService = true }),
+                ("GetProgress", new(Viewers) { AllowsSelfService = true }),
                 ("GetHistory", new(Viewers)),
                 ("PauseScheduling", new(Role.Operator, IsAudited: true)),
                 ("ResumeScheduling", new(Role.Operator, IsAudited: true)),
@@ -112,11 +114,15 @@ internal static class AccessPolicy
             "vectron.placementdriver.admin.v1.AccessService",
             [
                 ("DescribeCaller", new(ClientRoles)),
+                ("ListCallers", new(Role.Operator)),
                 ("RevokeName", new(Role.Operator, IsAudited: true)),
+                ("AdmitName", new(Role.Operator, IsAudited: true)),
                 ("ListRevocations", new(Viewers)),
             ]),
         // The service limits a tenant-admin to the changes of collections.
-        CreateServiceRules("vectron.placementdriver.admin.v1.DryRunService", [("DryRun", new(TenantAdmins))]),
+        CreateServiceRules(
+            "vectron.placementdriver.admin.v1.DryRunService",
+            [("DryRun", new(TenantAdmins) { AllowsSelfService = true })]),
         // Health probes are anonymous. They only learn whether the node is serving.
         CreateServiceRules("grpc.health.v1.Health", [("Check", new(Role.Anyone)), ("Watch", new(Role.Anyone))]),
         CreateServiceRules("grpc.reflection.v1.ServerReflection", [("ServerReflectionInfo", new(ClientRoles))]),
@@ -136,6 +142,7 @@ internal static class AccessPolicy
                 ("ChangeMembers", new(Role.Peer)),
                 ("Describe", new(Role.Peer)),
                 ("CompareState", new(Role.Peer)),
+                ("AskCallers", new(Role.Peer)),
                 ("AskTerm", new(Role.Peer)),
             ]),
     }.SelectMany(rules => rules).ToFrozenDictionary(StringComparer.Ordinal);

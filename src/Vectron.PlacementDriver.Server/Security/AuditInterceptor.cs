@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// Writes audited calls to the audit log, whether or not TLS is on. <see cref="AccessPolicy"/> says which calls are
 /// audited.
 /// </summary>
-internal sealed class AuditInterceptor(AuditLog auditLog)
+internal sealed class AuditInterceptor(AuditLog auditLog, TokenDetector tokens)
 {
     /// <summary>Wraps a unary method, if it is audited. The method must report failures in the call's status.</summary>
     public UnaryServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(IMethod method, UnaryServerMethod<TRequest, TResponse> next)
@@ -50,6 +50,6 @@ internal sealed class AuditInterceptor(AuditLog auditLog)
     {
         var caller = CallerAuthenticator.GetIdentity(context);
         var detail = context.Status.Detail ?? "";
-        auditLog.Ended(caller, context, request, context.Status.StatusCode, detail);
+        auditLog.Ended(caller, context, tokens.Redact(request), context.Status.StatusCode, detail);
     }
 }

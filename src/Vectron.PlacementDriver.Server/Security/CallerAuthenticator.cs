@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>
 /// Identifies the caller: by its bearer token if the call has a token, and otherwise by the connection's certificate.
 /// </summary>
-internal sealed class CallerAuthenticator(Credentials credentials, RevocationMonitor revocations, TimeProvider time)
+internal sealed class CallerAuthenticator(
+    Credentials credentials, RevocationMonitor revocations, CallerTracker callers, TimeProvider time)
 {
     private const string BearerPrefix = "Bearer ";
     private const string BasicPrefix = "Basic ";
@@ -35,9 +36,13 @@ internal sealed class CallerAuthenticator(Credentials credentials, RevocationMon
         }
 
         context.Features.Get<CredentialUse>()?.NoteCall(credential);
-        return revocations.DescribeRevocation(credential) is { } reason
-            ? AuthenticationResult.Failure(reason) with { ClaimedIdentity = credential.Holder }
-            : result;
+        if (revocations.DescribeRevocation(credential) is { } reason)
+        {
+            return AuthenticationResult.Failure(reason) with { ClaimedIdentity = credential.Holder };
+        }
+
+        callers.RecordUse(credential);
+        return result;
     }
 
     private AuthenticationResult CheckTokenOrCertificate(HttpContext context)
@@ -49,7 +54,7 @@ internal sealed class CallerAuthenticator(Credentials credentials, RevocationMon
         if (authorization.Count > 0)
         {
             var token = ReadToken(authorization.ToString());
-            return token is null ? MalformedHeaderResult : credentials.Current.Tokens.Authenticate(token);
+            return token is null ? MalformedHeaderResult : credentials.Tokens.Authenticate(token);
         }
 
         return AuthenticateByCertificate(handshake);

@@ -102,7 +102,8 @@ internal static class CertificateValidator
             return Reject(certificate, problem) with { ClaimedIdentity = identity };
         }
 
-        return AuthenticationResult.Success(new Credential(identity, IssueTime.Of(certificate)));
+        return AuthenticationResult.Success(
+            new Credential(identity, IssueTime.Of(certificate)) { SerialNumber = certificate.SerialNumber });
     }
 
     private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)

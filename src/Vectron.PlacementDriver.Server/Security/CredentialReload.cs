@@ -37,10 +37,9 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
             var wereReloaded = credentials.Refresh();
             if (wereReloaded)
             {
-                var current = credentials.Current;
-                var certificate = current.Tls.Certificate;
+                var certificate = credentials.Current.Tls.Certificate;
                 var notAfter = certificate.NotAfter.ToUniversalTime();
-                Log.Reloaded(logger, certificate.SerialNumber, notAfter, current.Tokens.Count);
+                Log.Reloaded(logger, certificate.SerialNumber, notAfter, credentials.Tokens.Count);
                 WarnOfMissingHost();
             }
         }

@@ -1,15 +1,12 @@
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>One version of the credentials. All of its files were loaded at the same time.</summary>
-internal sealed class CredentialSet(TlsMaterial tls, TokenList tokens)
+/// <summary>One version of the certificate and the authorities. Connections keep it, so it has no tokens.</summary>
+internal sealed class CredentialSet(TlsMaterial tls)
 {
     private readonly TaskCompletionSource superseded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The node's certificate and the trusted certificate authorities.</summary>
     public TlsMaterial Tls { get; } = tls;
-
-    /// <summary>Bearer tokens.</summary>
-    public TokenList Tokens { get; } = tokens;
 
     /// <summary>The node's advertised host, if the certificate does not name it; otherwise null.</summary>
     public string? MissingHost { get; init; }

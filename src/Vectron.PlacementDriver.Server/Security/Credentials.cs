@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Holds the current certificate, trusted certificate authorities and tokens. When their files change,
-/// <see cref="Current"/> is replaced as a whole. If the new files are invalid, the old credentials stay in use.
+/// Holds the current certificate, trusted certificate authorities and tokens. If any of their files is invalid, all the
+/// old ones stay in use. New tokens alone leave <see cref="Current"/> as it is, and so the connections.
 /// </summary>
 internal sealed class Credentials
 {
@@ -18,9 +18,13 @@ internal sealed class Credentials
     private readonly string advertisedHost;
     private readonly bool hasPeers;
     private volatile CredentialSet current;
+    private volatile TokenList tokens;
 
     // Identifies the contents of the files at the last attempt to load them, even if that attempt failed.
-    private string lastFingerprint;
+    private (string Tls, string Tokens) lastFingerprint;
+
+    // Identifies the contents from which the current set was loaded.
+    private string currentTlsFingerprint;
 
     private Credentials(TlsFiles files, PlacementDriverOptions options)
     {
@@ -31,11 +35,19 @@ internal sealed class Credentials
         advertisedHost = options.GrpcAdvertised.Host;
         hasPeers = options.InitialMembers.Length > 1;
         lastFingerprint = ComputeFingerprint();
+        currentTlsFingerprint = lastFingerprint.Tls;
         current = Load(previous: null);
+        tokens = LoadTokens();
     }
 
-    /// <summary>The credentials in use.</summary>
+    /// <summary>Is raised after <see cref="Tokens"/> has been replaced.</summary>
+    public event Action? TokensReplaced;
+
+    /// <summary>The certificate and the authorities in use.</summary>
     public CredentialSet Current => current;
+
+    /// <summary>The tokens in use.</summary>
+    public TokenList Tokens => tokens;
 
     /// <summary>The cluster whose identities are accepted.</summary>
     public ulong ClusterId => clusterId;
@@ -61,8 +73,16 @@ internal sealed class Credentials
 
         lastFingerprint = fingerprint;
         var previous = current;
-        current = Load(previous.Tls);
-        previous.MarkSuperseded();
+        var next = fingerprint.Tls == currentTlsFingerprint ? previous : Load(previous.Tls);
+        tokens = LoadTokens();
+        current = next;
+        currentTlsFingerprint = fingerprint.Tls;
+        if (next != previous)
+        {
+            previous.MarkSuperseded();
+        }
+
+        TokensReplaced?.Invoke();
         return true;
     }
 
@@ -75,7 +95,7 @@ internal sealed class Credentials
             throw new CredentialException($"{files.Certificate} cannot be used: {error}");
         }
 
-        return new CredentialSet(tls, LoadTokens()) { MissingHost = FindMissingHost(tls) };
+        return new CredentialSet(tls) { MissingHost = FindMissingHost(tls) };
     }
 
     private void RequireOwnIdentity(TlsMaterial tls)
@@ -162,18 +182,18 @@ internal sealed class Credentials
             return TokenList.Empty;
         }
 
-        var text = CredentialException.Guard(
-            () => FileSizeLimit.TokenList.ReadText(tokenFile), (NodeSettings.AuthTokens, tokenFile));
-        return TokenList.Parse(tokenFile, text);
+        return CredentialException.Guard(
+            () => TokenList.Parse(tokenFile, FileSizeLimit.TokenList.ReadLines(tokenFile)),
+            (NodeSettings.AuthTokens, tokenFile));
     }
 
     // Hashes the contents instead of comparing modification times. This also detects a file that was replaced through a
     // symbolic link or restored from a backup.
-    private string ComputeFingerprint()
+    private (string Tls, string Tokens) ComputeFingerprint()
     {
         string[] pemFiles = [files.Certificate, files.Key, files.Authorities];
         var tokensHash = tokenFile is null ? "" : HashFile(tokenFile, FileSizeLimit.TokenList);
-        return string.Join(' ', pemFiles.Select(path => HashFile(path, FileSizeLimit.Pem)).Append(tokensHash));
+        return (string.Join(' ', pemFiles.Select(path => HashFile(path, FileSizeLimit.Pem))), tokensHash);
     }
 
     private static string HashFile(string path, FileSizeLimit limit)

@@ -15,7 +15,7 @@ internal sealed record Identity(Role Role, string Name)
     public const string FormatDescription = $"vectron://CLUSTER_ID/ROLE/NAME with a role of peer, {ClientRoleNames}";
 
     /// <summary>Lists the roles of all callers but nodes, for error messages.</summary>
-    public const string ClientRoleNames = "worker, gateway, viewer, scrubber, tenant-admin or operator";
+    public const string ClientRoleNames = "worker, gateway, viewer, scrubber, backup, tenant-admin or operator";
 
     /// <summary>The scheme of the identity URI in a certificate.</summary>
     public const string Scheme = "vectron://";
@@ -24,7 +24,9 @@ internal sealed record Identity(Role Role, string Name)
     private const int MaxNameLength = 260;
 
     private static readonly Role[] Roles =
-        [Role.Worker, Role.Gateway, Role.Viewer, Role.Scrubber, Role.TenantAdmin, Role.Operator, Role.Peer];
+    [
+        Role.Worker, Role.Gateway, Role.Viewer, Role.Scrubber, Role.Backup, Role.TenantAdmin, Role.Operator, Role.Peer,
+    ];
 
     /// <summary>Parses an identity URI in the format <see cref="FormatDescription"/>.</summary>
     /// <param name="uri">A URI from the certificate's subject alternative names.</param>
@@ -69,6 +71,10 @@ internal sealed record Identity(Role Role, string Name)
 
     /// <inheritdoc/>
     public override string ToString() => $"{FormatRole(Role)}/{Name}";
+
+    /// <summary>Whether a name, given as NAME or ROLE/NAME, means this identity.</summary>
+    public bool IsMeantBy(string name) =>
+        name.EndsWith(Name, StringComparison.Ordinal) && (name.Length == Name.Length || name == ToString());
 
     /// <summary>Whether a certificate or a token can have this name.</summary>
     public static bool IsValidName(string name)

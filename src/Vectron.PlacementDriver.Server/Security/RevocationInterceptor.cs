@@ -1,15 +1,18 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.GrpcServing;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.LostStates;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Checks the caller of a change against the cluster's newest revocations. The leader trusts what a follower forwards,
-/// and a follower that has just returned may not know of a revocation yet.
+/// and a follower that has just returned may not know of a revocation yet. Nor may a new cluster.
 /// </summary>
-internal sealed class RevocationInterceptor(IReplicationHost replication, DeadlineTokens deadlines)
+internal sealed class RevocationInterceptor(
+    IReplicationHost replication, OldRevocationFinder oldRevocations, DeadlineTokens deadlines)
 {
     /// <summary>Wraps a unary method, if it is audited. Those are the changes, apart from the workers' own.</summary>
     public UnaryServerMethod<object, object> Intercept(IMethod method, UnaryServerMethod<object, object> next)
@@ -22,8 +25,22 @@ internal sealed class RevocationInterceptor(IReplicationHost replication, Deadli
         return async (request, context) =>
         {
             var state = await replication.ReadAsync(CallDeadline.Of(context), deadlines.GetToken(context));
-            Credential.ThrowIfRevoked(context, state);
+            Credential.ThrowIfRevoked(context, await AdoptOldRevocationsAsync(state, context));
             return await next(request, context);
         };
+    }
+
+    private async Task<PlacementSnapshot> AdoptOldRevocationsAsync(PlacementSnapshot state, ServerCallContext call)
+    {
+        // A folder that hangs must not stop all changes. What it holds is then adopted later.
+        _ = await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfEmptyAsync(state), call);
+        while (oldRevocations.PlanAdoption(state) is { } adoption)
+        {
+            var token = deadlines.GetToken(call);
+            var committed = await replication.ProposeAsync(adoption, key: null, CallDeadline.Of(call), token);
+            state = committed.Outcome.IsAccepted ? committed.Snapshot : throw RpcStatus.Rejected(committed.Outcome);
+        }
+
+        return state;
     }
 }

@@ -6,13 +6,22 @@ using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Security;
 
-/// <summary>Follows the revocations in this node's state, and tells the connections and calls that they end.</summary>
+/// <summary>
+/// Follows the revocations in this node's state and its list of tokens, and tells the connections and calls whose
+/// credentials have gone that they end.
+/// </summary>
 internal sealed class RevocationMonitor
 {
     private readonly ConcurrentDictionary<CredentialUse, bool> uses = [];
+    private readonly Credentials credentials;
     private volatile PlacementSnapshot state = PlacementSnapshot.Empty;
 
-    public RevocationMonitor(IReplicationHost replication) => replication.Observe((next, _) => Update(next));
+    public RevocationMonitor(IReplicationHost replication, Credentials credentials)
+    {
+        this.credentials = credentials;
+        credentials.TokensReplaced += MarkRevokedUses;
+        replication.Observe((next, _) => Update(next));
+    }
 
     /// <summary>Says why a credential is revoked; null if it is not.</summary>
     public string? DescribeRevocation(Credential credential) => credential.DescribeRevocation(state.Revocations);
@@ -39,9 +48,15 @@ internal sealed class RevocationMonitor
         await serving;
     }
 
-    private static void MarkIfRevoked(CredentialUse use, ImmutableArray<Revocation>? revocations)
+    private void MarkIfRevoked(CredentialUse use, ImmutableArray<Revocation>? revocations)
     {
-        if (use.Owner?.DescribeRevocation(revocations) is not null)
+        if (use.Owner is not { } owner)
+        {
+            return;
+        }
+
+        var isWithdrawn = owner.Token is { } hash && credentials.Tokens.Holders.GetValueOrDefault(hash) != owner.Holder;
+        if (isWithdrawn || owner.DescribeRevocation(revocations) is not null)
         {
             use.MarkRevoked();
         }

@@ -32,4 +32,7 @@ internal enum Role
 
     /// <summary>A viewer that also creates, changes, protects and deletes collections.</summary>
     TenantAdmin = 128,
+
+    /// <summary>A viewer that also takes backups.</summary>
+    Backup = 256,
 }

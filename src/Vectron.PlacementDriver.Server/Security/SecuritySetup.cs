@@ -13,6 +13,7 @@ internal static class SecuritySetup
     {
         services.AddSingleton<AuditLog>().AddSingleton<AuditInterceptor>().AddSingleton<RefusalLog>();
         services.AddSingleton<ClientCertificateTracker>().AddSingleton<ClientRefusalTracker>();
+        services.AddSingleton(new TokenDetector(credentials));
         if (credentials is null)
         {
             return services;
@@ -26,6 +27,8 @@ internal static class SecuritySetup
             .AddSingleton<PlainTextChecks>()
             .AddSingleton<SecurityMetrics>()
             .AddSingleton<WorkerIdentityInterceptor>()
+            .AddSingleton<SelfServiceInterceptor>()
+            .AddSingleton<CallerTracker>()
             .AddSingleton<RevocationMonitor>()
             .AddSingleton<RevocationInterceptor>()
             .AddSingleton<PeerTls>()

@@ -1,6 +1,3 @@
-using System.Collections.Frozen;
-using System.Security.Cryptography;
-using System.Text;
 using Vectron.PlacementDriver.Platform.Certificates;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -16,41 +13,39 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class TokenList
 {
     /// <summary>A list that accepts no tokens.</summary>
-    public static readonly TokenList Empty = new(FrozenDictionary<string, Identity>.Empty);
-
-    private const int HexDigitsPerHash = SHA256.HashSizeInBytes * 2;
+    public static readonly TokenList Empty = new([]);
 
     // Longer tokens are rejected without being hashed.
     private const int MaxTokenLength = 4_096;
 
     // If the shell command that generates a token fails, its output is empty or just a line break. The hash of that
     // output then ends up in the token file.
-    private static readonly FrozenSet<string> EmptyTokenHashes =
-        new[] { "", "\n", "\r\n" }.Select(ComputeHash).ToFrozenSet(StringComparer.Ordinal);
+    private static readonly TokenHash[] EmptyTokenHashes = [.. new[] { "", "\n", "\r\n" }.Select(TokenHash.Of)];
 
     private static readonly AuthenticationResult EmptyTokenResult = AuthenticationResult.Failure("the bearer token is empty");
     private static readonly AuthenticationResult UnknownTokenResult = AuthenticationResult.Failure("the bearer token is not known to this node");
 
-    private readonly FrozenDictionary<string, Identity> identitiesByHash;
+    private readonly Dictionary<TokenHash, Identity> identitiesByHash;
 
-    private TokenList(FrozenDictionary<string, Identity> identitiesByHash) =>
-        this.identitiesByHash = identitiesByHash;
+    private TokenList(Dictionary<TokenHash, Identity> identitiesByHash) => this.identitiesByHash = identitiesByHash;
 
     /// <summary>The number of tokens.</summary>
     public int Count => identitiesByHash.Count;
 
+    /// <summary>Whom each token names.</summary>
+    public IReadOnlyDictionary<TokenHash, Identity> Holders => identitiesByHash;
+
     /// <summary>Parses the contents of a token file.</summary>
     /// <param name="path">The file's path, for messages.</param>
-    /// <param name="text">The file's contents.</param>
+    /// <param name="lines">The file's lines.</param>
     /// <exception cref="CredentialException">A line is malformed, or a token is given twice.</exception>
-    public static TokenList Parse(string path, string text)
+    public static TokenList Parse(string path, IEnumerable<string> lines)
     {
-        var identitiesByHash = new Dictionary<string, Identity>(StringComparer.Ordinal);
+        var identitiesByHash = new Dictionary<TokenHash, Identity>();
         var lineNumber = 0;
 
         // A list that was joined from several files may have a byte-order mark before each part.
-        using var reader = new StringReader(text.Replace('\uFEFF', ' '));
-        while (reader.ReadLine()?.Trim() is { } line)
+        foreach (var line in lines.Select(line => line.Replace('\uFEFF', ' ').Trim()))
         {
             lineNumber++;
             if (line.Length == 0 || line[0] == '#')
@@ -79,7 +74,7 @@ internal sealed class TokenList
             }
         }
 
-        return new TokenList(identitiesByHash.ToFrozenDictionary(StringComparer.Ordinal));
+        return new TokenList(identitiesByHash);
     }
 
     /// <summary>Finds the identity that a token belongs to.</summary>
@@ -95,13 +90,14 @@ internal sealed class TokenList
             return UnknownTokenResult;
         }
 
-        return identitiesByHash.TryGetValue(ComputeHash(token), out var holder)
-            ? AuthenticationResult.Success(new Credential(holder, IssueTime.Of(token)))
+        var hash = TokenHash.Of(token);
+        return identitiesByHash.TryGetValue(hash, out var holder)
+            ? AuthenticationResult.Success(new Credential(holder, IssueTime.Of(token)) { Token = hash })
             : UnknownTokenResult;
     }
 
-    // Returns null if the line is malformed. The hash is returned in upper case, as ComputeHash writes it.
-    private static (Identity Identity, string Hash)? ParseLine(string line)
+    // Returns null if the line is malformed.
+    private static (Identity Identity, TokenHash Hash)? ParseLine(string line)
     {
         // One more piece than a line has fields is enough to refuse it, however long it is.
         var fields = line.Split((char[])[' ', '\t'], count: 4, StringSplitOptions.RemoveEmptyEntries);
@@ -121,9 +117,6 @@ internal sealed class TokenList
             return null;
         }
 
-        var isSha256 = hash.Length == HexDigitsPerHash && hash.All(char.IsAsciiHexDigit);
-        return isSha256 ? (identity, hash.ToUpperInvariant()) : null;
+        return TokenHash.Parse(hash) is { } parsed ? (identity, parsed) : null;
     }
-
-    private static string ComputeHash(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 }

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
@@ -33,7 +34,9 @@ internal sealed class WatchService(
             // with an outdated state.
             var snapshot = await reader.ReadAsync(context);
             var output = new WatchOutput(responseStream, largeReads.Begin(context.GetHttpContext()));
-            await RunAsync(request, FindResumeRevision(request, snapshot), output, linkedSource.Token);
+            var isViewer = CallerAuthenticator.GetIdentity(context) is not { } caller
+                || AccessPolicy.Viewers.HasFlag(caller.Role);
+            await RunAsync(request, isViewer, FindResumeRevision(request, snapshot), output, linkedSource.Token);
         }
         catch (OperationCanceledException) when (gate.ClosingToken.IsCancellationRequested)
         {
@@ -42,7 +45,8 @@ internal sealed class WatchService(
     }
 
     private Task RunAsync(
-        WatchRequest request, long? resumeRevision, WatchOutput output, CancellationToken cancellationToken)
+        WatchRequest request, bool isViewer, long? resumeRevision, WatchOutput output,
+        CancellationToken cancellationToken)
     {
         var intervalMs = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
         var confirmer = new ProgressConfirmer(replication, time, TimeSpan.FromMilliseconds(intervalMs));
@@ -59,6 +63,7 @@ internal sealed class WatchService(
             ShowsHealth = request.ShardHealth,
             SkipsSoundShards = request.SkipSoundShards,
             ShowsSizes = request.Sizes,
+            HidesDriver = !isViewer,
         };
         var session = new WatchSession(feed, view, confirmer, nodeId, () => replication.NowUnixMs, output);
         return session.RunAsync(resumeRevision, cancellationToken);

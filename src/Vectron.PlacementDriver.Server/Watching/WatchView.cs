@@ -29,6 +29,11 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Whether snapshots include the sizes of collections and shards. Routes never do.</summary>
     public bool ShowsSizes { get; init; }
 
+    /// <summary>Whether the driver's nodes and settings are left out, because the watcher may not read them.</summary>
+    public bool HidesDriver { get; init; }
+
+    private bool ShowsDriver => !ShowsOnlyRoutes && !HidesDriver;
+
     private bool ShowsOnlyRoutes => Kind != WatchKind.Everything;
 
     private bool ShowsAllCollections => Collection.Length == 0;
@@ -89,6 +94,10 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         else
         {
             AddChanges(changes.Shards, ToShardView, view.Shards, removed => view.RemovedShardIds.Add(removed.Id));
+        }
+
+        if (ShowsDriver)
+        {
             AddChanges(changes.Peers, StateMessages.Of, view.Nodes, removed => view.RemovedNodeIds.Add(removed.NodeId));
             if (step.NewSettings is { } newSettings)
             {
@@ -184,7 +193,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private StateView BuildLastPart(PlacementSnapshot snapshot)
     {
         var lastPart = new StateView();
-        if (!ShowsOnlyRoutes)
+        if (ShowsDriver)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
             lastPart.Settings.Add(StateMessages.SettingsOf(snapshot));

@@ -1,12 +1,18 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Access;
 
 /// <summary>Searches and extends a list of revocations, which is sorted by name, and null while it is empty.</summary>
 public static class RevocationList
 {
-    /// <summary>The most names that can be revoked. The list is part of one line of a snapshot.</summary>
-    internal const int MaxNames = 1_000;
+    /// <summary>The most names that can be revoked. An admitted name keeps its entry.</summary>
+    internal const int MaxNames = 30_000;
+
+    /// <summary>Holds the longest role and the longest name.</summary>
+    internal const int MaxNameBytes = 300;
+
+    private const int MaxNamesOfLevel12 = 1_000;
 
     private static readonly Comparer<Revocation> ByName =
         Comparer<Revocation>.Create((left, right) => string.CompareOrdinal(left.Name, right.Name));
@@ -19,7 +25,22 @@ public static class RevocationList
         return index >= 0 ? entries[index] : null;
     }
 
-    /// <summary>Joins two lists. Of two entries for one name, the one that revokes more is kept.</summary>
+    /// <summary>Whether another cluster's entry would change this list.</summary>
+    public static bool IsNews(ImmutableArray<Revocation>? list, Revocation entry) =>
+        Find(list, entry.Name) is not { } known || known.Join(entry) with { BackupFile = known.BackupFile } != known;
+
+    /// <summary>The most names that can be revoked at a feature level.</summary>
+    public static int GetLimit(int level) => level >= FeatureLevels.LastingRevocations ? MaxNames : MaxNamesOfLevel12;
+
+    /// <summary>Adds an entry, or replaces the one with its name.</summary>
+    internal static ImmutableArray<Revocation> Put(ImmutableArray<Revocation>? list, Revocation entry)
+    {
+        var entries = list ?? [];
+        var index = entries.BinarySearch(entry, ByName);
+        return index >= 0 ? entries.SetItem(index, entry) : entries.Insert(~index, entry);
+    }
+
+    /// <summary>Joins two lists. It keeps every name, even beyond the limit.</summary>
     internal static ImmutableArray<Revocation>? Merge(
         ImmutableArray<Revocation>? first, ImmutableArray<Revocation>? second)
     {
@@ -29,8 +50,8 @@ public static class RevocationList
         }
 
         return first.Value.Concat(second.Value)
-            .OrderByDescending(entry => entry.IssuedUpToUnixMs)
-            .DistinctBy(entry => entry.Name, StringComparer.Ordinal)
+            .GroupBy(entry => entry.Name, StringComparer.Ordinal)
+            .Select(entries => entries.Aggregate((joined, entry) => joined.Join(entry)))
             .Order(ByName)
             .ToImmutableArray();
     }

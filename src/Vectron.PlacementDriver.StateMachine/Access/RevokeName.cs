@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Validation;
 namespace Vectron.PlacementDriver.StateMachine.Access;
 
 /// <summary>
-/// Revokes the certificates and tokens that a name has. A later command can revoke more of them, but never fewer.
+/// Refuses all certificates and tokens of a name until <see cref="AdmitName"/>; at level 12, those issued so far.
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the list is full.
 /// </summary>
 /// <param name="Name">See <see cref="Revocation.Name"/>.</param>
@@ -15,11 +15,8 @@ namespace Vectron.PlacementDriver.StateMachine.Access;
 /// </param>
 public sealed record RevokeName(string Name, long IssuedUpToUnixMs) : Command
 {
-    // Holds the longest role and the longest name.
-    private const int MaxNameBytes = 300;
-
     /// <inheritdoc/>
-    public override string? Validate() => TextRule.ValidateRequired("name", Name, MaxNameBytes);
+    public override string? Validate() => TextRule.ValidateRequired("name", Name, RevocationList.MaxNameBytes);
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => FeatureLevels.Revocations;
@@ -29,19 +26,25 @@ public sealed record RevokeName(string Name, long IssuedUpToUnixMs) : Command
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
+        var blocks = draft.FeatureLevel >= FeatureLevels.LastingRevocations;
         var earlier = RevocationList.Find(draft.Revocations, Name);
-        if (earlier is not null && earlier.IssuedUpToUnixMs >= IssuedUpToUnixMs)
+        if (earlier is not null && earlier.IssuedUpToUnixMs >= IssuedUpToUnixMs && earlier.IsBlocked == blocks)
         {
             return CommandOutcome.Accepted();
         }
 
-        if (earlier is null && draft.Revocations is { Length: >= RevocationList.MaxNames })
+        var limit = RevocationList.GetLimit(draft.FeatureLevel);
+        if (earlier is null && draft.Revocations?.Length >= limit)
         {
-            var message = MessageCode.TooManyRevocations.With(RevocationList.MaxNames);
+            var message = MessageCode.TooManyRevocations.With(limit);
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
         }
 
-        draft.Put(new Revocation(Name, IssuedUpToUnixMs, draft.ClockUnixMs));
+        var issuedUpToUnixMs = Math.Max(IssuedUpToUnixMs, earlier?.IssuedUpToUnixMs ?? IssuedUpToUnixMs);
+        draft.Put(new Revocation(Name, issuedUpToUnixMs, draft.ClockUnixMs)
+        {
+            BlockedUnixMs = blocks ? earlier?.DateNextDecision(draft.ClockUnixMs) ?? draft.ClockUnixMs : null,
+        });
         draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.NameRevoked.With(Name));
         return CommandOutcome.Accepted();
     }

@@ -85,6 +85,8 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(SetCollectionPlacement), "setCollectionPlacement")]
 [JsonDerivedType(typeof(SetDeleteProtection), "setDeleteProtection")]
 [JsonDerivedType(typeof(RevokeName), "revokeName")]
+[JsonDerivedType(typeof(AdmitName), "admitName")]
+[JsonDerivedType(typeof(AdoptRevocations), "adoptRevocations")]
 public abstract record Command
 {
     /// <summary>

@@ -44,6 +44,7 @@ internal static class ChangeKinds
         MessageCode.NodeReadmitted => "member-readmitted",
         MessageCode.LeadershipHandedOver => "leadership-transferred",
         MessageCode.NameRevoked => "name-revoked",
+        MessageCode.NameAdmitted => "name-admitted",
         _ => "",
     };
 }

@@ -59,9 +59,9 @@ internal static partial class EnglishMessages
             + "or give these vectors up with 'vectron-pd placement set COLLECTION --accept-loss'"),
 
         // Entries of the history. In each, {1} is a count.
-        (MessageCode.LossAccepted, "an operator accepted that collection '{0}' may lose vectors "
+        (MessageCode.LossAccepted, "it was accepted that collection '{0}' may lose vectors "
             + "when {1} of its shards give up their surplus replicas"),
-        (MessageCode.LossNoLongerAccepted, "an operator no longer accepts that collection '{0}' may lose vectors "
+        (MessageCode.LossNoLongerAccepted, "it is no longer accepted that collection '{0}' may lose vectors "
             + "when {1} of its shards give up their surplus replicas"),
         (MessageCode.CopiesMarked, "a scrub found that worker {0} lacks vectors in {1} of its shards, "
             + "starting with shard {2}: routes avoid these copies"),

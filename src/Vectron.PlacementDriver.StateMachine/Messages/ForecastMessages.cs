@@ -43,6 +43,7 @@ internal static class ForecastMessages
         (MessageCode.SchedulingResumed, "{0} would be resumed"),
 
         (MessageCode.NameRevoked, "the certificates and tokens of {0} would be revoked"),
+        (MessageCode.NameAdmitted, "{0} would be admitted, so that its new certificates and tokens work"),
 
         // Freezes.
         (MessageCode.ClusterFrozen, "the cluster would be frozen: {0}"),

@@ -252,4 +252,5 @@ internal enum MessageCode
     SplitUnderWay, SplitNeedsMultiple, SplitNeedsFanOut, WorkersCannotSplit, WorkersReportNoCounts, DisksTooFullToSplit,
     MergeNeedsSameWorkers, SplitOfDamagedShard, SplitAwaitsScrub, ReshapeAwaitsBackup,
     SealedCopiesUnequal, SuccessorUncounted, SuccessorsDoNotAddUp, ThawWouldDeleteCollections,
+    NameAdmitted, NameNotRevoked, RevocationsAdopted,
 }

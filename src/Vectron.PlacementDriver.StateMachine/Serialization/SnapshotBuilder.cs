@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
@@ -32,6 +33,7 @@ internal sealed class SnapshotBuilder
     private readonly ImmutableSortedDictionary<ulong, ShardReshape>.Builder reshapes;
     private readonly List<string> idempotencyKeysInOrder = [];
     private readonly List<HistoryEntry> history = [];
+    private readonly List<Revocation> revocations = [];
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
     private readonly List<ulong> neverLedShardIds = [];
@@ -71,6 +73,9 @@ internal sealed class SnapshotBuilder
             case { Totals: { } globalValues } when globals is null:
                 globals = globalValues;
                 incomingBackup = globalValues.Incoming;
+                break;
+            case { Revocation: { } revocation }:
+                revocations.Add(revocation);
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -138,7 +143,7 @@ internal sealed class SnapshotBuilder
             FirstDay = globalValues.FirstDay,
             FirstShardId = globalValues.FirstShardId,
             NewerBackupIds = globalValues.NewerBackupIds,
-            Revocations = globalValues.Revocations,
+            Revocations = revocations.Count > 0 ? [.. revocations] : globalValues.Revocations,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

@@ -1,9 +1,11 @@
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Peers;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Serialization;
@@ -16,6 +18,10 @@ internal sealed record SnapshotLine
 {
     /// <summary>The cluster-wide values, such as counters, identity and settings.</summary>
     public SnapshotGlobals? Totals { get; init; }
+
+    /// <summary>Level 12 keeps these in the totals, which would be too long for today's limit.</summary>
+    [SinceLevel(FeatureLevels.LastingRevocations)]
+    public Revocation? Revocation { get; init; }
 
     public SettingsRevision? SettingsRevision { get; init; }
 

@@ -93,7 +93,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         FirstDay = snapshot.FirstDay,
         FirstShardId = snapshot.FirstShardId,
         NewerBackupIds = snapshot.NewerBackupIds,
-        Revocations = snapshot.Revocations,
+        Revocations = level < FeatureLevels.LastingRevocations ? snapshot.Revocations : null,
         Incoming = snapshot.IncomingBackup,
     };
 
@@ -101,12 +101,14 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
     {
         var settingsHistory = includeMessages ? snapshot.SettingsHistory.AsEnumerable() : [];
         var history = includeMessages ? snapshot.History.Entries.AsEnumerable() : [];
+        var revocations = level < FeatureLevels.LastingRevocations ? [] : snapshot.Revocations ?? [];
         var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
         var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
         IEnumerable<SnapshotLine>[] sections =
         [
             // This line holds the cluster-wide values, such as counters, identity and settings.
             [new SnapshotLine { Totals = CreateGlobals(snapshot, level) }],
+            revocations.Select(revocation => new SnapshotLine { Revocation = revocation }),
             settingsHistory.Select(revision => new SnapshotLine { SettingsRevision = revision }),
             snapshot.Peers.Values.Select(peer => new SnapshotLine { Peer = peer }),
             snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }),

@@ -11,7 +11,13 @@ internal sealed partial class PlacementDraft
 
     public void Put(Revocation revocation)
     {
-        Revocations = RevocationList.Merge(Revocations, [revocation]);
+        Revocations = RevocationList.Put(Revocations, revocation);
+        hasChanges = true;
+    }
+
+    public void Merge(ImmutableArray<Revocation> revocations)
+    {
+        Revocations = RevocationList.Merge(Revocations ?? [], revocations);
         hasChanges = true;
     }
 }

@@ -369,6 +369,9 @@ public static class FeatureLevels
     /// <summary>An operator can ask for a split. Each split needs counts, a scrub, a backup and the fan-out.</summary>
     public const int GuardedSplits = 13;
 
+    /// <summary>A revoked name stays out until it is admitted, and an empty cluster adopts old revocations.</summary>
+    public const int LastingRevocations = 13;
+
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
     public const int OldestServed = 12;
 

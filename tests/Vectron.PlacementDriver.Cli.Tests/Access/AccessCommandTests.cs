@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Commands.Access;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Access;
@@ -12,6 +13,7 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
     private const string Anna = "operator-anna.pem";
 
     private readonly SecureCli cli = new();
+    private readonly InMemoryReplicationHost replication = new(TimeProvider.System);
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -26,16 +28,23 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
     public async Task Commands_MatchTheirGoldenFiles(string format, string suffix)
     {
         await StartAsync();
-        foreach (var role in new[] { "viewer", "scrubber", "tenant-admin" })
+        foreach (var role in new[] { "viewer", "scrubber", "backup", "tenant-admin" })
         {
             Check($"certs-create-{role}{suffix}", await cli.Certs.RunAsync($"create-{role} eve -o {format}"));
         }
 
         Check($"access-create-token{suffix}", await cli.CreateTokenAsync("tenant-admin", "ci", "-o", format));
+        await cli.ShouldExitAsync(ExitCode.Done, "viewer-eve.pem", "leader");
         Check("access-revoke-dry-run", await cli.RunAsync(Anna, "access revoke eve --dry-run"));
         await cli.ShouldExitAsync(ExitCode.Done, "viewer-eve.pem", "leader");
         Check($"access-revoke{suffix}", await cli.RunAsync(Anna, $"access revoke eve -o {format}"));
         Check($"access-revocations{suffix}", await cli.RunAsync("viewer-tom.token", $"access revocations -o {format}"));
+        var callers = await cli.RunAsync(Anna, $"access callers tom -o {format}");
+        var id = (await File.ReadAllLinesAsync(cli.Certs["tokens"]))[0].Split(' ')[2][..16];
+        callers = callers with { Output = callers.Output.Replace(id, "<start of hash>", StringComparison.Ordinal) };
+        Check($"access-callers{suffix}", callers);
+        Check("access-admit-dry-run", await cli.RunAsync(Anna, "access admit eve --dry-run"));
+        Check($"access-admit{suffix}", await cli.RunAsync(Anna, $"access admit eve -o {format}"));
 
         void Check(string name, CliRun run) => GoldenOutput.ShouldEqual(
             name,
@@ -45,16 +54,18 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Revoke_CoversEveryEarlierCredential_AndNoneMadeRightAfterIt()
+    public async Task Revoke_CoversEveryCredentialUntilTheAdmission_AndNoneMadeRightAfterThat()
     {
         await StartAsync();
         await cli.Certs.PrepareAsync("create-operator tom");
         File.Copy(cli.Certs["operator-tom.pem"], cli.Certs["before-renewal"]);
-        await cli.Certs.PrepareAsync("renew " + cli.Certs["operator-tom.pem"]);
-        File.Copy(cli.Certs["operator-tom.pem"], cli.Certs["after-renewal"]);
         await cli.ShouldExitAsync(ExitCode.Done, "before-renewal", "leader");
 
         await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke tom");
+        await cli.Certs.PrepareAsync("renew " + cli.Certs["operator-tom.pem"]);
+        File.Copy(cli.Certs["operator-tom.pem"], cli.Certs["after-renewal"]);
+        await cli.ShouldExitAsync(ExitCode.Forbidden, "after-renewal", "leader");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access admit tom");
         await cli.Certs.PrepareAsync("create-operator tom --overwrite");
         await cli.CreateTokenAsync("operator", "tom");
 
@@ -78,7 +89,8 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         var holder = CertificateHolder.ForClient(clusterId: 1, "operator", "eve");
         var path = cli.Certs["eve.crt"];
         await File.WriteAllTextAsync(path, authority.Issue(holder, new PublicKey(key), TimeSpan.FromDays(30)));
-        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke eve");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke eve --force");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access admit eve");
 
         await cli.Certs.PrepareAsync($"renew {path}");
 
@@ -88,24 +100,91 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Revoke_TheOwnName_NeedsForce()
+    public async Task Revoke_TheOwnNameOrAnUnknownOne_IsRefused()
     {
         await StartAsync();
 
-        await cli.ShouldExitAsync(ExitCode.Refused, Anna, "access revoke anna");
-        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke anna --force");
-        await cli.ShouldExitAsync(ExitCode.Forbidden, Anna, "leader");
+        await cli.ShouldExitAsync(ExitCode.Refused, Anna, "access revoke anna --force");
+        await cli.ShouldExitAsync(ExitCode.NotFound, Anna, "access revoke Tom --yes");
+        replication.Current.Revocations.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData("1")]
+    [InlineData("w1.test")]
+    [InlineData("worker/w1.test:9090")]
+    [Trait("Category", "Long")]
+    public async Task Revoke_ARunningWorkerByAnotherName_AsksFirst(string name)
+    {
+        await StartAsync();
+        Register("w1.test");
+
+        await cli.ShouldExitAsync(ExitCode.NotConfirmed, Anna, $"access revoke {name}");
+        replication.Current.Revocations.Should().BeNull();
+        var run = await cli.ShouldExitAsync(ExitCode.Done, Anna, $"access revoke {name} --yes");
+
+        run.Output.Should().Contain("Matched: worker/w1.test:9191");
     }
 
     [Fact]
-    public async Task Revoke_WithoutTlsAndWithAClockFarBehind_WarnsOfBoth()
+    [Trait("Category", "Long")]
+    public async Task Worker_WithItsOwnCertificate_CanTakeOnlyItselfOutOfService()
     {
-        var later = DateTimeOffset.UtcNow.AddMinutes(30).ToUnixTimeMilliseconds();
-        var response = new RevokeNameResponse { Revocation = new() { Name = "tom", IssuedUpToUnixMs = later } };
+        const string Own = "worker-w1.test_9191.pem";
+        await StartAsync();
+        await cli.Certs.PrepareAsync("create-worker w1.test:9191");
+        Register("w1.test");
+        Register("w2.test");
 
-        var report = await AccessCommand.AwaitOwnClockAsync(response, TimeProvider.System, CancellationToken.None);
+        await cli.ShouldExitAsync(ExitCode.Done, Own, "worker maintenance w1.test 1h --wait --route-ttl 1s");
+        await cli.ShouldExitAsync(ExitCode.Done, Own, "worker maintenance 1 0 --wait");
+        await cli.ShouldExitAsync(ExitCode.Done, Own, "worker drain 1 --dry-run");
+        await cli.ShouldExitAsync(ExitCode.Done, Own, "worker drain 1 --wait");
 
-        string.Join('\n', report.Warnings).Should().Match("*without TLS*clock is behind*");
+        (await cli.ShouldExitAsync(ExitCode.Forbidden, Own, "worker drain 2")).Errors
+            .Should().Contain("The whole command needs the role operator");
+        await cli.ShouldExitAsync(ExitCode.Forbidden, Own, "worker undrain 1");
+    }
+
+    [Theory]
+    [InlineData("revoke")]
+    [InlineData("admit")]
+    [InlineData("callers")]
+    public async Task Token_InPlaceOfAName_IsNeitherSentNorRepeated(string command)
+    {
+        var token = Platform.Certificates.IssueTime.CreateToken(issuedUnixMs: 1);
+
+        // Nothing listens there, so a call would end with another code.
+        var run = await InProcessCli.RunAsync("access", command, token, "--address", "127.0.0.1:1");
+
+        run.ExitCode.Should().Be((int)ExitCode.WrongUsage);
+        $"{run.Output} {run.Errors}".Should().Contain("is a token").And.NotContain(token);
+    }
+
+    [Fact]
+    public async Task IssueWait_EndsInTheNextWholeSecond_OrWarnsOfAClockFarBehind()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(1_200));
+        var wait = IssueWait.RunAsync(issuedUpToUnixMs: 1_100, time, CancellationToken.None);
+
+        time.Advance(TimeSpan.FromMilliseconds(799));
+        wait.IsCompleted.Should().BeFalse();
+        time.Advance(TimeSpan.FromMilliseconds(100));
+
+        (await wait).Should().BeEmpty();
+        (await IssueWait.RunAsync(issuedUpToUnixMs: 600_000, time, CancellationToken.None))
+            .Should().ContainMatch("*clock is behind*");
+    }
+
+    [Fact]
+    public async Task CreateToken_WithKeepOld_ListsBothTokens()
+    {
+        await cli.CreateTokenAsync("viewer", "tom");
+        var oldLines = await File.ReadAllLinesAsync(cli.Certs["tokens"]);
+
+        (await cli.CreateTokenAsync("viewer", "tom", "--keep-old")).ExitCode.Should().Be(0);
+
+        (await File.ReadAllLinesAsync(cli.Certs["tokens"])).Should().HaveCount(2).And.StartWith(oldLines);
     }
 
     [Fact]
@@ -144,7 +223,7 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("peer", "1", "the role 'peer' must be worker, gateway, viewer, scrubber, tenant-admin or operator")]
+    [InlineData("peer", "1", "the role 'peer' must be worker, gateway, viewer, scrubber, backup, tenant-admin or")]
     [InlineData("viewer", "tom smith", "ASCII letters")]
     [InlineData("viewer", "../tom", "ASCII letters")]
     [InlineData("worker", "w1", "must be host:port")]
@@ -157,5 +236,8 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         Directory.GetFiles(cli.Certs.FullName).Should().BeEmpty();
     }
 
-    private Task StartAsync() => cli.StartAsync(new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System);
+    private Task StartAsync() => cli.StartAsync(replication, TimeProvider.System);
+
+    private void Register(string host) => replication.Apply(
+        new RegisterWorker($"{host}:9090", $"{host}:9191", [], new(0, 0, 0), new("", "", ""), DataIncarnation: ""));
 }

@@ -90,6 +90,23 @@ public sealed class ClusterRevocationTests : IAsyncLifetime
         (await leader.OperationsClient.GetSchedulingAsync(new())).Pauses.Should().BeEmpty();
     }
 
+    [Fact]
+    public async Task Callers_IncludeThoseOfOtherNodes_AndNameANodeThatIsDown()
+    {
+        var status = await cluster.Nodes[0].ClusterClient.GetClusterStatusAsync(new());
+        var followers = cluster.Nodes.Where(node => node.NodeId != status.LeaderNodeId).ToArray();
+        await new PlacementService.PlacementServiceClient(Connect(followers[0], "gateway/edge"))
+            .ListCollectionsAsync(new());
+        await followers[1].KillAsync();
+        var leader = cluster.Nodes.Single(node => node.NodeId == status.LeaderNodeId);
+
+        var callers = await new AccessService.AccessServiceClient(Connect(leader, "operator/anna"))
+            .ListCallersAsync(new() { Name = "edge" });
+
+        callers.Credentials.Should().ContainSingle().Which.LastUsedUnixMs.Should().BePositive();
+        callers.SilentNodeIds.Should().Equal(followers[1].NodeId);
+    }
+
     private static async Task ShouldBeRefusedAsync(Task calls) =>
         (await Assert.ThrowsAsync<RpcException>(() => calls.WaitAsync(Eventually.Limit)))
             .Status.Detail.Should().Contain("operator/tom was revoked");

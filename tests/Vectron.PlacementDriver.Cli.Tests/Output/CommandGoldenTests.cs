@@ -22,7 +22,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         "certs-create-ca", "certs-create-node", "certs-create-worker", "certs-create-gateway", "certs-create-operator",
         "certs-list", "certs-renew", "debug", "collections-show",
         "certs-create-viewer", "certs-create-scrubber", "certs-create-tenant-admin", "access-create-token",
-        "access-revocations",
+        "access-revocations", "access-callers", "certs-create-backup",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.

@@ -38,7 +38,7 @@ public sealed class ReleasedSettingsTests
     {
         var file = Release.Newest.GetGoldenFilePath("data/tokens");
 
-        var tokens = TokenList.Parse(file, File.ReadAllText(file));
+        var tokens = TokenList.Parse(file, File.ReadLines(file));
 
         tokens.Authenticate("tom-token").Identity!.ToString().Should().Be("operator/tom");
         tokens.Authenticate("edge-token").Identity!.ToString().Should().Be("gateway/edge");

@@ -42,13 +42,16 @@ public sealed class BackupFormatCallsTests
     }
 
     [Fact]
-    public async Task TakeBackup_InTheFormerFormat_KeepsRevocationsAndNodeIds()
+    public async Task TakeBackup_InTheFormerFormat_KeepsAdmittedNamesAndNodeIds_AndIsRefusedForABlockedName()
     {
         var state = BusyFleet.Create(workerCount: 3, shardCount: 1, cluster.NowUnixMs);
         var shard = state.Shards.Values.Single();
         shard = shard with { Nodes = [new ReplicaNode((1UL << 32) | shard.Replicas[0])] };
         cluster.Restore(state with { Shards = state.Shards.SetItem(shard.Id, shard) });
         cluster.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
+        await FluentActions.Awaiting(() => TakeBackupAsync(WayBack)).Should().ThrowAsync<RpcException>()
+            .WithMessage("*FailedPrecondition*'tom' stays revoked*access admit*");
+        cluster.Apply(new StateMachine.Access.AdmitName("tom", IssuedUpToUnixMs: 2));
 
         var (_, file) = await TakeBackupAsync(WayBack);
 

@@ -164,6 +164,28 @@ public sealed partial class BackupScheduleTests
     }
 
     [Fact]
+    public async Task Extra_InAFreeze_IsTakenOnlyForARevocationOrAdmission_AndDeletesNoOther()
+    {
+        await TakeBackupsAsync(replication, count: 3);
+        var earlierFiles = BackupFiles;
+        replication.Apply(new StateMachine.Freezing.DeclareRestore("a test")).IsAccepted.Should().BeTrue();
+        using var schedule = await StartScheduleAsync();
+        await RunForAsync(schedule, seconds: 30);
+        BackupFiles.Should().Equal(earlierFiles);
+
+        replication.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1));
+        await RunForAsync(schedule, seconds: 60);
+        replication.Apply(new StateMachine.Access.AdmitName("tom", IssuedUpToUnixMs: 2));
+        await RunForAsync(schedule, seconds: 60);
+        using var restarted = await StartScheduleAsync();
+        await RunForAsync(restarted, seconds: 30);
+
+        BackupFiles.Should().Contain(earlierFiles);
+        ExtraFiles.Select(file => BackupOutline.ReadRevocations(file).Revocations.Single().IsBlocked)
+            .Should().Equal(true, false);
+    }
+
+    [Fact]
     public async Task Extra_IsNeitherCancelledNorCausedByARestart()
     {
         await TakeBackupsAsync(replication, count: 1);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Replication.Heartbeats;
@@ -40,6 +41,9 @@ internal sealed class FailingOnCancellationHost(IReplicationHost inner) : IRepli
         Interlocked.Increment(ref readCount);
         return new(FailAsync<PlacementSnapshot>(cancellationToken));
     }
+
+    public Task<ListCallersResponse[]> AskCallersAsync(ListCallersRequest query, CancellationToken cancellationToken) =>
+        inner.AskCallersAsync(query, cancellationToken);
 
     public Task<ImmutableArray<MemberReport>> DescribeMembersAsync(CancellationToken cancellationToken) =>
         FailAsync<ImmutableArray<MemberReport>>(cancellationToken);

@@ -68,7 +68,21 @@ public sealed class CredentialsTests : IAsyncLifetime
         before.Superseded.IsCompleted.Should().BeTrue("connections that use the old credentials are closed");
         credentials.Current.Superseded.IsCompleted.Should().BeFalse();
         credentials.Current.Tls.Certificate.SerialNumber.Should().NotBe(before.Tls.Certificate.SerialNumber);
-        credentials.Current.Tokens.Count.Should().Be(1);
+        credentials.Tokens.Count.Should().Be(1);
+    }
+
+    [Fact]
+    public void Refresh_OnlyNewTokens_KeepsTheConnections()
+    {
+        var credentials = OpenCredentials();
+        var before = credentials.Current;
+        authority.WriteFile("tokens", $"operator anna {TokenHash}\n");
+
+        credentials.Refresh().Should().BeTrue();
+
+        credentials.Tokens.Count.Should().Be(1);
+        credentials.Current.Should().BeSameAs(before);
+        before.Superseded.IsCompleted.Should().BeFalse();
     }
 
     [Theory]
@@ -146,7 +160,7 @@ public sealed class CredentialsTests : IAsyncLifetime
 
         IssueNodeCertificate();
         credentials.Refresh().Should().BeTrue();
-        credentials.Current.Tokens.Count.Should().Be(1);
+        credentials.Tokens.Count.Should().Be(1);
     }
 
     [Fact]
@@ -263,7 +277,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     {
         var secret = new string('b', 64);
 
-        FluentActions.Invoking(() => TokenList.Parse("tokens", text.Replace("HASH", secret, StringComparison.Ordinal)))
+        FluentActions.Invoking(() => ParseTokens(text.Replace("HASH", secret, StringComparison.Ordinal)))
             .Should().Throw<CredentialException>().Which.Message.Should().StartWith("tokens line").And.NotContain(secret);
     }
 
@@ -275,7 +289,7 @@ public sealed class CredentialsTests : IAsyncLifetime
     {
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)));
 
-        FluentActions.Invoking(() => TokenList.Parse("tokens", $"operator tom {hash}"))
+        FluentActions.Invoking(() => ParseTokens($"operator tom {hash}"))
             .Should().Throw<CredentialException>().WithMessage("tokens line 1 has the hash of an empty token for operator/tom: *");
     }
 
@@ -287,14 +301,15 @@ public sealed class CredentialsTests : IAsyncLifetime
     {
         var text = $"# operators{lineEnding}operator anna {TokenHash}{lineEnding}";
 
-        TokenList.Parse("tokens", text).Count.Should().Be(1);
-        FluentActions.Invoking(() => TokenList.Parse("tokens", text + "wrong"))
+        ParseTokens(text).Count.Should().Be(1);
+        FluentActions.Invoking(() => ParseTokens(text + "wrong"))
             .Should().Throw<CredentialException>().WithMessage("tokens line 3 *");
     }
 
     [Fact]
     public void ParseTokens_DuplicateHash_IsRefused() =>
-        FluentActions.Invoking(() => TokenList.Parse("tokens", $"operator anna {TokenHash}\nworker w:1 {TokenHash.ToUpperInvariant()}"))
+        FluentActions
+            .Invoking(() => ParseTokens($"operator anna {TokenHash}\nworker w:1 {TokenHash.ToUpperInvariant()}"))
             .Should().Throw<CredentialException>().WithMessage("tokens line 2 repeats *");
 
     [Theory]
@@ -359,4 +374,6 @@ public sealed class CredentialsTests : IAsyncLifetime
     }
 
     private string GetFilePath(string name) => Path.Combine(authority.Directory, name);
+
+    private static TokenList ParseTokens(string text) => TokenList.Parse("tokens", text.Split('\n'));
 }

@@ -1,9 +1,12 @@
 using System.Net;
 using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
+using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.Testing;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -21,11 +24,11 @@ public sealed class RevocationTests : IAsyncLifetime
     public Task DisposeAsync() => server.DisposeAsync();
 
     [Theory]
-    [InlineData(TokenName, "operator token", "viewer token")]
-    [InlineData("anna", "operator", "viewer")]
-    public async Task Revoke_AName_RefusesItInEveryRoleOnBothPorts(string name, string first, string second)
+    [InlineData(TokenName, "operator token", "viewer token", "operator")]
+    [InlineData("anna", "operator", "viewer", "operator token")]
+    public async Task Revoke_AName_RefusesItInEveryRoleOnBothPorts(string name, string first, string second, string by)
     {
-        await RevokeAsync(name, force: true);
+        await Connect(by).RevokeNameAsync(new() { Name = name, Force = true });
 
         foreach (var caller in new[] { first, second })
         {
@@ -50,8 +53,8 @@ public sealed class RevocationTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("anna", StatusCode.FailedPrecondition, "add --force")]
-    [InlineData("operator/anna", StatusCode.FailedPrecondition, "add --force")]
+    [InlineData("anna", StatusCode.FailedPrecondition, "lock yourself out")]
+    [InlineData("operator/anna", StatusCode.FailedPrecondition, "lock yourself out")]
     [InlineData("peer/2", StatusCode.InvalidArgument, "A node cannot be revoked")]
     [InlineData("admin/tom", StatusCode.InvalidArgument, "must be NAME or ROLE/NAME")]
     [InlineData("tom smith", StatusCode.InvalidArgument, "must be NAME or ROLE/NAME")]
@@ -63,6 +66,129 @@ public sealed class RevocationTests : IAsyncLifetime
         failure.StatusCode.Should().Be(code);
         failure.Status.Detail.Should().Contain(reason);
         server.Replication.Current.Revocations.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData("vpd1_1800000000000_0123456789abcdef0123456789abcdef", "")]
+    [InlineData("token-of-the-viewer-0123456789abcdef", "")]
+    [InlineData("token-of-the-viewer-0123456789abcdef", "viewer/")]
+    [InlineData("token-of-the-viewer-0123456789abcdef", "Bearer ")]
+    public async Task Revoke_AToken_IsRefusedEvenWithForce_AndNeitherRepeatedNorLogged(string token, string prefix)
+    {
+        var failure = await Assert.ThrowsAsync<RpcException>(() => RevokeAsync(prefix + token));
+
+        failure.StatusCode.Should().Be(StatusCode.InvalidArgument);
+        failure.Status.Detail.Should().Contain("is a token").And.NotContain(token);
+        server.Replication.Current.Revocations.Should().BeNull();
+        var detector = server.Server.Services.GetRequiredService<TokenDetector>();
+        $"{detector.Redact(new Admin.RevokeNameRequest { Name = prefix + token })}".Should().NotContain(token);
+    }
+
+    [Fact]
+    public async Task Revoke_WithoutForce_NeedsAKnownName_AndSaysWhatItMatched()
+    {
+        server.Replication.CallerSources.Add(_ => new() { SilentNodeIds = { 2 } });
+        var unknown = await Assert.ThrowsAsync<RpcException>(() => RevokeAsync("edge", force: false));
+        unknown.StatusCode.Should().Be(StatusCode.NotFound);
+        unknown.Status.Detail.Should().ContainAll("no answer from node 2", "access callers", "--force");
+
+        await ListCollectionsAsync("gateway");
+
+        (await RevokeAsync("edge", force: false)).Matches.Should().Equal("gateway/edge");
+        (await RevokeAsync($"viewer/{TokenName}", force: false)).Matches.Should().Equal($"viewer/{TokenName}");
+    }
+
+    [Fact]
+    public async Task Admit_NamesTheEntriesThatStillCoverTheName()
+    {
+        foreach (var name in new[] { "tom", "viewer/tom", "viewer/atom" })
+        {
+            await RevokeAsync(name);
+        }
+
+        (await Connect("operator").AdmitNameAsync(new() { Name = "tom" })).StillRevoked.Should().Equal("viewer/tom");
+        (await Connect("operator").AdmitNameAsync(new() { Name = "viewer/tom" })).StillRevoked.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Callers_TellAUsedTokenFromAnUnusedOne_AndTakeTheLastUseOnAnyNode()
+    {
+        await ListCollectionsAsync("gateway token");
+        var listed = (await Connect("operator").ListCallersAsync(new() { Name = TokenName })).Credentials;
+        listed.Where(each => each.LastUsedUnixMs > 0).Select(each => each.Role).Should().Equal("gateway");
+        var elsewhere = new Admin.CallerCredential(listed[0]) { LastUsedUnixMs = 5 };
+        server.Replication.CallerSources.Add(_ => new() { Credentials = { elsewhere } });
+
+        var first = await Connect("operator").ListCallersAsync(new() { Name = TokenName, Limit = 1 });
+
+        first.Credentials.Should().Equal(elsewhere);
+        first.More.Should().BeTrue();
+    }
+
+    [Fact]
+    public async Task Token_ThatLeavesTheList_EndsOnlyItsOwnWatch()
+    {
+        using var withdrawn = Watch("viewer token");
+        using var other = Watch("gateway token");
+        await withdrawn.ResponseStream.MoveNext();
+        await other.ResponseStream.MoveNext();
+        var file = server.Server.Services.GetRequiredService<PlacementDriverOptions>().AuthTokensFile!;
+
+        await File.WriteAllLinesAsync($"{file}.new", File.ReadLines(file).Where(line => line[0] != 'v'));
+        File.Move($"{file}.new", file, overwrite: true);
+
+        await Assert.ThrowsAsync<RpcException>(() => ReadToEndAsync(withdrawn.ResponseStream));
+        (await other.ResponseStream.MoveNext()).Should().BeTrue();
+
+        AsyncServerStreamingCall<Admin.WatchResponse> Watch(string caller) =>
+            new Admin.WatchService.WatchServiceClient(server.GetChannel(caller, server.Server.Grpc))
+                .Watch(new() { ProgressIntervalMs = 100 });
+    }
+
+    [Theory]
+    [InlineData(12)]
+    [InlineData(13)]
+    public async Task EmptyCluster_RefusesTheFirstChangeOfANameThatAnOldBackupRevokes(int format)
+    {
+        var folder = Path.GetDirectoryName(server.Authority.CertificatePath)!;
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        WriteBackup("older.jsonl", number: 1, clockUnixMs: 1, TokenName);
+        WriteBackup("newest.jsonl", number: 1, clockUnixMs: 2, "anna");
+        WriteBackup("other.jsonl", number: 2, clockUnixMs: 3, TokenName);
+        var replication = new InMemoryReplicationHost(TimeProvider.System);
+        await using var node = await SecureServer.StartAsync(
+            server.Authority, replication, options => options with { BackupDirectory = folder });
+        await Eventually.TrueAsync(() => replication.Current is { Identity: not null, FeatureLevel: 13 });
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => PauseAsync("operator"));
+
+        failure.Status.Detail.Should().ContainAll("operator/anna was revoked", "newest.jsonl", "ca.key");
+        await PauseAsync("operator token");
+
+        Task PauseAsync(string caller) =>
+            new Admin.OperationsService.OperationsServiceClient(server.GetChannel(caller, node.Grpc))
+                .PauseSchedulingAsync(new() { Kind = "repair" }).ResponseAsync;
+
+        void WriteBackup(string file, ulong number, long clockUnixMs, string name)
+        {
+            var state = server.Replication.Current with
+            {
+                Identity = new(number, new string((char)('0' + number), 32)),
+                ClockUnixMs = clockUnixMs,
+                Revocations = [new(name, now + 60_000, 1) { BlockedUnixMs = 1 }],
+            };
+            var parts = SnapshotCodec.Encode(state, format, partBytes: 1024).SelectMany(part => part.ToArray());
+            File.WriteAllBytes(Path.Combine(folder, file), [.. parts]);
+        }
+    }
+
+    [Fact]
+    public void Credential_OfABlockedName_IsRefusedWhateverItsDate()
+    {
+        var credential = new Credential(new Identity(Role.Worker, "w1:9191"), long.MaxValue);
+
+        credential.DescribeRevocation([new("worker/w1:9191", 1, 1) { BlockedUnixMs = 1 }])
+            .Should().ContainAll("access admit worker/w1:9191", "reused address");
     }
 
     [Theory]
@@ -169,10 +295,13 @@ public sealed class RevocationTests : IAsyncLifetime
     private static async Task ReadToEndAsync<T>(IAsyncStreamReader<T> stream) =>
         await stream.ReadAllAsync().CountAsync().AsTask().WaitAsync(Eventually.Limit);
 
+    private Admin.AccessService.AccessServiceClient Connect(string caller) =>
+        new(server.GetChannel(caller, server.Server.Grpc));
+
     private Task<Status> ListCollectionsAsync(string caller) =>
         server.CallAsync(caller, $"/{PlacementService.Descriptor.FullName}/ListCollections", MethodType.Unary);
 
-    private Task<Admin.RevokeNameResponse> RevokeAsync(string name, bool force = false, long callerUnixMs = 0) =>
-        new Admin.AccessService.AccessServiceClient(server.GetChannel("operator", server.Server.Grpc))
+    private Task<Admin.RevokeNameResponse> RevokeAsync(string name, bool force = true, long callerUnixMs = 0) =>
+        Connect("operator")
             .RevokeNameAsync(new() { Name = name, Force = force, CallerUnixMs = callerUnixMs }).ResponseAsync;
 }

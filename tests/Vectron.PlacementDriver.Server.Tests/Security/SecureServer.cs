@@ -19,7 +19,7 @@ public sealed class SecureServer : IAsyncLifetime
 
     /// <summary>The names of all roles. Each is also a caller, which has a certificate.</summary>
     public static readonly string[] Roles =
-        ["worker", "gateway", "viewer", "scrubber", "tenant-admin", "operator", "peer"];
+        ["worker", "gateway", "viewer", "scrubber", "backup", "tenant-admin", "operator", "peer"];
 
     private static readonly string[] RolesWithTokens = Roles[..^1];
 
@@ -134,7 +134,7 @@ public sealed class SecureServer : IAsyncLifetime
         "wrong cluster" => Authority.IssueCertificate("vectron://2/operator/anna"),
         "worker" => Authority.IssueCertificate($"vectron://1/worker/{WorkerRaftAddress}"),
         "gateway" => Authority.IssueCertificate("vectron://1/gateway/edge"),
-        "viewer" or "scrubber" or "tenant-admin" or "operator" =>
+        "viewer" or "scrubber" or "backup" or "tenant-admin" or "operator" =>
             Authority.IssueCertificate($"vectron://1/{caller}/anna"),
         "peer" => Authority.IssueCertificate("vectron://1/peer/2"),
         _ => null,

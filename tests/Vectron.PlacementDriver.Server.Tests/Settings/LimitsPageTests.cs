@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
@@ -33,7 +34,7 @@ public sealed class LimitsPageTests
         [
             ("a collection's name", $"{Format(TextRule.MaxBytes)} bytes"),
             ("idempotency key", $"{Format(IdempotencyKey.MaxLength)} characters"),
-            ("a revoked name", $"{Format(GetPrivate(typeof(RevokeName), "MaxNameBytes"))} bytes"),
+            ("a caller's name", $"{Format(GetPrivate(typeof(Identity), "MaxNameLength"))} bytes"),
             ("revoked names", Format(RevocationList.MaxNames)),
             ("dimension", Format(CollectionRule.MaxDimension)),
             ("shards", Format(ReshapeRule.MaxShardsPerCollection)),

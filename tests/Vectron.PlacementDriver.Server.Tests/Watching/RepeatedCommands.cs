@@ -60,7 +60,7 @@ internal static class RepeatedCommands
         new(ReplaceReranker, typeof(RegisterReranker), typeof(RecordRerankerHeartbeat), typeof(MarkRerankersSilent)),
         new(Freeze, typeof(DeclareRestore), typeof(LeaveFreeze)),
         new(Pause, typeof(PauseScheduling), typeof(ResumeScheduling)),
-        new(Revoke, typeof(RevokeName)),
+        new(Revoke, typeof(RevokeName), typeof(AdmitName), typeof(AdoptRevocations)),
         new(MoveByHand, typeof(MoveReplica), typeof(CancelMove)),
         new(FailMove, typeof(StartMoves), typeof(ReviewMoves)),
         new(PreferLeader, typeof(PreferLeaders)),
@@ -225,8 +225,13 @@ internal static class RepeatedCommands
         }
     }
 
-    private static void Revoke(RepeatingCluster cluster) =>
-        cluster.Apply(new RevokeName($"operator-{cluster.Round % 500}", IssuedUpToUnixMs: cluster.Round));
+    private static void Revoke(RepeatingCluster cluster)
+    {
+        var name = $"operator-{cluster.Round % 500}";
+        cluster.Apply(new AdoptRevocations("backup.jsonl", [new(name, cluster.Round, cluster.Round)]));
+        cluster.Apply(new RevokeName(name, IssuedUpToUnixMs: cluster.Round));
+        cluster.Apply(new AdmitName(name, IssuedUpToUnixMs: cluster.Round));
+    }
 
     private static void MoveByHand(RepeatingCluster cluster)
     {

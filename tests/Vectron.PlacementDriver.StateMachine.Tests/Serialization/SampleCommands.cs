@@ -83,6 +83,9 @@ internal static class SampleCommands
         ["LeaveFreezeWithLoss"] = new LeaveFreeze(Force: true) { AcceptsLoss = true },
         ["RetireDrainedWorkers"] = new RetireDrainedWorkers(),
         ["DeclareDiskSound"] = new DeclareDiskSound(3),
+        ["AdmitName"] = new StateMachine.Access.AdmitName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
+        ["AdoptRevocations"] = new StateMachine.Access.AdoptRevocations(
+            "backup.jsonl", [new("operator/tom", 10, 11) { BlockedUnixMs = 11, AdmittedUnixMs = 12 }]),
         ["RevokeName"] = new StateMachine.Access.RevokeName("operator/tom", IssuedUpToUnixMs: 1_800_000_000_000),
         ["RegisterReranker"] = new RegisterReranker(
             "10.0.1.1:9190", ["gpu"], new WorkerResources(8, 1_024, 2_048), new WorkerLocation("rack-1", "zone-1", "region-1")),

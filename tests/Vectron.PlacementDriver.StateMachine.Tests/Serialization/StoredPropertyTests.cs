@@ -70,7 +70,7 @@ public sealed class StoredPropertyTests
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
             FirstShardId = 1,
             NewerBackupIds = new(8, 9),
-            Revocations = [new("operator/tom", 10, 11)],
+            Revocations = [new("operator/tom", 10, 11) { BlockedUnixMs = 11, AdmittedUnixMs = 12, BackupFile = "b" }],
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };
     }

@@ -5,74 +5,49 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Access;
 
-/// <summary><c>access</c>: groups the commands for tokens and revocations, and runs the latter.</summary>
+/// <summary><c>access</c>: groups the commands for tokens and revocations, and runs the listings.</summary>
 internal static class AccessCommand
 {
-    private static readonly TimeSpan MaxClockWait = TimeSpan.FromSeconds(5);
+    private const int MaxLimit = 10_000;
 
-    private static readonly Argument<string> Name = new("name")
+    private static readonly Argument<string?> Name = new("name")
     {
-        Description = "NAME in all roles, such as tom, or ROLE/NAME in one. Letter case counts",
+        Description = "Show only this NAME or ROLE/NAME",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private static readonly Option<bool> Force = new("--force") { Description = "Allow your own name" };
+    private static readonly Option<int?> Limit = new("--limit")
+    {
+        Description = $"Show the first N credentials, up to {MaxLimit} (default: 1000)",
+    };
 
     /// <summary>Builds the command.</summary>
-    public static Command Build() => new("access", "Creates tokens, and revokes certificates and tokens")
+    public static Command Build() => new("access", "Creates tokens, lists callers, and revokes and admits names")
     {
         CreateTokenCommand.Build(),
-        new Command("revoke", "Revokes every certificate and token that a name has now, on all nodes; new ones work")
+        new Command("callers", "Lists the certificates and tokens that the nodes know, with their last use")
         {
-            Name, Force, ChangeCommand.DryRun,
-        }.WithReport(RevokeAsync),
-        new Command("revocations", "Lists the revoked names").WithReport(ListAsync),
+            Name, Limit,
+        }.WithReport(ListCallersAsync),
+        RevokeCommand.Build(),
+        AdmitCommand.Build(),
+        new Command("revocations", "Lists the revoked names").WithReport(ListRevocationsAsync),
     };
 
-    private static async Task<Report> RevokeAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<Report> ListCallersAsync(Session session, CancellationToken cancellationToken)
     {
-        await VersionGuard.CheckClusterAsync(session, cancellationToken);
-        var request = new RevokeNameRequest
+        if (session.Get(Limit) is < 1 or > MaxLimit)
         {
-            Name = session.GetRequired(Name),
-            Force = session.Get(Force),
-            CallerUnixMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(),
-        };
-        if (session.Get(ChangeCommand.DryRun))
-        {
-            var dryRun = new DryRunRequest { RevokeName = request, SkipPlan = true };
-            return DryRunReport.Of([await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken)], dangers: []);
+            throw new UsageException($"--limit must be from 1 to {MaxLimit}");
         }
 
-        var response = await session.Admin.RevokeNameAsync(request, call: null, cancellationToken);
-        return await AwaitOwnClockAsync(response.Value, TimeProvider.System, cancellationToken);
+        var name = HolderName.RefuseToken(session.ParseResult.GetValue(Name) ?? "");
+        var request = new ListCallersRequest { Name = name, Limit = session.Get(Limit) ?? 0 };
+        var response = await session.Admin.ListCallersAsync(request, call: null, cancellationToken);
+        return CallersReport.Of(response.Value);
     }
 
-    /// <summary>Waits until a credential that this machine makes is newer than the revocation, or warns.</summary>
-    internal static async Task<RevocationReport> AwaitOwnClockAsync(
-        RevokeNameResponse response, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var issuedUpTo = response.Revocation.IssuedUpToUnixMs;
-        List<string> warnings = [];
-        if (!response.Enforced)
-        {
-            warnings.Add("the node runs without TLS, so it lets everybody in");
-        }
-
-        var lag = DateTimeOffset.FromUnixTimeMilliseconds(issuedUpTo + 1) - time.GetUtcNow();
-        if (lag > MaxClockWait)
-        {
-            warnings.Add(
-                $"this machine's clock is behind that time, so make new credentials only in {Display.FormatAge(lag)}");
-        }
-        else if (lag > TimeSpan.Zero)
-        {
-            await Task.Delay(lag + TimeSpan.FromMilliseconds(1), time, cancellationToken);
-        }
-
-        return new RevocationReport(response.Revocation.Name, issuedUpTo, [.. warnings]);
-    }
-
-    private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken)
+    private static async Task<Report> ListRevocationsAsync(Session session, CancellationToken cancellationToken)
     {
         var response = await session.Admin.ListRevocationsAsync(call: null, cancellationToken);
         return RevocationsReport.Of(response.Value);

@@ -35,11 +35,16 @@ internal static class CreateTokenCommand
         Description = "Replace the token, and drop the other tokens of this role and name from the list",
     };
 
+    private static readonly Option<bool> KeepOld = new("--keep-old")
+    {
+        Description = "Replace the token's file, but keep the old token in the list, so that both work",
+    };
+
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command(
         "create-token", "Writes a token to ROLE-NAME.token, and adds its hash to the file 'tokens'; needs no cluster")
     {
-        Role, Name, Dir, Overwrite,
+        Role, Name, Dir, Overwrite, KeepOld,
     }.WithOfflineReport(Run);
 
     private static TokenReport Run(ParseResult parsed)
@@ -48,17 +53,19 @@ internal static class CreateTokenCommand
         var directory = parsed.GetRequiredValue(Dir);
         var tokenPath = Path.Combine(directory, Path.ChangeExtension(holder.FileName, ".token"));
         var listPath = Path.Combine(directory, "tokens");
-        var mayOverwrite = parsed.GetValue(Overwrite);
+        var mayOverwrite = parsed.GetValue(Overwrite) || parsed.GetValue(KeepOld);
+        var dropsOld = parsed.GetValue(Overwrite) && !parsed.GetValue(KeepOld);
         using var listLock = LockList(directory, listPath);
         if (!mayOverwrite && Path.Exists(tokenPath))
         {
-            throw new RefusedException($"{tokenPath} exists; nothing was written. To replace it, add --overwrite");
+            throw new RefusedException(
+                $"{tokenPath} exists; nothing was written. To replace it, add --overwrite or --keep-old");
         }
 
         var token = IssueTime.CreateToken(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(token)));
         var oldLines = Path.Exists(listPath) ? FileSizeLimit.TokenList.ReadLines(listPath).ToArray() : [];
-        var lines = oldLines.Where(line => !(mayOverwrite && IsLineOf(holder, line)))
+        var lines = oldLines.Where(line => !(dropsOld && IsLineOf(holder, line)))
             .Append($"{holder.Role} {holder.Name} {hash}");
         PemWriter.Replace(
             new PemWriter.Content(tokenPath, token, IsSecret: true),

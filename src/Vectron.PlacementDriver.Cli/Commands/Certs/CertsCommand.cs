@@ -25,6 +25,7 @@ internal static class CertsCommand
         BuildForNamedClients("gateway"),
         BuildForNamedClients("viewer"),
         BuildForNamedClients("scrubber"),
+        BuildForNamedClients("backup"),
         BuildForNamedClients("tenant-admin"),
         BuildForNamedClients("operator"),
         new Command("list", "Lists identities and expiry dates; exits with 7 if a file is expired or unusable")

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vectron.PlacementDriver.Cli.Certificates;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Health.Advice;
@@ -65,7 +66,9 @@ internal static class DrainCommand
             CommandOutput.WriteHint(NoWayBack);
         }
 
-        if (session.Get(ChangeWaiter.WaitOption))
+        // A worker may ask only about itself, so it gets the driver's reason, but no word on other moves and pauses.
+        var explainsWait = session.Get(ChangeWaiter.WaitOption) && !await IsWorkerAsync(session, cancellationToken);
+        if (explainsWait)
         {
             await WarnIfDrainPausedAsync(session, cancellationToken);
         }
@@ -77,13 +80,21 @@ internal static class DrainCommand
                 + $"{DeletedDiskAdvice.ScrubFirst}. {DeletedDiskAdvice.For(workerId)}")
         {
             Changed = answer.Changed,
-            StallReporter = new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System),
+            StallReporter = explainsWait
+                ? new(new DrainStallExplainer(session, workerId).PollAsync, TimeProvider.System)
+                : null,
         };
         return new GoalWait(session, new Goal { DrainedWorkerId = idText })
         {
             ObstaclePrefix = $"do not stop worker {workerId}, which is still draining: ",
-            ShowsEstimate = true,
+            ShowsEstimate = explainsWait,
         }.AddTo(result);
+    }
+
+    private static async Task<bool> IsWorkerAsync(Session session, CancellationToken cancellationToken)
+    {
+        var caller = await session.Admin.DescribeCallerAsync(call: null, cancellationToken);
+        return caller.Value.Identity.StartsWith($"{CertificateHolder.WorkerRole}/", StringComparison.Ordinal);
     }
 
     private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)

@@ -60,12 +60,14 @@ internal static class WorkerReference
         return session with { ParseResult = CommandTree.Parse(parsed.RootCommandResult.Command, args) };
     }
 
+    /// <summary>Whether a worker has this address or host.</summary>
+    public static bool Has(WorkerInfo worker, string text) =>
+        IsMatch(worker.GrpcAddress, text) || IsMatch(worker.RaftAddress, text);
+
     /// <summary>Finds the id of the only worker with an address or host. Names are compared, not resolved.</summary>
     internal static string FindId(IEnumerable<WorkerInfo> workers, string text)
     {
-        var matches = workers
-            .Where(worker => IsMatch(worker.GrpcAddress, text) || IsMatch(worker.RaftAddress, text))
-            .ToArray();
+        var matches = workers.Where(worker => Has(worker, text)).ToArray();
         if (matches.Length == 1)
         {
             return matches[0].WorkerId;

@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// </summary>
 internal sealed class InterceptingBinder(
     IServiceProvider services, IReplicationHost replication, AuditInterceptor audit, RpcInterceptor rpc,
-    WorkerIdentityInterceptor? workerIdentity = null, RevocationInterceptor? revocations = null)
+    WorkerIdentityInterceptor? workerIdentity = null, SelfServiceInterceptor? selfService = null,
+    RevocationInterceptor? revocations = null)
     : ServiceBinderBase, IServiceMethodProvider<InterceptingBinder>
 {
     private static readonly object[] Metadata = [new HttpMethodMetadata([HttpMethods.Post], acceptCorsPreflight: true)];
@@ -38,8 +39,9 @@ internal sealed class InterceptingBinder(
         // Each interceptor wraps the handler built so far, so the last interceptor runs first.
         var (method, call) = untyped;
 
-        // These two interceptors exist only if TLS is on.
+        // These three interceptors exist only if TLS is on.
         call = workerIdentity?.Intercept(call) ?? call;
+        call = selfService?.Intercept(method, call) ?? call;
         call = revocations?.Intercept(method, call) ?? call;
         call = rpc.Intercept(method, call);
         call = audit.Intercept(method, call);

@@ -48,7 +48,9 @@ internal sealed class DryRunService(
 
         var changesCollection = change is Change.CreateCollection or Change.CreateCustomCollection
             or Change.SetPlacement or Change.SetDeleteProtection or Change.DeleteCollection;
-        if (!changesCollection && caller.Role != Role.Operator)
+
+        // SelfServiceInterceptor has checked a worker's request.
+        if (!changesCollection && caller.Role is not (Role.Operator or Role.Worker))
         {
             var reason = $"{caller} may not make a dry run of {change}: that needs the role operator";
             throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
@@ -79,6 +81,7 @@ internal sealed class DryRunService(
         Change.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
         Change.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
         Change.RevokeName => access.RevokeName(request.RevokeName, context),
+        Change.AdmitName => access.AdmitName(request.AdmitName, context),
         Change.ReadmitMember => members.ReadmitMember(request.ReadmitMember, context),
         Change.AddMember => members.AddMember(request.AddMember, context),
         Change.RemoveMember => members.RemoveMember(request.RemoveMember, context),

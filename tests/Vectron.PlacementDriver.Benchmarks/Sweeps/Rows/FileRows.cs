@@ -9,7 +9,7 @@ internal static class FileRows
     {
         var authority = Command("certs create-ca --dir FOLDER");
         var node = Command("certs create-node 1 localhost --dir FOLDER");
-        string[] roles = ["gateway", "viewer", "scrubber", "tenant-admin", "operator"];
+        string[] roles = ["gateway", "viewer", "scrubber", "backup", "tenant-admin", "operator"];
         SweepRow[] rows =
         [
             Command("backup check BACKUPS/filled.jsonl"),

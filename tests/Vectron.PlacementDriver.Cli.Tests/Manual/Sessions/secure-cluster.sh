@@ -246,6 +246,7 @@ for client in "${clients[@]}"; do : >"$client.log"; done
 await_newest_level
 example certificates.md 'access revoke'
 for host in "${nodes[@]}"; do await prints 401 http_status /ui/ --user "any:$(cat tls/viewer-tom.token)"; done
+example certificates.md 'access admit'
 vectron-pd access create-token viewer tom --overwrite
 cp -r tls old-tls
 example certificates.md 'certs renew' >/dev/null

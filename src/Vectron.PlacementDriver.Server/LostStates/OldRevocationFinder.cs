@@ -1,0 +1,156 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Restoring;
+using Vectron.PlacementDriver.Platform.Connections;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Backups;
+using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.TextFormats;
+
+namespace Vectron.PlacementDriver.Server.LostStates;
+
+/// <summary>
+/// On every node of an empty cluster: proposes the revocations in the newest backup of each cluster with its number.
+/// </summary>
+internal sealed partial class OldRevocationFinder(
+    IReplicationHost replication, PlacementDriverOptions options, TimeProvider time,
+    ILogger<OldRevocationFinder> logger) : IScheduledTask
+{
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(30);
+
+    private readonly Lock sync = new();
+    private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
+    private Task scan = Task.CompletedTask;
+    private long? scanTimestamp;
+
+    // What the last scan has found, and the state may lack. It is still proposed if the cluster has filled meanwhile.
+    private ImmutableQueue<AdoptRevocations> findings = [];
+
+    /// <inheritdoc/>
+    public Command? GetNextCommand()
+    {
+        // While a node replays its log, it passes through the states of its cluster's first day.
+        if (!replication.Status.IsUpToDate())
+        {
+            return null;
+        }
+
+        var state = replication.Current;
+        _ = ScanIfEmptyAsync(state);
+        return PlanAdoption(state);
+    }
+
+    /// <summary>
+    /// Reads the folder if the cluster is empty, unless a scan is running or recent. The scan has a thread of its own,
+    /// because a network volume can hang.
+    /// </summary>
+    public Task ScanIfEmptyAsync(PlacementSnapshot state)
+    {
+        if (!LostState.IsPossible(state) || options.BackupDirectory is not { } directory
+            || state.Identity is not { } cluster)
+        {
+            return Task.CompletedTask;
+        }
+
+        lock (sync)
+        {
+            var isFresh = scanTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < ScanInterval;
+            if (scan.IsCompleted && !isFresh)
+            {
+                scanTimestamp = time.GetTimestamp();
+                scan = DedicatedThread.Run(() => Scan(directory, cluster));
+            }
+
+            return scan;
+        }
+    }
+
+    /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
+    public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
+    {
+        if (state.FeatureLevel < FeatureLevels.LastingRevocations)
+        {
+            return null;
+        }
+
+        lock (sync)
+        {
+            for (; !findings.IsEmpty; findings = findings.Dequeue())
+            {
+                if (findings.Peek().Revocations.Any(entry => RevocationList.IsNews(state.Revocations, entry)))
+                {
+                    return findings.Peek();
+                }
+            }
+
+            return null;
+        }
+    }
+
+    private void Scan(string directory, ClusterIdentity cluster)
+    {
+        try
+        {
+            var commands = BackupOutline.ReadAllTotals(directory)
+                .Where(backup => backup.ClusterNumber == cluster.Number && backup.ClusterUid != cluster.Uid)
+                .OrderByDescending(backup => (backup.ClockUnixMs, backup.AppliedIndex))
+                .GroupBy(backup => backup.ClusterUid)
+                .SelectMany(ReadNewestUsable)
+                .ToList();
+            lock (sync)
+            {
+                findings = [.. commands];
+            }
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // The directory holds no backups, and this node's first backup will create it.
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Warn(directory, failure.Message);
+        }
+    }
+
+    private AdoptRevocations[] ReadNewestUsable(IEnumerable<BackupOutline> newestFirst)
+    {
+        foreach (var backup in newestFirst.Select(totals => BackupOutline.ReadRevocations(totals.Path)))
+        {
+            var file = VisibleText.Of(Path.GetFileName(backup.Path));
+            var commands = backup.Revocations.Chunk(AdoptRevocations.MaxCount)
+                .Select(entries => new AdoptRevocations(file, [.. entries]))
+                .ToArray();
+            var errors = commands.Select(command => command.Validate()).Prepend(backup.Problem);
+            if (errors.OfType<string>().FirstOrDefault() is not { } problem)
+            {
+                return commands;
+            }
+
+            Warn(backup.Path, problem);
+        }
+
+        return [];
+    }
+
+    // Only the scan's thread calls this.
+    private void Warn(string path, string problem)
+    {
+        if (loggedProblems.Add($"{path}: {problem}"))
+        {
+            Log.Unreadable(logger, path, problem);
+        }
+    }
+
+    private static partial class Log
+    {
+        [LoggerMessage(
+            3265, LogLevel.Warning,
+            "This new cluster cannot read the revoked names in {Path}: {Problem}. "
+            + "Check 'vectron-pd access revocations'")]
+        public static partial void Unreadable(ILogger logger, string path, string problem);
+    }
+}
