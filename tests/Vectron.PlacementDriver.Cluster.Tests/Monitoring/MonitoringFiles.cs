@@ -11,8 +11,9 @@ internal static partial class MonitoringFiles
     public static string Folder { get; } =
         Path.Combine(Repository.Root, "src", "Vectron.PlacementDriver.Server", "Monitoring");
 
-    /// <summary>The text of the README that lists every metric.</summary>
-    public static string ReadmeText => File.ReadAllText(Path.Combine(Folder, "README.md"));
+    /// <summary>The text of the manual's page that lists every metric.</summary>
+    public static string MetricsPageText =>
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", "metrics.md"));
 
     /// <summary>Returns the queries of all dashboard panels and annotations.</summary>
     public static IReadOnlyList<MonitoringQuery> ReadDashboardQueries()

@@ -11,7 +11,7 @@ public sealed class MonitoringTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task DashboardAlertsAndReadme_MatchTheMetricsThatNodesExport()
+    public async Task DashboardAlertsAndManual_MatchTheMetricsThatNodesExport()
     {
         await using var cluster = await ProcessCluster.StartAsync(3, "-snapshot-interval", $"{SnapshotInterval}");
         await GenerateLoadAsync(cluster);
@@ -24,9 +24,9 @@ public sealed class MonitoringTests
 
         var driverMetrics = exported.HelpByFamily.Where(family => family.Key.StartsWith("vectron_pd_", StringComparison.Ordinal)).ToList();
         driverMetrics.Where(family => family.Value.Length < 8).Should().BeEmpty("every metric needs a help text");
-        var readme = MonitoringFiles.ReadmeText;
-        driverMetrics.Select(family => family.Key).Where(name => !readme.Contains($"`{name}`", StringComparison.Ordinal))
-            .Should().BeEmpty("the README beside the dashboard lists every metric");
+        var page = MonitoringFiles.MetricsPageText;
+        driverMetrics.Select(family => family.Key).Where(name => !page.Contains($"`{name}`", StringComparison.Ordinal))
+            .Should().BeEmpty("docs/reference/metrics.md lists every metric");
         exported.HelpByFamily.Keys.Should().NotContain(name => name.StartsWith("entries_", StringComparison.Ordinal), "DotNext's metrics are not exported");
     }
 
