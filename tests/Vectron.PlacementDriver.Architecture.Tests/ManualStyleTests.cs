@@ -3,10 +3,22 @@ using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Architecture.Tests;
 
-/// <summary>Checks that the pages of the manual work everywhere, and describe only the present version.</summary>
+/// <summary>Checks that the pages of the manual are short, work everywhere, and describe only the present version.</summary>
 public sealed partial class ManualStyleTests
 {
+    private const int MaxWords = 40_000;
+
+    private static readonly string[] UncountedPaths =
+        ["docs/CHANGELOG.md", "docs/CONTRIBUTING.md", "docs/development/"];
+
     private static readonly string[] Pages = [Path.Combine(Repository.Root, "README.md"), .. Repository.GetFiles("docs", "*.md")];
+
+    // Words are counted as by "wc -w".
+    [Fact]
+    public void PagesForUsers_StayWithinTheirBudgetOfWords() =>
+        Pages.Where(IsForUsers)
+            .Sum(page => File.ReadAllText(page).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length)
+            .Should().BeLessThanOrEqualTo(MaxWords, "detail that no user acts on belongs in the design notes");
 
     // Such pages cannot both be checked out on macOS or Windows.
     [Fact]
@@ -25,6 +37,9 @@ public sealed partial class ManualStyleTests
     // With http_proxy set, curl sends even a call to localhost to that proxy, and a waiting loop never ends.
     [Fact]
     public void CurlCommands_BypassAnHttpProxy() => FindInPages(CurlWithoutNoProxyRegex()).Should().BeEmpty();
+
+    private static bool IsForUsers(string page) =>
+        !UncountedPaths.Any(path => Repository.GetRelativePath(page).StartsWith(path, StringComparison.Ordinal));
 
     private static IEnumerable<string> FindInPages(Regex pattern) => Pages.SelectMany(page => pattern
         .Matches(File.ReadAllText(page))
