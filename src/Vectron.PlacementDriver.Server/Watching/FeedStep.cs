@@ -81,6 +81,7 @@ internal sealed class FeedStep
     {
         { IsFiltered: true } => view.GetChanges(this),
         { Kind: WatchKind.Routes } => routeViewChanges.Value,
+        { HidesDriver: true } when NewSettings is not null || !Changes.Peers.IsEmpty => view.GetChanges(this),
         _ => fullViewChanges.Value,
     };
 

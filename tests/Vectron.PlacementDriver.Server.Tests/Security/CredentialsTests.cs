@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Vectron.PlacementDriver.Platform.Files;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Testing;
@@ -375,5 +376,6 @@ public sealed class CredentialsTests : IAsyncLifetime
 
     private string GetFilePath(string name) => Path.Combine(authority.Directory, name);
 
-    private static TokenList ParseTokens(string text) => TokenList.Parse("tokens", text.Split('\n'));
+    private TokenList ParseTokens(string text) =>
+        TokenList.Parse("tokens", FileSizeLimit.TokenList.ReadLines(authority.WriteFile("parsed", text)));
 }
