@@ -146,6 +146,22 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         await cli.ShouldExitAsync(ExitCode.Forbidden, Own, "worker undrain 1");
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Backup_ByTheRoleBackup_HasTheRevocations_AndNoViewerMayTakeIt()
+    {
+        await StartAsync();
+        await cli.Certs.PrepareAsync("create-backup job");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke eve --force");
+        var line = $"backup {cli.Certs["state.jsonl"]}";
+
+        (await cli.ShouldExitAsync(ExitCode.Forbidden, "viewer-tom.token", line)).Errors
+            .Should().Contain("the role backup or operator");
+        await cli.ShouldExitAsync(ExitCode.Done, "backup-job.pem", line);
+
+        (await File.ReadAllTextAsync(cli.Certs["state.jsonl"])).Should().Contain("\"eve\"");
+    }
+
     [Theory]
     [InlineData("revoke")]
     [InlineData("admit")]
