@@ -54,6 +54,12 @@ public sealed record PlacementDriverClientOptions
     /// </summary>
     public ClientSecurity? Security { get; init; }
 
+    /// <summary>
+    /// Who makes the writes, in at most 255 printable ASCII characters; empty for nobody. Without TLS, the history
+    /// shows it as a claim beside the caller's address. With TLS, only the credential's name counts.
+    /// </summary>
+    public string ClaimedName { get; init; } = "";
+
     /// <summary>Validates options without creating a client.</summary>
     /// <exception cref="ArgumentException">
     /// Some options are invalid. The message lists each invalid option with its value and the allowed values.

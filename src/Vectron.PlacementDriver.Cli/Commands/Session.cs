@@ -9,6 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>The context of one command invocation: the parsed command line and a client for the driver.</summary>
 internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Client)
 {
+    private const int MaxClaimLength = 255;
+
     /// <summary>The client's admin API.</summary>
     public PlacementDriverAdmin Admin => Client.Admin;
 
@@ -35,6 +37,10 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
             Addresses = addresses,
             CallTimeout = ParseDuration(parsed, GlobalOptions.Timeout),
             Security = GlobalOptions.GetSecurity(parsed),
+
+            // Metadata holds only ASCII.
+            ClaimedName = string.Concat(
+                OperatorName.Take(MaxClaimLength).Select(letter => letter is >= ' ' and <= '~' ? letter : '?')),
         });
 
     /// <summary>Creates a client for a single node; the caller disposes of it.</summary>

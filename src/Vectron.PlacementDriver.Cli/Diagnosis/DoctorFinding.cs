@@ -22,6 +22,9 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     /// <summary>The first few affected shards.</summary>
     public ImmutableArray<ulong> ShardIds { get; init; } = [];
 
+    /// <summary>The first few collections of the affected shards.</summary>
+    public ImmutableArray<string> Collections { get; init; } = [];
+
     /// <summary>The first few affected workers.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
 
@@ -42,6 +45,7 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
             Commands = [.. finding.Commands],
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
+            Collections = [.. finding.Collections],
             WorkerIds = [.. finding.WorkerIds],
         };
     }

@@ -57,7 +57,9 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
     /// <summary>Merges both histories.</summary>
     public static RecentChanges Of(GetHistoryResponse history, GetSettingsHistoryResponse settings, long nowUnixMs)
     {
-        var changes = history.Entries.Where(entry => entry.ChangeKind.Length > 0).Select(RecentChange.Of).Reverse()
+        // The settings' own history has each setting apart, and older nodes have it too.
+        var changes = history.Entries.Where(entry => entry.ChangeKind.Length > 0 && entry.Subject != "settings")
+            .Select(RecentChange.Of).Reverse()
             .Concat(settings.Revisions.SelectMany(revision => revision.Changes, RecentChange.Of))
             .Where(change => change.UnixMs >= nowUnixMs - HourMs)
             .OrderByDescending(change => (change.UnixMs, change.Revision));

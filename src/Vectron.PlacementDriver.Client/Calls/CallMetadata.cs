@@ -10,6 +10,7 @@ internal static class CallMetadata
     private const string LocalConsistency = "local";
     private const string LinearizableConsistency = "linearizable";
     private const string IdempotencyHeader = "idempotency-key";
+    private const string ClaimedNameHeader = "vectron-claimed-name";
     private const string AppliedIndexTrailer = "vectron-applied-index";
     private const string RoleTrailer = "vectron-role";
     private const string LeaderTrailer = "vectron-leader";
@@ -18,7 +19,7 @@ internal static class CallMetadata
     private const string ChangedTrailer = "vectron-changed";
     private const string UnknownOutcome = "unknown";
 
-    public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
+    public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey, string claimedName = "")
     {
         // The consistency is always sent. Otherwise a node that runs with -stale-routes may give stale answers.
         var consistencyName = consistency == Consistency.Local ? LocalConsistency : LinearizableConsistency;
@@ -26,6 +27,11 @@ internal static class CallMetadata
         if (idempotencyKey.Length > 0)
         {
             headers.Add(IdempotencyHeader, idempotencyKey);
+        }
+
+        if (claimedName.Length > 0)
+        {
+            headers.Add(ClaimedNameHeader, claimedName);
         }
 
         return headers;

@@ -52,7 +52,8 @@ internal sealed class CallRunner : IDisposable
 
         var idempotencyKey = ChooseIdempotencyKey(kind, call);
         var consistency = call?.Consistency ?? options.Consistency;
-        var headers = CallMetadata.CreateHeaders(consistency, idempotencyKey);
+        var claimedName = kind == CallKind.Read ? "" : options.ClaimedName;
+        var headers = CallMetadata.CreateHeaders(consistency, idempotencyKey, claimedName);
         var pending = new PendingCall(method, kind, idempotencyKey, options.Addresses.Length, cancellationToken);
 
         using var timeoutSource = new CancellationTokenSource(timeout, time);

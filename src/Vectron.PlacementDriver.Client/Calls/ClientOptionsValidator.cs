@@ -5,6 +5,8 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Validates a client's options and reports all problems at once.</summary>
 internal static class ClientOptionsValidator
 {
+    private const int MaxNameLength = 255;
+
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MinPingTime = TimeSpan.FromSeconds(1);
@@ -22,7 +24,17 @@ internal static class ClientOptionsValidator
     }
 
     private static IEnumerable<string> FindProblems(PlacementDriverClientOptions options) =>
-        FindAddressProblems(options).Concat(FindSecurityProblems(options)).Concat(FindTimingProblems(options));
+        FindAddressProblems(options).Concat(FindSecurityProblems(options)).Concat(FindTimingProblems(options))
+            .Concat(FindNameProblems(options.ClaimedName));
+
+    private static IEnumerable<string> FindNameProblems(string? name)
+    {
+        if (name is not { Length: <= MaxNameLength } || name.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            yield return $"{nameof(PlacementDriverClientOptions.ClaimedName)} must be at most {MaxNameLength} "
+                + "printable ASCII characters";
+        }
+    }
 
     private static IEnumerable<string> FindAddressProblems(PlacementDriverClientOptions options)
     {

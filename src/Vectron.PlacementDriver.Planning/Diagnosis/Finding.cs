@@ -28,6 +28,12 @@ public sealed record Finding(
     /// <summary>The commands of <see cref="Advice"/> that are ready for a shell.</summary>
     public ImmutableArray<string> Commands { get; init; } = [];
 
+    /// <summary>The collections of the affected shards, in order of their names. A long list is truncated.</summary>
+    public ImmutableArray<string> Collections { get; init; } = [];
+
+    /// <summary>The number of those collections.</summary>
+    public int CollectionCount { get; init; }
+
     /// <summary>Whether a finding of the check <c>common-cause</c> covers this one completely.</summary>
     public bool HasCommonCause { get; init; }
 

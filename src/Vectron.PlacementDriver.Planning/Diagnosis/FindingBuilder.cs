@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -66,6 +67,8 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             Count = sortedShardIds.Count,
             ShardIds = [.. sortedShardIds.Take(MaxListedIds)],
             RelatedWorkerIds = violating.WorkersWithMissingReplica.ToAscending(),
+            Collections = [.. violating.Collections.Take(MaxListedIds)],
+            CollectionCount = violating.Collections.Count,
         };
     }
 
@@ -85,10 +88,12 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
 
     private string? GetEstimate(Checker checker) => checker.HasBacklog ? estimate : null;
 
-    private static Finding ToFinding(Checker checker, Violation violation)
+    private Finding ToFinding(Checker checker, Violation violation)
     {
         var isError = violation.Severity == Severity.Error;
         var degradesCluster = isError || checker.DegradesCluster || violation.DegradesCluster;
+        var shards = violation.ShardIds.Select(planning.Snapshot.FindShard).OfType<Shard>();
+        var collections = new SortedSet<string>(shards.Select(shard => shard.Collection), StringComparer.Ordinal);
         return new Finding(
             checker.Definition.Name,
             violation.Severity,
@@ -101,6 +106,8 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             violation.Advice.Text)
         {
             Commands = violation.Advice.Commands,
+            Collections = [.. collections.Take(MaxListedIds)],
+            CollectionCount = collections.Count,
 
             // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
@@ -116,7 +123,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         };
     }
 
-    private static Finding SummarizeOmitted(Checker checker, Violation[] omitted, string noun)
+    private Finding SummarizeOmitted(Checker checker, Violation[] omitted, string noun)
     {
         var summary = new Violation(
             Severity: omitted.Max(violation => violation.Severity),

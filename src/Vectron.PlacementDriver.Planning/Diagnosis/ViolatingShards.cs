@@ -12,10 +12,15 @@ namespace Vectron.PlacementDriver.Planning.Diagnosis;
 /// </remarks>
 internal sealed class ViolatingShards(ShardChecker checker)
 {
+    private string? lastCollection;
+
     public ShardChecker Checker => checker;
 
     /// <summary>The shards, in ascending order.</summary>
     public List<ulong> ShardIds { get; } = [];
+
+    /// <summary>The collections of these shards.</summary>
+    public SortedSet<string> Collections { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The workers whose replicas of these shards are missing.</summary>
     public IdSet WorkersWithMissingReplica { get; } = new();
@@ -33,11 +38,22 @@ internal sealed class ViolatingShards(ShardChecker checker)
             }
 
             list.ShardIds.Add(shard.Id);
+            list.AddCollection(shard.Collection);
             missingIds ??= FindWorkersWithMissingReplica(context.Snapshot, shard);
             foreach (var workerId in missingIds)
             {
                 list.WorkersWithMissingReplica.Add(workerId);
             }
+        }
+    }
+
+    // A collection's shards usually follow each other, which saves most searches of the set.
+    private void AddCollection(string name)
+    {
+        if (name != lastCollection)
+        {
+            Collections.Add(name);
+            lastCollection = name;
         }
     }
 

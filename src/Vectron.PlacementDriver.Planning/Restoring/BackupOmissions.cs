@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Planning.Restoring;
@@ -24,9 +25,16 @@ public static class BackupOmissions
             yield return "which replicas are learners, or began as such";
         }
 
+        if (formatLevel < FeatureLevels.LastingHistory && state.LastingHistory.Entries.Any(IsOutage))
+        {
+            yield return "the collections that outages have affected, and the older changes in the history";
+        }
+
         if (formatLevel < FeatureLevels.GuardedSplits && state.Collections.Values.Any(each => each.Split is not null))
         {
             yield return "the splits that operators have asked for";
         }
     }
+
+    private static bool IsOutage(HistoryEntry entry) => entry.Subject == HistorySubject.Outage;
 }

@@ -11,11 +11,19 @@ using Vectron.PlacementDriver.Server.Rpc.Cluster;
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
-/// The cluster's verdict and findings as this node sees them. Every series is always exported, so that a repaired
-/// violation drops to 0 instead of going stale.
+/// The cluster's verdict and findings as this node sees them. Every series but those of collections is always
+/// exported, so that a repaired violation drops to 0 instead of going stale.
 /// </summary>
 internal sealed class HealthMetrics
 {
+    /// <summary>The name of the gauge that names the collections in alerts.</summary>
+    public const string AffectedCollectionsName = "vectron.pd.collection.affected";
+
+    private const int MaxCollections = 10;
+
+    private static readonly string[] ChecksWithAlerts =
+        [Checks.ShardsNoMajority.Name, Checks.ShardsLeaderless.Name, Checks.ShardsUnderReplicated.Name];
+
     private static readonly string[] Verdicts = [ClusterVerdict.Healthy, ClusterVerdict.Degraded, ClusterVerdict.Unavailable];
     private static readonly string[] Severities = [Findings.WarningSeverity, Findings.ErrorSeverity];
 
@@ -58,7 +66,18 @@ internal sealed class HealthMetrics
             ObserveZoneLosses,
             unit: "{shard}",
             "Shards that would lose their majority if a zone failed now, by zone.");
+        meter.CreateObservableGauge(
+            AffectedCollectionsName,
+            ObserveAffectedCollections,
+            description: "1 for the first ten collections whose shards lack a majority, a leader or replicas, "
+                + "by check and collection.");
     }
+
+    private IEnumerable<Measurement<int>> ObserveAffectedCollections() =>
+        from finding in reports.GetRecent(replication.Current).Report.Findings
+        where ChecksWithAlerts.Contains(finding.CheckName)
+        from name in finding.Collections.Take(MaxCollections)
+        select new Measurement<int>(1, CreateTag("check", finding.CheckName), CreateTag("collection", name));
 
     private IEnumerable<Measurement<int>> ObserveZoneLosses() => reports.GetRecent(replication.Current).ZoneLosses
         .Select(loss => new Measurement<int>(loss.StoppedShardCount, CreateTag("zone", loss.Zone)));

@@ -22,6 +22,7 @@ internal static class LibraryMetrics
     [
         "vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.connection.duration",
         "kestrel.tls_handshake.duration", "dotnet.exceptions", SizeMetrics.VectorsName, SizeMetrics.BytesName,
+        HealthMetrics.AffectedCollectionsName,
     ];
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>

@@ -18,9 +18,10 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     /// <summary>The maximum number of workers that are named per minute, for each status.</summary>
     public const int MaxNamedWorkersPerMinute = 20;
 
-    // A status is the word that a line uses for a worker: the name of a WorkerHealth, or one of these two.
+    // A status is the word that a line uses for a worker: the name of a WorkerHealth, or one of these three.
     private const string UnstableStatus = "unsteady";
     private const string SuspectStatus = "suspect";
+    private const string DrainedStatus = "drained";
 
     private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
 
@@ -29,7 +30,10 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         MaxNamedWorkersPerMinute,
         time,
         (status, count, _) =>
-            Log.MoreWorkers(logger, status == UpStatus ? LogLevel.Information : LogLevel.Warning, count, status));
+        {
+            var isGood = status == UpStatus || status == DrainedStatus;
+            Log.MoreWorkers(logger, isGood ? LogLevel.Information : LogLevel.Warning, count, status);
+        });
 
     // Workers that became unhealthy or suspect, and have not recovered yet. Comparing two consecutive states is not
     // enough to detect a recovery, because a restarted worker passes through Joining on its way to Up.
@@ -104,6 +108,17 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     {
         LogHealthOrSuspicionChange(previous, worker, state);
         WarnIfNewlyUnstable(previous, worker, state.ClockUnixMs);
+        LogIfDrained(previous, worker);
+    }
+
+    private void LogIfDrained(Worker? previous, Worker worker)
+    {
+        var isDrained = worker is { IsDraining: true, Shards.IsEmpty: true };
+        var hadReplicas = previous is { IsRetired: false, Shards.IsEmpty: false };
+        if (isDrained && hadReplicas && quotas.TryReserveLine(DrainedStatus, new object()))
+        {
+            Log.WorkerDrained(logger, worker.Id, worker.GrpcAddress);
+        }
     }
 
     private void LogHealthOrSuspicionChange(Worker? previous, Worker worker, PlacementSnapshot state)
@@ -175,5 +190,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
         [LoggerMessage(EventId = 3232, Message = "More workers ({Count}) changed to {Status}: see 'vectron-pd workers'")]
         public static partial void MoreWorkers(ILogger logger, LogLevel level, int count, string status);
+
+        [LoggerMessage(3233, LogLevel.Information, "The drain of worker {WorkerId} at {GrpcAddress} is complete")]
+        public static partial void WorkerDrained(ILogger logger, ulong workerId, string grpcAddress);
     }
 }

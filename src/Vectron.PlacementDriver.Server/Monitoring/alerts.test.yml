@@ -44,6 +44,14 @@ tests:
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd2:8001",level="none"}', values: '2x20'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd1:8001",level="no_majority"}', values: '3x20'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd2:8001",level="no_majority"}', values: '3x20'}
+      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="b"}'
+        values: '1x20'
+      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd2",check="shards-no-majority",collection="b"}'
+        values: '1x20'
+      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="a"}'
+        values: '1x20'
+      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-leaderless",collection="c"}'
+        values: '1x20'
     alert_rule_test:
       - eval_time: 3m
         alertname: VectronShardsCannotWrite
@@ -51,7 +59,9 @@ tests:
           - exp_labels: {severity: critical, job: vectron-pd}
             exp_annotations:
               summary: "5 shards have lost the majority of their replicas"
-              description: "Bring their workers back: the driver cannot repair a shard without a majority."
+              description: >-
+                Bring their workers back: the driver cannot repair a shard without a majority.
+                Collections (at most ten): "a" "b"
               runbook_url: docs/reference/alerts.md#vectronshardscannotwrite
 
   - name: a leader that cannot reach another node

@@ -144,7 +144,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} shards have lost the majority of their replicas"
-          description: "Bring their workers back: the driver cannot repair a shard without a majority."
+          description: >-
+            Bring their workers back: the driver cannot repair a shard without a majority.
+            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-no-majority'})"
+            $labels.job | query }} Collections (at most ten):
+            {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardscannotwrite
 
       - alert: VectronShardsReduced
@@ -156,6 +160,9 @@ groups:
           description: >-
             Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there
             is none. A damaged copy may need vectron-pd repair.
+            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-under-replicated'})"
+            $labels.job | query }} Collections (at most ten):
+            {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardsreduced
 
       # Unlike vectron_pd_shards_without_leader, this check leaves out new shards that are still starting.
@@ -165,7 +172,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} shards have no serving leader"
-          description: "Their workers have not elected or reported one. Check the workers' logs."
+          description: >-
+            Their workers have not elected or reported one. Check the workers' logs.
+            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-leaderless'})"
+            $labels.job | query }} Collections (at most ten):
+            {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardswithoutleader
 
       - alert: VectronWorkersUnhealthy

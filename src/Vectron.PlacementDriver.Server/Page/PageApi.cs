@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization.Metadata;
+using Grpc.Core;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -64,6 +65,26 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     {
         var progress = await forecasts.RunAsync(context, GetProgress, context.RequestAborted);
         await WriteJsonAsync(context, progress, PageJson.Default.PageProgress);
+    }
+
+    /// <summary>Searches the history. <see cref="ActivitySearch"/> has the parameters.</summary>
+    public async Task ServeActivityAsync(HttpContext context)
+    {
+        ActivitySearch search;
+        try
+        {
+            search = ActivitySearch.Parse(context.Request.Query);
+        }
+        catch (RpcException refusal)
+        {
+            await WriteErrorAsync(context, StatusCodes.Status400BadRequest, refusal.Status.Detail);
+            return;
+        }
+
+        var state = PresentState.Of(replication);
+        var activity = await forecasts.ShareAsync(
+            context, state, search, _ => search.Run(state), context.RequestAborted);
+        await WriteJsonAsync(context, activity, PageJson.Default.PageActivity);
     }
 
     // Needs no lock, because forecasts run one at a time.

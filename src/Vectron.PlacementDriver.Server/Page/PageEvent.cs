@@ -1,12 +1,12 @@
+using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.StateMachine.History;
-using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>An entry of the history or of the settings' history, as the page shows it.</summary>
+/// <summary>An entry of the history, as the page shows it.</summary>
 /// <param name="Revision">The revision of the event.</param>
 /// <param name="At">The time of the event, in Unix milliseconds by the cluster clock.</param>
-/// <param name="Kind">The kind of subject: worker, collection, move, scheduling, cluster or settings.</param>
+/// <param name="Kind">The kind of subject: worker, collection, move, scheduling, cluster, outage or settings.</param>
 /// <param name="Text">A description of the event.</param>
 /// <param name="By">Who asked for it; null or empty if nobody did, or if that was not recorded.</param>
 internal sealed record PageEvent(long Revision, long At, string Kind, string Text, string? By)
@@ -16,7 +16,7 @@ internal sealed record PageEvent(long Revision, long At, string Kind, string Tex
 
     /// <summary>Describes an entry of the history.</summary>
     public static PageEvent Of(HistoryEntry entry) =>
-        new(entry.Revision, entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), entry.Text, entry.By)
+        new(entry.Revision, entry.UnixMs, EventText.NameSubject(entry.Subject), EventText.Of(entry), entry.By)
         {
             Subject = entry switch
             {
@@ -26,11 +26,4 @@ internal sealed record PageEvent(long Revision, long At, string Kind, string Tex
                 _ => null,
             },
         };
-
-    /// <summary>Describes a change of settings.</summary>
-    public static PageEvent Of(SettingsRevision revision)
-    {
-        var changes = revision.Changes.Select(change => $"{change.Name} was changed from {change.From} to {change.To}");
-        return new PageEvent(revision.Revision, revision.UnixMs, "settings", string.Join("; ", changes), revision.By);
-    }
 }

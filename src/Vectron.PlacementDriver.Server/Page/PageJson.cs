@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Server.Page;
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     Converters = [typeof(VisibleTextConverter)])]
+[JsonSerializable(typeof(PageActivity))]
 [JsonSerializable(typeof(PageChange))]
 [JsonSerializable(typeof(PageExplanation))]
 [JsonSerializable(typeof(PageProgress))]

@@ -26,6 +26,7 @@ internal static class PageSetup
         endpoints.MapGet(RootPath + "api/feed", feed.ServeAsync);
         endpoints.MapGet(RootPath + "api/shards/{id}", api.ServeExplanationAsync);
         endpoints.MapGet(RootPath + "api/progress", api.ServeProgressAsync);
+        endpoints.MapGet(RootPath + "api/activity", api.ServeActivityAsync);
         return endpoints;
     }
 

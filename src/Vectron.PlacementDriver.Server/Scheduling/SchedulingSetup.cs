@@ -15,6 +15,8 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, SuspectMonitor>()
         .AddSingleton<IScheduledTask, LivenessMonitor>()
         .AddSingleton<IScheduledTask, HungReplicaMonitor>()
+        .AddSingleton<IScheduledTask, LeaderAnnouncement>()
+        .AddSingleton<IScheduledTask, OutageMonitor>()
         .AddSingleton<IScheduledTask, CountMonitor>()
         .AddSingleton<IScheduledTask, MoveScheduler>()
         .AddSingleton<IScheduledTask, LostStateMonitor>()

@@ -153,6 +153,7 @@ internal static class AccessPolicy
         ["/ui/api/feed"] = new(Viewers),
         ["/ui/api/shards/{id}"] = new(Viewers),
         ["/ui/api/progress"] = new(Viewers),
+        ["/ui/api/activity"] = new(Viewers),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>

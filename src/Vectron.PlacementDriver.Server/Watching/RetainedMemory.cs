@@ -38,6 +38,8 @@ internal static class RetainedMemory
         return state with
         {
             History = empty.History,
+            LastingHistory = empty.LastingHistory,
+            OpenOutages = empty.OpenOutages,
             SettingsHistory = empty.SettingsHistory,
             Idempotency = empty.Idempotency,
             IncomingBackup = null,

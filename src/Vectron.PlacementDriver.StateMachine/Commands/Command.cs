@@ -66,6 +66,8 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(SkipIdsAfterRestart), "skipIdsAfterRestart")]
 [JsonDerivedType(typeof(AdvanceClock), "advanceClock")]
 [JsonDerivedType(typeof(History.RecordMemberChange), "recordMemberChange")]
+[JsonDerivedType(typeof(History.RecordLeader), "recordLeader")]
+[JsonDerivedType(typeof(History.RecordOutage), "recordOutage")]
 [JsonDerivedType(typeof(PauseScheduling), "pauseScheduling")]
 [JsonDerivedType(typeof(ResumeScheduling), "resumeScheduling")]
 [JsonDerivedType(typeof(StartMoves), "startMoves")]

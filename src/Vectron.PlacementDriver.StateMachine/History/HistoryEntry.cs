@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -20,8 +21,21 @@ public sealed record HistoryEntry(
     public string? By { get; init; }
 
     /// <summary>
+    /// The collections of an outage's entry, in order of their names. Only the lasting history has them, and only as
+    /// long as <see cref="OutageNames"/> has room for them. Otherwise null.
+    /// </summary>
+    [SinceLevel(FeatureLevels.LastingHistory)]
+    public ImmutableArray<CollectionOutage>? Outages { get; init; }
+
+    /// <summary>
     /// Returns the kind of change that the entry records, such as "collection-deleted". Empty for the driver's routine,
     /// and null for plain text, which could say anything.
     /// </summary>
     public string? FindChangeKind() => Text.Code is { } code ? ChangeKinds.Of(code, hasCaller: By is not null) : null;
+
+    /// <summary>Returns the entry with a subject that the readers of a feature level know.</summary>
+    internal HistoryEntry ToFeatureLevel(int level) =>
+        level < FeatureLevels.LastingHistory && Subject > HistorySubject.Cluster
+            ? this with { Subject = HistorySubject.Cluster }
+            : this;
 }

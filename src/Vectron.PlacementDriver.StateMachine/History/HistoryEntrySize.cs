@@ -19,7 +19,8 @@ internal static class HistoryEntrySize
     private const long BytesPerNumber = 32;
 
     public static long Of(HistoryEntry entry) =>
-        Math.Max(MinBytes, BytesPerEntry + Of(entry.Collection) + Of(entry.By ?? "") + Of(entry.Text));
+        Math.Max(MinBytes, BytesPerEntry + Of(entry.Collection) + Of(entry.By ?? "") + Of(entry.Text))
+        + OutageNames.EstimateBytes(entry);
 
     private static long Of(string text) => text.Length == 0 ? 0 : BytesPerText + (sizeof(char) * text.Length);
 

@@ -17,4 +17,10 @@ public enum HistorySubject
 
     /// <summary>The cluster as a whole.</summary>
     Cluster,
+
+    /// <summary>Shards lost their majority or their last route, or regained it. From feature level 13 on.</summary>
+    Outage,
+
+    /// <summary>The cluster's settings were changed. From feature level 13 on.</summary>
+    Settings,
 }

@@ -32,6 +32,7 @@ internal static class ChangeKinds
         MessageCode.RepairWithdrawn => "repair-cancelled",
         MessageCode.CopiesConfirmed => "copies-confirmed",
         MessageCode.SchedulingPaused or MessageCode.SchedulingPausedBecause => "scheduling-paused",
+        MessageCode.SettingsChanged => "setting-changed",
         MessageCode.SchedulingResumed => "scheduling-resumed",
         MessageCode.ClusterFrozen => "freeze-begun",
         MessageCode.ClusterThawed or MessageCode.ClusterThawedByForce => "freeze-ended",

@@ -13,6 +13,6 @@ internal static partial class EnglishMessages
         [
             .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. Splits,
             .. PlacementFixes,
-            .. Planning, .. Revocations, .. Repairs,
+            .. Planning, .. Revocations, .. Repairs, .. Events,
         ]);
 }

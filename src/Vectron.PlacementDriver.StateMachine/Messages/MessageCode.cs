@@ -252,4 +252,6 @@ internal enum MessageCode
     SplitUnderWay, SplitNeedsMultiple, SplitNeedsFanOut, WorkersCannotSplit, WorkersReportNoCounts, DisksTooFullToSplit,
     MergeNeedsSameWorkers, SplitOfDamagedShard, SplitAwaitsScrub, ReshapeAwaitsBackup,
     SealedCopiesUnequal, SuccessorUncounted, SuccessorsDoNotAddUp, ThawWouldDeleteCollections,
+    MajorityLost, LastRouteLost, OutageSpread, RouteRegained, OutageEnded, OutageEndedByDeletion,
+    OutageCollections, OutageWorkers, OutageLength, SettingsChanged, SettingChanged, DrainCompleted, LeaderElected,
 }

@@ -32,6 +32,8 @@ internal sealed class SnapshotBuilder
     private readonly ImmutableSortedDictionary<ulong, ShardReshape>.Builder reshapes;
     private readonly List<string> idempotencyKeysInOrder = [];
     private readonly List<HistoryEntry> history = [];
+    private readonly List<HistoryEntry> lastingHistory = [];
+    private readonly ImmutableSortedDictionary<string, CollectionOutage>.Builder openOutages;
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
     private readonly List<ulong> neverLedShardIds = [];
@@ -54,6 +56,7 @@ internal sealed class SnapshotBuilder
         collections = emptyState.Collections.ToBuilder();
         idempotencyRecords = emptyState.Idempotency.ByKey.ToBuilder();
         reshapes = emptyState.Reshapes.ToBuilder();
+        openOutages = emptyState.OpenOutages.ToBuilder();
     }
 
     /// <summary>The addresses of the former hosts that were added so far, by worker id.</summary>
@@ -105,6 +108,12 @@ internal sealed class SnapshotBuilder
             case { History: { } entry }:
                 history.Add(entry);
                 break;
+            case { LastingHistory: { } entry }:
+                lastingHistory.Add(entry);
+                break;
+            case { OpenOutage: { } outage }:
+                openOutages.Add(outage.Name, outage);
+                break;
             case { RestorePart: { } part } when incomingBackup is not null:
                 incomingBackup = incomingBackup.WithPart(part.Data);
                 break;
@@ -148,6 +157,8 @@ internal sealed class SnapshotBuilder
             Rerankers = rerankers.ToImmutable(),
             RerankerIdsByGrpcAddress = rerankerIdsByAddress.ToImmutable(),
             History = HistoryLedger.Of(history),
+            LastingHistory = HistoryLedger.Of(lastingHistory),
+            OpenOutages = openOutages.ToImmutable(),
             SearchOnlyWorkerIds = searchOnlyWorkerIds,
             Shards = shards.ToImmutable(),
             MovingShards = ImmutableSortedSet.CreateRange(movingShardIds),

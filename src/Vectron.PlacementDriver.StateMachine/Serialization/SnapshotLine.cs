@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Serialization;
@@ -36,6 +37,12 @@ internal sealed record SnapshotLine
     public SnapshotIdempotencyRecord? Idempotency { get; init; }
 
     public HistoryEntry? History { get; init; }
+
+    [SinceLevel(FeatureLevels.LastingHistory)]
+    public HistoryEntry? LastingHistory { get; init; }
+
+    [SinceLevel(FeatureLevels.LastingHistory)]
+    public CollectionOutage? OpenOutage { get; init; }
 
     public SnapshotRestorePart? RestorePart { get; init; }
 

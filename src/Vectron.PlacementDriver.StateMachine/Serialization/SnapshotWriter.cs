@@ -101,6 +101,9 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
     {
         var settingsHistory = includeMessages ? snapshot.SettingsHistory.AsEnumerable() : [];
         var history = includeMessages ? snapshot.History.Entries.AsEnumerable() : [];
+        var knowsOutages = level >= FeatureLevels.LastingHistory;
+        var lastingHistory = includeMessages && knowsOutages ? snapshot.LastingHistory.Entries.AsEnumerable() : [];
+        var openOutages = knowsOutages ? snapshot.OpenOutages.Values : [];
         var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
         var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
         IEnumerable<SnapshotLine>[] sections =
@@ -116,7 +119,9 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
             snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }),
             collections.Select(collection => new SnapshotLine { Collection = collection }),
             snapshot.Idempotency.KeysOldestFirst.Select(key => CreateIdempotencyLine(snapshot.Idempotency, key)),
-            history.Select(entry => new SnapshotLine { History = entry }),
+            history.Select(entry => new SnapshotLine { History = entry.ToFeatureLevel(level) }),
+            lastingHistory.Select(entry => new SnapshotLine { LastingHistory = entry }),
+            openOutages.Select(outage => new SnapshotLine { OpenOutage = outage }),
             restoreParts.Select(part => new SnapshotLine { RestorePart = new SnapshotRestorePart(part) }),
         ];
         return sections.SelectMany(lines => lines);

@@ -48,7 +48,7 @@ public static class SettingCatalog
         new("idempotency_kept_keys", SettingUnit.Count, 1, 1_000_000, "How many idempotency keys are remembered",
             settings => settings.IdempotencyKeptKeys,
             (settings, value) => settings with { IdempotencyKeptKeys = (int)value }),
-        new("history_kept", SettingUnit.Count, 1, 100_000, "How many entries of the history are kept",
+        new("history_kept", SettingUnit.Count, 1, 100_000, "How many entries each list of the history keeps",
             settings => settings.HistoryKept,
             (settings, value) => settings with { HistoryKept = (int)value }),
         new("max_moves", SettingUnit.Count, 1, 100_000,

@@ -139,6 +139,9 @@ internal sealed partial class PlacementDraft
         ClockUnixMs = Math.Max(ClockUnixMs, other.ClockUnixMs);
         AssignmentsEpoch = Math.Max(AssignmentsEpoch, other.AssignmentsEpoch);
         Load(other);
+
+        // Nobody knows when the backup's outages ended. The leader records anew those that go on.
+        OpenOutages = OpenOutages.Clear();
         Freeze = null;
         IncomingBackup = null;
         LostStateSigns = null;

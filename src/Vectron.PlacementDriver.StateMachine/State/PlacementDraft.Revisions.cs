@@ -53,6 +53,7 @@ internal sealed partial class PlacementDraft
             }
         }
 
+        RecordCompletedDrains();
         StoreEventRevisions();
         if (shouldRaiseAssignmentsEpoch)
         {

@@ -8,7 +8,8 @@ internal sealed partial class PlacementDraft
 {
     // The constructor and a restore both call this. The constructor itself sets what a restore does not replace.
     [MemberNotNull(
-        nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(history),
+        nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(History),
+        nameof(LastingHistory), nameof(OpenOutages),
         nameof(workers), nameof(absentWorkers), nameof(workerIdsByRaftAddress), nameof(rerankers),
         nameof(rerankerIdsByGrpcAddress), nameof(collections), nameof(shards), nameof(hostIndex))]
     private void Load(PlacementSnapshot state)
@@ -29,7 +30,9 @@ internal sealed partial class PlacementDraft
         Pauses = state.Pauses;
         Reshapes = state.Reshapes;
         ListSizes = state.ListSizes;
-        history = state.History;
+        History = state.History;
+        LastingHistory = state.LastingHistory;
+        OpenOutages = state.OpenOutages;
         workers = state.Workers.ToBuilder();
         absentWorkers = state.AbsentWorkers.ToBuilder();
         workerIdsByRaftAddress = state.WorkerIdsByRaftAddress.ToBuilder();
@@ -60,7 +63,9 @@ internal sealed partial class PlacementDraft
         RerankerIdsByGrpcAddress = rerankerIdsByGrpcAddress.ToImmutable(),
         Pauses = Pauses,
         Revocations = Revocations,
-        History = history,
+        History = History,
+        LastingHistory = LastingHistory,
+        OpenOutages = OpenOutages,
         Freeze = Freeze,
         IncomingBackup = IncomingBackup,
         SkippedShardIds = SkippedShardIds,

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
-using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Peers;
@@ -10,7 +9,6 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.State;
@@ -37,7 +35,6 @@ internal sealed partial class PlacementDraft : IPlacementState
     private ImmutableSortedDictionary<string, Collection>.Builder collections;
     private IdDictionary<Shard>.Builder shards;
     private HostIndex hostIndex;
-    private HistoryLedger history;
 
     // The collections that any command of the log entry stored or removed. Only these are compared for changes.
     private readonly SortedSet<string> touchedCollections = new(StringComparer.Ordinal);
@@ -104,8 +101,6 @@ internal sealed partial class PlacementDraft : IPlacementState
     public ListSizes ListSizes { get; private set; }
 
     public AssignmentBytes AssignmentBytes => hostIndex.AssignmentBytes;
-
-    public HistoryLedger History => history;
 
     public int WorkerCount => workers.Count;
 
@@ -200,6 +195,7 @@ internal sealed partial class PlacementDraft : IPlacementState
         }
 
         SettingsHistory = SettingsHistory.Add(new SettingsRevision(NextRevision, ClockUnixMs, changedBy, changes));
+        AddLastingEntry(SettingsHistory[^1].ToHistoryEntry());
         return NextRevision;
     }
 
@@ -308,27 +304,6 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     /// <summary>Converts a message to the form in which it is stored at the cluster's feature level.</summary>
     public CodedMessage ToStoredForm(CodedMessage message) => message.ToFeatureLevel(FeatureLevel);
-
-    /// <summary>Adds an event to the history. The message says what happened and why.</summary>
-    /// <remarks>A worker's event also renews its <see cref="Worker.EventRevision"/>, unless it is harmless.</remarks>
-    public void AddHistoryEntry(
-        HistorySubject subject,
-        CodedMessage message,
-        ulong workerId = 0,
-        ulong shardId = 0,
-        string collection = "",
-        bool isHarmless = false)
-    {
-        if (workerId != 0 && !isHarmless && FeatureLevel >= FeatureLevels.DecidingFields)
-        {
-            workersWithEvents = workersWithEvents.Add(workerId);
-        }
-
-        var storedMessage = ToStoredForm(message);
-        var entry = new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, storedMessage);
-        history = history.Add(entry with { By = Caller }, Settings.HistoryKept);
-        hasChanges = true;
-    }
 
     /// <summary>Gives out a shard id. The command must say so in <see cref="Command.MayCreateShards"/>.</summary>
     public ulong AllocateShardId()

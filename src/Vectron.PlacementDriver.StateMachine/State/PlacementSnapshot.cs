@@ -99,6 +99,16 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>The most recent events.</summary>
     public HistoryLedger History { get; init; } = HistoryLedger.Empty;
 
+    /// <summary>
+    /// The most recent outages and changes by callers, which the driver's moves cannot push out. Empty below feature
+    /// level 13.
+    /// </summary>
+    public HistoryLedger LastingHistory { get; init; } = HistoryLedger.Empty;
+
+    /// <summary>The recorded outages that have not ended, by collection. No decision reads them.</summary>
+    public ImmutableSortedDictionary<string, CollectionOutage> OpenOutages { get; init; } =
+        ImmutableSortedDictionary.Create<string, CollectionOutage>(StringComparer.Ordinal);
+
     /// <summary>Set while the cluster is frozen because its state may be outdated.</summary>
     public ClusterFreeze? Freeze { get; init; }
 

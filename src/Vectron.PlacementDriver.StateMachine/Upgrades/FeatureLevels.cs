@@ -366,6 +366,9 @@ public static class FeatureLevels
     /// <summary>Equal vector counts prove no copy, and unequal ones at equal indexes are a finding.</summary>
     public const int ComparedCounts = 13;
 
+    /// <summary>The history has outages, ends of drains and elections, and a second list that no move fills.</summary>
+    public const int LastingHistory = 13;
+
     /// <summary>An operator can ask for a split. Each split needs counts, a scrub, a backup and the fan-out.</summary>
     public const int GuardedSplits = 13;
 

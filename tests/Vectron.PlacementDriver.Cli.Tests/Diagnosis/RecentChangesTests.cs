@@ -22,7 +22,7 @@ public sealed class RecentChangesTests
 
         run.ExitCode.Should().Be(0, run.ToString());
         var lines = run.Output.Split('\n').Skip(1).SkipWhile(line => line.StartsWith(' ')).ToArray();
-        lines[0].Should().Match("change  * by anonymous at 127.0.0.1: collection 'docs' was deleted*");
+        lines[0].Should().Match("change  * by anonymous at 127.0.0.1*: collection 'docs' was deleted*");
         lines[1].Should().Match("change  * by *: route_grace_ms was changed from * to 7000 (*shards_per_collection=2)");
         json.GetProperty("changes").GetProperty("entries").EnumerateArray()
             .Select(change => change.GetProperty("kind").GetString())

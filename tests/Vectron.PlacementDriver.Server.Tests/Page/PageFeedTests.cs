@@ -149,6 +149,10 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     [InlineData("/ui/api/shards/x", 400)]
     [InlineData("/ui/api/shards/-1", 400)]
     [InlineData("/ui/api/progress/1", 404)]
+    [InlineData("/ui/api/activity?subject=nothing", 400)]
+    [InlineData("/ui/api/activity?since=-1", 400)]
+    [InlineData("/ui/api/activity?from=1-x", 400)]
+    [InlineData("/ui/api/activity?find=%00", 400)]
     public async Task Page_UnknownOrInvalidPath_ReturnsAClientError(string path, int status)
     {
         using var response = await http.GetAsync(new Uri(Server.Http, path));

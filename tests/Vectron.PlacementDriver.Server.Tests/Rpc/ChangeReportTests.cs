@@ -26,6 +26,33 @@ public sealed class ChangeReportTests : ServiceFixture
     }
 
     [Fact]
+    public async Task ClaimedName_IsShownAsAClaim_BesideTheAddress_InEveryHistory()
+    {
+        const string Expected = "anonymous at 127.0.0.1, claims to be 'tom@laptop'";
+        var cluster = new ClusterService.ClusterServiceClient(Server.Channel);
+        var claim = new Metadata { { "vectron-claimed-name", "tom@laptop" } };
+
+        await cluster.UpdateSettingsAsync(new() { Values = { ["max_workers"] = 9 }, By = "tom@laptop" });
+        await Operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "merge" }, claim);
+
+        (await Operations.GetHistoryAsync(new())).Entries.Select(entry => entry.By).Should().Equal(Expected, Expected);
+        (await cluster.GetSettingsHistoryAsync(new())).Revisions.Single().By.Should().Be(Expected);
+    }
+
+    [Fact]
+    public async Task LongClaim_IsShortened_AndATooLongOneIsRefused()
+    {
+        var request = new PauseSchedulingRequest { Kind = "merge" };
+        static Metadata Claim(int length) => new() { { "vectron-claimed-name", new string('x', length) } };
+
+        var refusal = await GetFailureStatusAsync(Operations.PauseSchedulingAsync(request, Claim(256)));
+        await Operations.PauseSchedulingAsync(request, Claim(255));
+
+        refusal.StatusCode.Should().Be(StatusCode.InvalidArgument);
+        Replication.Current.History.Entries.Single().By.Should().EndWith($"'{new string('x', 128)}...'");
+    }
+
+    [Fact]
     public async Task Rebalance_WithNothingToMove_ChangesNothing()
     {
         await AddWorkersAsync(2);

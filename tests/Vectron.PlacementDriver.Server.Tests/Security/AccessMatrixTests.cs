@@ -123,6 +123,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         ["/ui/api/feed"] = "vsto",
         ["/ui/api/shards/{id}"] = "vsto",
         ["/ui/api/progress"] = "vsto",
+        ["/ui/api/activity"] = "vsto",
     };
 
     private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)

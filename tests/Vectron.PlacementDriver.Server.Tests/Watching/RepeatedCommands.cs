@@ -46,6 +46,8 @@ internal static class RepeatedCommands
         new(ChangeSettings, typeof(UpdateSettings)),
         new(ReplaceNode, typeof(RegisterPeer)),
         new(AddNode, typeof(RecordMemberChange)),
+        new(ElectLeader, typeof(RecordLeader)),
+        new(SufferOutage, typeof(RecordOutage)),
         new(RegisterInALoop, typeof(RegisterWorker)),
         new(RestartWorker, typeof(RegisterWorker), typeof(RecordHeartbeat)),
         new(ReturnToOlderBuild, typeof(DeclareDiskSound)),
@@ -101,6 +103,14 @@ internal static class RepeatedCommands
 
     private static void AddNode(RepeatingCluster cluster) =>
         cluster.Apply(new RecordMemberChange(MemberChange.Added, NodeId: 2));
+
+    private static void ElectLeader(RepeatingCluster cluster) => cluster.Apply(new RecordLeader(1, cluster.Round));
+
+    private static void SufferOutage(RepeatingCluster cluster)
+    {
+        cluster.Apply(new RecordOutage(OutageChange.RouteLost, [new(cluster.Shard.Collection, [1, 2, 3])]));
+        cluster.Apply(new RecordOutage(OutageChange.Ended, [new(cluster.Shard.Collection, [])]));
+    }
 
     private static void RegisterInALoop(RepeatingCluster cluster)
     {

@@ -38,7 +38,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     private static readonly string[] LeftOut =
     [
         "History", "SettingsHistory", "Idempotency", "IncomingBackup", "AbsentWorkers", "WorkerIdsByRaftAddress",
-        "Rerankers", "RerankerIdsByGrpcAddress", "Revocations",
+        "Rerankers", "RerankerIdsByGrpcAddress", "Revocations", "LastingHistory", "OpenOutages",
     ];
 
     public static TheoryData<string> Rounds => [.. RepeatedCommands.ByName.Keys];

@@ -119,6 +119,8 @@ internal static class SampleCommands
         ["SkipIdsAfterRestart"] = new SkipIdsAfterRestart(512_345_017),
         ["AdvanceClock"] = new AdvanceClock(),
         ["RecordMemberChange"] = new RecordMemberChange(MemberChange.Readmitted, 3),
+        ["RecordLeader"] = new RecordLeader(2, 7),
+        ["RecordOutage"] = new RecordOutage(OutageChange.RouteLost, [new AffectedCollection("docs", [1, 2])]),
         ["PauseScheduling"] = new PauseScheduling(SchedulingKind.LeaderBalance, "night shift"),
         ["ResumeScheduling"] = new ResumeScheduling(SchedulingKind.Repair),
         ["StartMoves"] = new StartMoves(

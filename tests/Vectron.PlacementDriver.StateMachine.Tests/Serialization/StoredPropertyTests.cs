@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -59,6 +60,8 @@ public sealed class StoredPropertyTests
             Split = new(Shards: 2, Parts: 2, Origins: [9], SkipsBackup: true),
             SplitFailure = MessageCode.SplitCancelled.With(),
         };
+        var outage = new CollectionOutage("docs", SinceUnixMs: 12, ReadsFail: true, WorkerIds: [1, 2]);
+        var outageEntry = state.History.Entries[0] with { Subject = HistorySubject.Outage, Outages = [outage] };
         return state with
         {
             FeatureLevel = FeatureLevels.Newest,
@@ -69,6 +72,8 @@ public sealed class StoredPropertyTests
             ReservedWorkerIds = [40],
             LostStateSigns = new(MessageCode.OldWorkerReported.With(), 5) { OldWorkerUnixMs = 4, SeenShardId = 3 },
             FirstShardId = 1,
+            LastingHistory = HistoryLedger.Of([outageEntry]),
+            OpenOutages = state.OpenOutages.Add("docs", outage),
             NewerBackupIds = new(8, 9),
             Revocations = [new("operator/tom", 10, 11)],
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },

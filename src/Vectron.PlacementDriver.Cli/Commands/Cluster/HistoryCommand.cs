@@ -16,17 +16,22 @@ internal static class HistoryCommand
         var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
         var subject = new Option<string>("--subject")
         {
-            Description = "Only entries with this subject: worker, collection, move, scheduling or cluster",
+            Description = "Only entries with this subject: outage, settings, worker, collection, move, scheduling "
+                + "or cluster",
             CustomParser = Choices.ToLowerCase,
         };
         var after = new Option<long>("--after") { Description = "Only entries after this revision" };
+        var since = TimeOption.Create(
+            "--since", "Only entries from then on: an age such as 2h or 7d, or a time such as 2026-03-01T14:30Z");
+        var until = TimeOption.Create("--until", "Only entries up to this time, written as for --since");
+        var by = new Option<string>("--by") { Description = "Only entries whose caller contains this name or address" };
         var limit = new Option<int?>("--limit")
         {
             Description = "Show the newest N entries, up to 100000 (default: 100)",
         };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {
-            worker, shard, collection, subject, after, limit,
+            worker, shard, collection, subject, by, since, until, after, limit,
         }.WithReport(async (session, cancellationToken) =>
         {
             var request = new GetHistoryRequest
@@ -36,8 +41,16 @@ internal static class HistoryCommand
                 Collection = session.Get(collection) ?? "",
                 Subject = session.Get(subject) ?? "",
                 AfterRevision = session.Get(after),
+                SinceUnixMs = session.Get(since),
+                UntilUnixMs = session.Get(until),
+                By = session.Get(by) ?? "",
                 Limit = session.GetCountOrZero(limit),
             };
+            if (request.UntilUnixMs > 0 && request.UntilUnixMs < request.SinceUnixMs)
+            {
+                throw new UsageException("--until is before --since, so no entry can match");
+            }
+
             var response = await session.Admin.GetHistoryAsync(request, null, cancellationToken);
             return HistoryReport.Of(request, response.Value);
         });

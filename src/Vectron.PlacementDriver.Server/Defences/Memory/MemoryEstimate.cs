@@ -74,6 +74,8 @@ internal sealed class MemoryEstimate
         totalBytes = OfMainRecords(state.Workers.Count, state.Collections.Count, state.Shards.Count, wantedCount)
             + (BytesPerSmallRecord * (state.SettingsHistory.Count + state.Idempotency.ByKey.Count))
             + state.History.EstimatedBytes
+            + state.LastingHistory.EstimatedBytes
+            + state.OpenOutages.Values.Sum(outage => outage.EstimateBytes())
             + state.Rerankers.Values.Sum(RecordSize.Of)
             + ruleBytes
             + (state.IncomingBackup?.TotalBytes ?? 0)

@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Core;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -7,8 +8,16 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// <summary>Names the caller of a change for the history.</summary>
 internal static class CallerName
 {
-    /// <summary>Returns the caller's role and name, or its address if it has no credentials.</summary>
-    public static string Of(ServerCallContext call)
+    // With the longest address and the words around both, a name stays within TextRule.MaxBytes.
+    private const int MaxClaimBytes = 128;
+
+    /// <summary>
+    /// Returns the caller's role and name, or its address if it has no credentials. Without TLS, the name that it
+    /// claims follows the address.
+    /// </summary>
+    /// <param name="call">The call.</param>
+    /// <param name="claim">A valid name from the request. If it is empty, the call's metadata may have one.</param>
+    public static string Of(ServerCallContext call, string claim = "")
     {
         if (CallerAuthenticator.GetIdentity(call)?.ToString() is { } identity)
         {
@@ -16,11 +25,32 @@ internal static class CallerName
             return identity[..Math.Min(identity.Length, TextRule.MaxBytes)];
         }
 
-        return call.GetHttpContext().Connection.RemoteIpAddress switch
+        var context = call.GetHttpContext();
+        var anonymous = context.Connection.RemoteIpAddress switch
         {
             null => "anonymous",
             { IsIPv4MappedToIPv6: true } address => $"anonymous at {address.MapToIPv4()}",
             var address => $"anonymous at {address}",
         };
+        if (context.Request.IsHttps)
+        {
+            return anonymous;
+        }
+
+        var name = claim.Length > 0 ? claim : RpcMetadata.GetClaimedName(call);
+        return name.Length == 0 ? anonymous : $"{anonymous}, claims to be '{Shorten(name)}'";
+    }
+
+    private static string Shorten(string name)
+    {
+        var fits = Encoding.UTF8.GetByteCount(name) <= MaxClaimBytes;
+        if (fits)
+        {
+            return name;
+        }
+
+        var bytes = 0;
+        var start = name.EnumerateRunes().TakeWhile(rune => (bytes += rune.Utf8SequenceLength) <= MaxClaimBytes);
+        return $"{string.Concat(start)}...";
     }
 }

@@ -21,6 +21,9 @@ internal static class RpcMetadata
     /// </summary>
     public const string IdempotencyKey = "idempotency-key";
 
+    /// <summary>Request header: who claims to make a write, in at most 255 bytes.</summary>
+    public const string ClaimedName = "vectron-claimed-name";
+
     /// <summary>
     /// Request header: names the client's connection to a proxy that sends the calls of many connections over one.
     /// </summary>
@@ -70,6 +73,15 @@ internal static class RpcMetadata
 
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
+
+    /// <summary>The name that the caller claims; empty for none. Throws INVALID_ARGUMENT if it is invalid.</summary>
+    public static string GetClaimedName(ServerCallContext call)
+    {
+        var name = GetSingleHeader(call, ClaimedName) ?? "";
+        return TextRule.Validate($"metadata {ClaimedName}", name) is { } error
+            ? throw RpcStatus.InvalidArgument(error)
+            : name;
+    }
 
     /// <summary>
     /// Tells the caller of a successful write whether it changed anything. A dry run is told nothing.

@@ -4,7 +4,6 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using SettingChange = Vectron.PlacementDriver.StateMachine.Settings.SettingChange;
 
@@ -55,8 +54,8 @@ internal sealed class ClusterService(
     {
         var values = request.Values.OrderBy(value => value.Key, StringComparer.Ordinal)
             .Select(value => new SettingValue(value.Key, value.Value));
-        var author = CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By;
-        var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], author));
+        var requested = new RequestValidator().EnsureValid(new UpdateSettings([.. values], request.By));
+        var command = requested with { By = CallerName.Of(context, claim: request.By) };
         var snapshot = await reader.ReadAsync(context);
         ValidateTimeoutOrder(snapshot.Settings, command.GetChanges(snapshot.Settings));
         if (request.DryRun)

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Collections;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -9,6 +10,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// <summary>Converts a health report to protobuf messages.</summary>
 internal static class HealthDescription
 {
+    private const int MaxNamedCollections = 5;
+
     /// <summary>
     /// Describes the health of the cluster. The report has a limited number of findings, so the message stays far below
     /// gRPC's 4 MiB limit.
@@ -41,6 +44,19 @@ internal static class HealthDescription
         _ => HealthNames.Of(tally.Health),
     };
 
+    // Some checks name their collections themselves.
+    private static string NameCollections(string problem, Finding finding)
+    {
+        var areNamed = finding.Collections.All(name => problem.Contains($"'{name}'", StringComparison.Ordinal));
+        if (problem.Length == 0 || areNamed)
+        {
+            return problem;
+        }
+
+        var names = CollectionNames.Format(finding.Collections, finding.CollectionCount, MaxNamedCollections);
+        return $"{problem} ({names})";
+    }
+
     private static HealthFinding DescribeFinding(Finding finding) => new()
     {
         Check = finding.CheckName,
@@ -49,7 +65,9 @@ internal static class HealthDescription
         Count = finding.Count,
         ShardIds = { finding.ShardIds },
         WorkerIds = { finding.WorkerIds },
-        Problem = finding.Problem,
+        Collections = { finding.Collections },
+        CollectionCount = finding.CollectionCount,
+        Problem = NameCollections(finding.Problem, finding),
         Outlook = finding.Outlook,
         Advice = finding.Advice,
         Commands = { finding.Commands },
@@ -58,7 +76,7 @@ internal static class HealthDescription
         WarnsAgainstRestart = finding.WarnsAgainstRestart,
         Summary = new SummaryParts
         {
-            Brief = finding.Brief,
+            Brief = finding.Severity == Severity.Error ? NameCollections(finding.Brief, finding) : finding.Brief,
             Essential = finding.Essential,
             GroupProblem = finding.GroupProblem,
             GroupStep = finding.GroupStep,

@@ -1,21 +1,19 @@
+using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Validation;
 using HistoryEntry = Vectron.PlacementDriver.StateMachine.History.HistoryEntry;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Selects the history entries that an operator asked for.</summary>
-internal sealed record HistoryFilter(
-    ulong? WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
+internal sealed record HistoryFilter(HistoryQuery Query, bool OnlyChanges, int Limit)
 {
-    // Equals the highest value of the setting history_kept, so that one request can return the whole history.
+    // Equals the highest value of the setting history_kept.
     private const int MaxEntries = 100_000;
     private const int DefaultEntries = 100;
-
-    private bool OnlyChanges { get; init; }
-
-    private long SinceUnixMs { get; init; }
 
     /// <summary>Validates a request and creates a filter from it.</summary>
     public static HistoryFilter Of(GetHistoryRequest request)
@@ -24,69 +22,78 @@ internal sealed record HistoryFilter(
         var workerId = validator.ParseOptionalWorkerId(request.WorkerId);
         validator.RequireNonNegative("after_revision", request.AfterRevision);
         validator.RequireNonNegative("since_unix_ms", request.SinceUnixMs);
+        validator.RequireNonNegative("until_unix_ms", request.UntilUnixMs);
         validator.EnsureValid();
         if (request.Limit is < 0 or > MaxEntries)
         {
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {MaxEntries}");
         }
 
-        var subject = ParseSubject(request.Subject);
-        var limit = request.Limit == 0 ? DefaultEntries : request.Limit;
-        return new HistoryFilter(workerId, request.ShardId, request.Collection, subject, request.AfterRevision, limit)
+        if (TextRule.Validate("by", request.By) is { } error)
         {
-            OnlyChanges = request.OnlyChanges,
+            throw RpcStatus.InvalidArgument(error);
+        }
+
+        var query = new HistoryQuery
+        {
+            WorkerId = workerId,
+            ShardId = request.ShardId,
+            Collection = request.Collection,
+            Subject = ParseSubject(request.Subject),
+            AfterRevision = request.AfterRevision,
             SinceUnixMs = request.SinceUnixMs,
+            UntilUnixMs = request.UntilUnixMs,
+            By = request.By,
         };
+        return new HistoryFilter(query, request.OnlyChanges, request.Limit == 0 ? DefaultEntries : request.Limit);
     }
 
     /// <summary>Returns the most recent matching entries, in chronological order.</summary>
-    public GetHistoryResponse Apply(HistoryLedger history)
+    public GetHistoryResponse Apply(PlacementSnapshot state, long nowUnixMs)
     {
-        var matching = history.Entries.Where(Matches).ToList();
-        var oldest = history.Entries.FirstOrDefault();
-        var response = new GetHistoryResponse
+        var newest = Query.Run(state)
+            .Where(entry => !OnlyChanges || !string.IsNullOrEmpty(entry.FindChangeKind()))
+            .Take(Limit + 1)
+            .ToList();
+        var oldest = state.History.Entries.FirstOrDefault();
+        var oldestLasting = state.LastingHistory.Entries.FirstOrDefault();
+        return new GetHistoryResponse
         {
-            More = matching.Count > Limit,
+            Entries = { newest.Take(Limit).Reverse().Select(Describe) },
+            More = newest.Count > Limit,
             OldestRevision = oldest?.Revision ?? 0,
             OldestUnixMs = oldest?.UnixMs ?? 0,
-            ChangeKindsKnown = !history.Entries.Any(
-                entry => entry.UnixMs >= SinceUnixMs && entry.FindChangeKind() is null),
+            OldestLastingRevision = oldestLasting?.Revision ?? 0,
+            OldestLastingUnixMs = oldestLasting?.UnixMs ?? 0,
+            NamesDroppedUnixMs = Query.FindNamelessOutage(state)?.UnixMs ?? 0,
+            OpenOutage = EventText.DescribeOpenOutage(state, Query.Collection, nowUnixMs),
+            ChangeKindsKnown = !state.History.Entries.Any(
+                entry => entry.UnixMs >= Query.SinceUnixMs && entry.FindChangeKind() is null),
         };
-        response.Entries.AddRange(matching.TakeLast(Limit).Select(Describe));
-        return response;
-    }
-
-    // A criterion that is 0, empty or null matches every entry.
-    private bool Matches(HistoryEntry entry)
-    {
-        if (entry.Revision <= AfterRevision || entry.UnixMs < SinceUnixMs)
-        {
-            return false;
-        }
-
-        if (OnlyChanges && string.IsNullOrEmpty(entry.FindChangeKind()))
-        {
-            return false;
-        }
-
-        var matchesWorker = WorkerId is null || entry.WorkerId == WorkerId;
-        var matchesShard = ShardId == 0 || entry.ShardId == ShardId;
-        var matchesCollection = Collection.Length == 0 || entry.Collection == Collection;
-        var matchesSubject = Subject is null || entry.Subject == Subject;
-        return matchesWorker && matchesShard && matchesCollection && matchesSubject;
     }
 
     private static Protocol.Admin.V1.HistoryEntry Describe(HistoryEntry entry) => new()
     {
         Revision = entry.Revision,
         UnixMs = entry.UnixMs,
-        Subject = GetSubjectName(entry.Subject),
+        Subject = EventText.NameSubject(entry.Subject),
         WorkerId = entry.WorkerId,
         ShardId = entry.ShardId,
         Collection = entry.Collection,
-        Text = entry.Text,
+        Text = EventText.Of(entry),
         ChangeKind = entry.FindChangeKind() ?? "",
         By = entry.By ?? "",
+        Outages =
+        {
+            (entry.Outages ?? []).Select(outage => new Protocol.Admin.V1.CollectionOutage
+            {
+                Collection = outage.Name,
+                SinceUnixMs = outage.SinceUnixMs,
+                UntilUnixMs = EventText.EndsOutage(entry) ? entry.UnixMs : 0,
+                ReadsFail = outage.ReadsFail,
+                WorkerIds = { outage.WorkerIds },
+            }),
+        },
     };
 
     private static HistorySubject? ParseSubject(string name)
@@ -98,22 +105,13 @@ internal sealed record HistoryFilter(
 
         foreach (var subject in Enum.GetValues<HistorySubject>())
         {
-            if (GetSubjectName(subject) == name)
+            if (EventText.NameSubject(subject) == name)
             {
                 return subject;
             }
         }
 
-        var validNames = string.Join(", ", Enum.GetValues<HistorySubject>().Select(GetSubjectName));
+        var validNames = string.Join(", ", Enum.GetValues<HistorySubject>().Select(EventText.NameSubject));
         throw RpcStatus.InvalidArgument($"subject '{name}' must be one of {validNames}");
     }
-
-    private static string GetSubjectName(HistorySubject subject) => subject switch
-    {
-        HistorySubject.Worker => "worker",
-        HistorySubject.Collection => "collection",
-        HistorySubject.Move => "move",
-        HistorySubject.Scheduling => "scheduling",
-        _ => "cluster",
-    };
 }

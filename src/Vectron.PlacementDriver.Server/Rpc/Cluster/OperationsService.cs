@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Grpc.Core;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Scheduling;
@@ -24,7 +25,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// </remarks>
 internal sealed class OperationsService(
     StateReader reader, CommandProposer proposer, ForecastRunner forecasts, StateArchive archive,
-    HealthReportCache health)
+    HealthReportCache health, IReplicationHost replication)
     : Protocol.Admin.V1.OperationsService.OperationsServiceBase
 {
     /// <inheritdoc/>
@@ -191,7 +192,7 @@ internal sealed class OperationsService(
     {
         var filter = HistoryFilter.Of(request);
         var snapshot = await reader.ReadInTurnAsync(context);
-        return filter.Apply(snapshot.History);
+        return filter.Apply(snapshot, replication.NowUnixMs);
     }
 
     /// <inheritdoc/>

@@ -69,6 +69,7 @@ internal static class ReadRows
         Page("/"),
         Page("/ui/{**file}", "/ui/app.js"),
         Page("/ui/api/feed"),
+        Page("/ui/api/activity"),
         Page("/ui/api/shards/{id}", "/ui/api/shards/SHARD"),
 
         // A second request would get the stored answer.

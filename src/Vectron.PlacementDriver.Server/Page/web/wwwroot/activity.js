@@ -1,6 +1,6 @@
 import { html } from "./vendor.js";
-import { store } from "./store.js";
 
+const ZONE_FORMAT = new Intl.DateTimeFormat("en-GB", { timeZoneName: "longOffset" });
 const LINK_PREFIX_BY_KIND = { worker: "#/workers/", collection: "#/collections/", move: "#/shards/" };
 
 /** A list of events. One about a worker, shard or collection links to it. */
@@ -16,16 +16,21 @@ export function ActivityList({ entries }) {
     </li>`)}</ol>`;
 }
 
-/** The Activity view: the cluster's history, with the changes of its settings. */
-export function Activity() {
-  return html`
-    <p class="muted">The cluster's history, newest first, at most 500 events.</p>
-    ${store.events.length ? html`<section class="card" aria-label="Activity"><${ActivityList} entries=${store.events} /></section>` : html`<p class="empty card">Nothing has happened yet.</p>`}`;
+/** A date and a time in the browser's zone, with that zone. */
+export function formatMoment(unixMs) {
+  const date = new Date(unixMs);
+  return `${date.toLocaleString("en-GB")} ${formatZone(date)}`;
+}
+
+/** The browser's time zone at a date, such as "UTC" or "UTC+05:30". */
+export function formatZone(date) {
+  const parts = ZONE_FORMAT.formatToParts(date);
+  return parts.find(part => part.type === "timeZoneName").value.replace("GMT", "UTC").replace("+00:00", "");
 }
 
 function EventTime({ date }) {
   const isToday = date.toDateString() === new Date().toDateString();
   return html`<time datetime=${date.toISOString()}>
-    ${date.toLocaleTimeString("en-GB")}${!isToday && html`<small>${date.toLocaleDateString("en-GB")}</small>`}
+    ${date.toLocaleTimeString("en-GB")}<small>${formatZone(date)}</small>${!isToday && html`<small>${date.toLocaleDateString("en-GB")}</small>`}
   </time>`;
 }

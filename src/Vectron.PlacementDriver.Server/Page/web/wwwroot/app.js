@@ -9,7 +9,7 @@ import { Moves } from "./moves.js";
 import { Workers } from "./workers.js";
 import { Collections } from "./collections.js";
 import { Nodes } from "./nodes.js";
-import { Activity } from "./activity.js";
+import { Activity } from "./history.js";
 import { Drawer } from "./drawer.js";
 import { ThemeButton } from "./theme.js";
 

@@ -5,6 +5,7 @@ import { usePolledAnswer } from "./polling.js";
 import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
 import { Advice } from "./advice.js";
+import { ActivityLink, MissingCollection } from "./history.js";
 import { ShardStatusBadge, Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
@@ -160,7 +161,7 @@ function WorkerDetails({ id }) {
 
 function CollectionDetails({ id }) {
   const collection = store.collections.get(id);
-  if (!collection) return html`<${NotFound} title=${id} />`;
+  if (!collection) return html`<${MissingCollection} key=${id} name=${id} />`;
   const { byCollection, levels } = model();
   const shards = byCollection.get(id) ?? [];
   return html`
@@ -174,6 +175,7 @@ function CollectionDetails({ id }) {
       <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>
       <dt>Deletion</dt><dd>${collection.isProtected ? "protected" : "not protected"}</dd>
     </dl>
+    <${ActivityLink} collection=${id} />
     <h3>${shards.length} shards</h3>
     <${ShardLinks} shards=${shards} levels=${levels} />`;
 }

@@ -1,0 +1,60 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.TextFormats;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>An option whose value is a moment: a time, or how long ago it was.</summary>
+internal static class TimeOption
+{
+    // K also matches no zone, which then means UTC, as in the program's output.
+    private static readonly string[] Formats =
+    [
+        "yyyy-MM-ddK", "yyyy-MM-dd HH:mmK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK",
+        "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
+    ];
+
+    /// <summary>Creates the option. Its value is in Unix milliseconds, and 0 if it is not given.</summary>
+    public static Option<long> Create(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "time",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (Parse(text, TimeProvider.System.GetUtcNow()) is { } unixMs)
+            {
+                return unixMs;
+            }
+
+            result.AddError($"{name} is '{text}', must be an age like 90m, 2h or 7d, "
+                + "or a time like 2026-03-01 or 2026-03-01T14:30:00Z");
+            return 0;
+        },
+    };
+
+    /// <summary>Returns the moment in Unix milliseconds, at least 1; null if the text is neither form.</summary>
+    public static long? Parse(string text, DateTimeOffset now)
+    {
+        if (ParseAge(text) is { } age)
+        {
+            return Math.Max(1, now.ToUnixTimeMilliseconds() - (long)age.TotalMilliseconds);
+        }
+
+        var isTime = DateTimeOffset.TryParseExact(
+            text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
+        return isTime ? Math.Max(1, time.ToUnixTimeMilliseconds()) : null;
+    }
+
+    private static TimeSpan? ParseAge(string text)
+    {
+        if (text is [.. var count, 'd'])
+        {
+            var isCount = ushort.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var days);
+            return isCount ? TimeSpan.FromDays(days) : null;
+        }
+
+        var hasUnit = text is [.., 's' or 'm' or 'h'];
+        return hasUnit && GoDuration.TryParse(text, out var age) && age >= TimeSpan.Zero ? age : null;
+    }
+}

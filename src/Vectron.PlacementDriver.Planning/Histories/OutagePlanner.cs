@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+
+namespace Vectron.PlacementDriver.Planning.Histories;
+
+/// <summary>Compares the verdict of the check <c>shards-no-majority</c> with the outages that are on record.</summary>
+public static class OutagePlanner
+{
+    /// <summary>Returns the commands that bring the record up to date. Scans all shards.</summary>
+    public static ImmutableArray<RecordOutage> Plan(PlacementSnapshot state)
+    {
+        var failures = FindFailures(state);
+        var changes = new List<(OutageChange Change, AffectedCollection Collection)>();
+        foreach (var name in failures.Keys.Union(state.OpenOutages.Keys, StringComparer.Ordinal))
+        {
+            var failure = failures.GetValueOrDefault(name);
+            if (FindChange(state, state.OpenOutages.GetValueOrDefault(name), failure) is { } change)
+            {
+                var workerIds = failure?.WorkerIds.Take(CollectionOutage.MaxWorkers) ?? [];
+                changes.Add((change, new AffectedCollection(name, [.. workerIds])));
+            }
+        }
+
+        var byKind = changes.GroupBy(each => each.Change, each => each.Collection).OrderBy(alike => alike.Key);
+        return [.. byKind.SelectMany(alike => CreateCommands(alike.Key, alike))];
+    }
+
+    private static SortedDictionary<string, Failure> FindFailures(PlacementSnapshot state)
+    {
+        var failures = new SortedDictionary<string, Failure>(StringComparer.Ordinal);
+        foreach (var shard in state.Shards.Values.Where(HealthContext.ShouldCheck))
+        {
+            // Members that are only cut off from the driver still take writes, as the check says too.
+            var tally = ShardTally.Of(state, shard);
+            if (tally.HasLiveMajority || SignsOfLife.IsStillLed(state, shard))
+            {
+                continue;
+            }
+
+            if (!failures.TryGetValue(shard.Collection, out var failure))
+            {
+                failures[shard.Collection] = failure = new Failure();
+            }
+
+            failure.ReadsFail |= tally.Health == ShardHealth.None;
+            var missing = state.GetReplicas(shard).Where(replica => !replica.IsLive);
+            failure.WorkerIds.UnionWith(missing.Select(replica => replica.WorkerId));
+        }
+
+        return failures;
+    }
+
+    private static OutageChange? FindChange(PlacementSnapshot state, CollectionOutage? recorded, Failure? failure)
+    {
+        if (recorded is null)
+        {
+            return failure!.ReadsFail ? OutageChange.RouteLost : OutageChange.MajorityLost;
+        }
+
+        // The name may already belong to a new collection.
+        if (!state.Collections.TryGetValue(recorded.Name, out var collection)
+            || collection.CreatedUnixMs > recorded.SinceUnixMs)
+        {
+            return OutageChange.Deleted;
+        }
+
+        if (failure is null)
+        {
+            return OutageChange.Ended;
+        }
+
+        if (failure.ReadsFail != recorded.ReadsFail)
+        {
+            return failure.ReadsFail ? OutageChange.RouteLost : OutageChange.RouteRegained;
+        }
+
+        var hasRoom = recorded.WorkerIds.Length < CollectionOutage.MaxWorkers;
+        return hasRoom && !failure.WorkerIds.IsSubsetOf(recorded.WorkerIds) ? OutageChange.Spread : null;
+    }
+
+    private static IEnumerable<RecordOutage> CreateCommands(OutageChange change, IEnumerable<AffectedCollection> all)
+    {
+        var batch = ImmutableArray.CreateBuilder<AffectedCollection>();
+        var bytes = 0;
+        foreach (var collection in all)
+        {
+            if (bytes + collection.CountBytes() > RecordOutage.MaxBytes)
+            {
+                yield return new RecordOutage(change, batch.DrainToImmutable());
+                bytes = 0;
+            }
+
+            batch.Add(collection);
+            bytes += collection.CountBytes();
+        }
+
+        yield return new RecordOutage(change, batch.DrainToImmutable());
+    }
+
+    private sealed class Failure
+    {
+        public bool ReadsFail { get; set; }
+
+        public SortedSet<ulong> WorkerIds { get; } = [];
+    }
+}
