@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
 using Microsoft.Playwright;
-using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
@@ -18,7 +18,8 @@ public sealed partial class ActivityTests(Browser browser)
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(scenario.State.ClockUnixMs));
         await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 0, collectionCount: 0, time: time);
         var empty = fixture.Replication.Current;
-        fixture.Replication.Restore(scenario.State with { Identity = empty.Identity, Peers = empty.Peers });
+        fixture.Replication.Restore(
+            scenario.State with { AppliedIndex = empty.AppliedIndex, Identity = empty.Identity, Peers = empty.Peers });
         var (page, list) = (fixture.Page, fixture.Page.Locator(".entries"));
         await fixture.NavigateAsync("activity");
         await Assertions.Expect(list.Locator("li")).ToHaveCountAsync(500);

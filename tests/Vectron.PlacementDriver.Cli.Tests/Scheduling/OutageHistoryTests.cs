@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scheduling;
 
@@ -93,7 +94,7 @@ public sealed class OutageHistoryTests
     {
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(state.ClockUnixMs));
         var replication = new InMemoryReplicationHost(time);
-        replication.Restore(state with { Identity = new ClusterIdentity(1, new string('a', 32)) });
+        replication.Restore(state with { AppliedIndex = 0, Identity = new ClusterIdentity(1, new string('a', 32)) });
         return RunningServer.StartAsync(replication, time);
     }
 

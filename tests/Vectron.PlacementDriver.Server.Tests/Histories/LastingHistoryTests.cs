@@ -15,7 +15,7 @@ using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
-using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Server.Tests.Histories;
 

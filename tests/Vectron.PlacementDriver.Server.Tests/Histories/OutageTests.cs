@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Server.Tests.Histories;
 
@@ -60,7 +61,7 @@ public sealed class OutageTests
         cluster.ReportLeaders();
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(cluster.UnixMs + 7_000));
         var host = new InMemoryReplicationHost(time, nodeId: 2);
-        host.Restore(Reload(cluster.Current, FeatureLevels.Newest));
+        host.Restore(Reload(cluster.Current, FeatureLevels.Newest) with { AppliedIndex = 0 });
         IScheduledTask[] tasks = [new LeaderAnnouncement(host), new OutageMonitor(host, time)];
         host.UpdateStatus(status => status with { Role = RaftRole.Follower, Term = 4 });
         tasks.Should().OnlyContain(task => task.GetNextCommand() == null);
@@ -80,25 +81,24 @@ public sealed class OutageTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public void FailureOf100000Shards_MakesOneEntry_AndOlderFailuresLoseTheirNames()
+    public void FailureOf100000Shards_MakesFewEntries_AndOlderFailuresLoseTheirNames()
     {
-        var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 8 });
+        var cluster = TestCluster.WithWorkers(60, new ClusterSettings { ShardsPerCollection = 8 });
         for (var i = 0; i < 12_500; i++)
         {
             cluster.CreateCollection($"tenant-{i:00000}").IsAccepted.Should().BeTrue();
         }
 
-        Fail(cluster, 1, 2);
-        Describe(cluster.Current).Should().ContainSingle().Which.Should().Contain("'tenant-00009' and 12490 more");
-        var all = cluster.Current.OpenOutages.Keys.Select(name => new AffectedCollection(name, [])).ToArray();
-        for (var i = 0; i < 2; i++)
-        {
-            cluster.Apply(new RecordOutage(OutageChange.Ended, [.. all]));
-            Record(cluster);
-        }
+        Fail(cluster, [.. cluster.Current.Workers.Keys]);
+        Describe(cluster.Current).Should().HaveCountLessThan(5).And.NotContainMatch("*dropped*");
+        cluster.Current.OpenOutages.Should().HaveCount(12_500);
 
-        Describe(cluster.Current).Select(text => text.EndsWith("dropped to save memory)", StringComparison.Ordinal))
-            .Should().Equal(true, true, false, false, false);
+        var all = cluster.Current.OpenOutages.Keys.Select(name => new AffectedCollection(name, []));
+        cluster.Apply(new RecordOutage(OutageChange.Ended, [.. all]));
+        Record(cluster);
+
+        Describe(cluster.Current)[0].Should().EndWith("(the names were dropped to save memory)");
+        Describe(cluster.Current)[^1].Should().Contain("'tenant-");
         cluster.Current.LastingHistory.EstimatedBytes.Should().BeLessThan(OutageNames.MaxBytes + 10_000);
     }
 

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
-namespace Vectron.PlacementDriver.Testing;
+namespace Vectron.PlacementDriver.Testing.States;
 
 /// <summary>
 /// A tenant is deleted, two failures of two workers each overlap, and then a drain moves 300 replicas. Its moves push
