@@ -254,4 +254,5 @@ internal enum MessageCode
     SealedCopiesUnequal, SuccessorUncounted, SuccessorsDoNotAddUp, ThawWouldDeleteCollections,
     MajorityLost, LastRouteLost, OutageSpread, RouteRegained, OutageEnded, OutageEndedByDeletion,
     OutageCollections, OutageWorkers, OutageLength, SettingsChanged, SettingChanged, DrainCompleted, LeaderElected,
+    NameAdmitted, NameNotRevoked, RevocationsAdopted,
 }

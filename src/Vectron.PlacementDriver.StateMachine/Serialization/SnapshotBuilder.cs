@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Routing;
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.History;
@@ -34,6 +35,7 @@ internal sealed class SnapshotBuilder
     private readonly List<HistoryEntry> history = [];
     private readonly List<HistoryEntry> lastingHistory = [];
     private readonly ImmutableSortedDictionary<string, CollectionOutage>.Builder openOutages;
+    private readonly List<Revocation> revocations = [];
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
     private readonly List<ulong> neverLedShardIds = [];
@@ -74,6 +76,9 @@ internal sealed class SnapshotBuilder
             case { Totals: { } globalValues } when globals is null:
                 globals = globalValues;
                 incomingBackup = globalValues.Incoming;
+                break;
+            case { Revocation: { } revocation }:
+                revocations.Add(revocation);
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -147,7 +152,7 @@ internal sealed class SnapshotBuilder
             FirstDay = globalValues.FirstDay,
             FirstShardId = globalValues.FirstShardId,
             NewerBackupIds = globalValues.NewerBackupIds,
-            Revocations = globalValues.Revocations,
+            Revocations = revocations.Count > 0 ? [.. revocations] : globalValues.Revocations,
             ReservedWorkerIds = globalValues.StrangerIds, // StrangerIds is the name in the snapshot format.
             IncomingBackup = incomingBackup,
             Peers = peers.ToImmutable(),

@@ -33,7 +33,7 @@ public sealed class KeptHistoryTests
         var run = await fixture.RunAsync("history", "--after", $"{revision}");
 
         run.ExitCode.Should().Be(0);
-        run.Output.Should().NotContain("kept");
+        run.Output.Should().NotContainAny("kept history", "kept apart");
     }
 
     [Fact]

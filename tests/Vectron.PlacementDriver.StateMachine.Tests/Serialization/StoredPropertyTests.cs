@@ -75,7 +75,7 @@ public sealed class StoredPropertyTests
             LastingHistory = HistoryLedger.Of([outageEntry]),
             OpenOutages = state.OpenOutages.Add("docs", outage),
             NewerBackupIds = new(8, 9),
-            Revocations = [new("operator/tom", 10, 11)],
+            Revocations = [new("operator/tom", 10, 11) { BlockedUnixMs = 11, AdmittedUnixMs = 12, BackupFile = "b" }],
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };
     }

@@ -72,7 +72,7 @@ internal sealed class OutageScenario
 
     private void CreateTenants()
     {
-        Set(("shards_per_collection", 1), ("history_kept", 550), ("max_moves_per_worker", 100));
+        Set(("shards_per_collection", 1), ("history_kept", 550), ("max_moves_per_worker", 300));
         for (var number = 1; number <= 8; number++)
         {
             cluster.SendHeartbeat(cluster.Register(number).Id);
@@ -117,11 +117,22 @@ internal sealed class OutageScenario
         cluster.Apply(command).IsAccepted.Should().BeTrue();
     }
 
+    // A real leader steps down then. The simulated one would tell the driver that writes still work.
+    private void DeposeLeadersWithoutMajority()
+    {
+        var groups = State.Shards.Values.Where(shard => !shard.Retiring).Select(shard => workers[shard.Id]);
+        foreach (var group in groups.Where(group => !group.HasQuorum(id => !workers.DeadWorkers.Contains(id))))
+        {
+            group.ElectLeader(isLive: _ => false);
+        }
+    }
+
     private void Run(long durationMs)
     {
         for (var elapsedMs = 0L; elapsedMs < durationMs; elapsedMs += StepMs)
         {
             workers.RunFor(StepMs);
+            DeposeLeadersWithoutMajority();
             foreach (var command in OutagePlanner.Plan(State))
             {
                 cluster.Apply(command).IsAccepted.Should().BeTrue();

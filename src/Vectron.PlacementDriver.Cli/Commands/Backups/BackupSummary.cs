@@ -78,7 +78,8 @@ internal sealed record BackupSummary(string File, long Bytes)
     {
         "totals" => WithTotals(content.Value) with { Counts = Counts.WithLine(content) },
         "worker" or "shard" or "collection" or "settingsRevision" or "peer" or "absent" or "reranker" or "reshape"
-            or "idempotency" or "history" or "restorePart" => this with { Counts = Counts.WithLine(content) },
+            or "idempotency" or "history" or "lastingHistory" or "openOutage" or "revocation" or "restorePart" =>
+            this with { Counts = Counts.WithLine(content) },
         _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
     };
 
