@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal sealed class HealthMetrics
 {
     /// <summary>The name of the gauge that names the collections in alerts.</summary>
-    public const string AffectedCollectionsName = "vectron.pd.collection.affected";
+    public const string AffectedCollectionsName = "vectron.pd.affected.collection";
 
     private const int MaxCollections = 10;
 

@@ -44,13 +44,13 @@ tests:
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd2:8001",level="none"}', values: '2x20'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd1:8001",level="no_majority"}', values: '3x20'}
       - {series: 'vectron_pd_shards_redundancy{job="vectron-pd",instance="pd2:8001",level="no_majority"}', values: '3x20'}
-      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="b"}'
+      - series: 'vectron_pd_affected_collection{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="b"}'
         values: '1x20'
-      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd2",check="shards-no-majority",collection="b"}'
+      - series: 'vectron_pd_affected_collection{job="vectron-pd",instance="pd2",check="shards-no-majority",collection="b"}'
         values: '1x20'
-      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="a"}'
+      - series: 'vectron_pd_affected_collection{job="vectron-pd",instance="pd1",check="shards-no-majority",collection="a"}'
         values: '1x20'
-      - series: 'vectron_pd_collection_affected{job="vectron-pd",instance="pd1",check="shards-leaderless",collection="c"}'
+      - series: 'vectron_pd_affected_collection{job="vectron-pd",instance="pd1",check="shards-leaderless",collection="c"}'
         values: '1x20'
     alert_rule_test:
       - eval_time: 3m

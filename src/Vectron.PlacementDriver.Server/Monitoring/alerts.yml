@@ -146,7 +146,7 @@ groups:
           summary: "{{ $value }} shards have lost the majority of their replicas"
           description: >-
             Bring their workers back: the driver cannot repair a shard without a majority.
-            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-no-majority'})"
+            {{- with printf "max by (collection) (vectron_pd_affected_collection{job=%q,check='shards-no-majority'})"
             $labels.job | query }} Collections (at most ten):
             {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardscannotwrite
@@ -160,7 +160,7 @@ groups:
           description: >-
             Replicas are missing, stopped or incomplete. vectron-pd doctor names the running repair, or says why there
             is none. A damaged copy may need vectron-pd repair.
-            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-under-replicated'})"
+            {{- with printf "max by (collection) (vectron_pd_affected_collection{job=%q,check='shards-under-replicated'})"
             $labels.job | query }} Collections (at most ten):
             {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardsreduced
@@ -174,7 +174,7 @@ groups:
           summary: "{{ $value }} shards have no serving leader"
           description: >-
             Their workers have not elected or reported one. Check the workers' logs.
-            {{- with printf "max by (collection) (vectron_pd_collection_affected{job=%q,check='shards-leaderless'})"
+            {{- with printf "max by (collection) (vectron_pd_affected_collection{job=%q,check='shards-leaderless'})"
             $labels.job | query }} Collections (at most ten):
             {{- range sortByLabel "collection" . }} {{ label "collection" . | printf "%q" }}{{ end }}{{ end }}
           runbook_url: docs/reference/alerts.md#vectronshardswithoutleader

@@ -24,7 +24,7 @@ public sealed class SizeMetricsTests : ServiceFixture
         (await ScrapeAsync()).Should().NotContainMatch("vectron_pd_collection_*").And.NotContainMatch("*disk_usage*");
 
         await ReportAsync(name => Array.IndexOf(names, name));
-        var lines = await ScrapeUntilAsync("collection=\"c11\"");
+        var lines = await ScrapeUntilAsync("collection=\"c11\"} 176");
         lines.Where(IsVectorSeries).Should().HaveCount(10).And.NotContainMatch("*\"c1\"*");
         lines.Should().ContainMatch("vectron_pd_collection_vectors{*collection=\"c11\"} 176")
             .And.ContainMatch("vectron_pd_collection_size_bytes{*collection=\"c11\"} 2816")
@@ -33,6 +33,24 @@ public sealed class SizeMetricsTests : ServiceFixture
         await ReportAsync(name => 1_000 * (names.Length - Array.IndexOf(names, name)));
         lines = await ScrapeUntilAsync($"collection=\"{EscapedOddName}\"}} 192000");
         lines.Where(IsVectorSeries).Should().HaveCount(10).And.NotContainMatch("*\"c11\"*");
+    }
+
+    [Fact]
+    public async Task CollectionWithoutAMajority_HasASeriesForTheAlert_UntilItRecovers()
+    {
+        await AddWorkersAsync(1);
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        await ReportLeadershipAsync(1);
+        var healthy = Replication.Current;
+
+        Replication.Restore(
+            healthy with { Workers = healthy.Workers.SetItem(1, healthy.Workers[1] with { Healthy = false }) });
+        (await ScrapeUntilAsync("check=\"shards-no-majority\",collection=\"docs\"} 1")).Should()
+            .ContainMatch("vectron_pd_affected_collection{*shards-no-majority*");
+
+        Replication.Restore(Replication.Current with { Workers = healthy.Workers });
+        await Eventually.ResultAsync(
+            ScrapeAsync, lines => !lines.Any(line => line.Contains("majority\",collection", StringComparison.Ordinal)));
     }
 
     private static bool IsVectorSeries(string line) =>

@@ -31,6 +31,7 @@ export function formatZone(date) {
 function EventTime({ date }) {
   const isToday = date.toDateString() === new Date().toDateString();
   return html`<time datetime=${date.toISOString()}>
-    ${date.toLocaleTimeString("en-GB")}<small>${formatZone(date)}</small>${!isToday && html`<small>${date.toLocaleDateString("en-GB")}</small>`}
+    ${date.toLocaleTimeString("en-GB")}<small>${formatZone(date)}</small>
+    ${!isToday && html`<small>${date.toLocaleDateString("en-GB")}</small>`}
   </time>`;
 }
