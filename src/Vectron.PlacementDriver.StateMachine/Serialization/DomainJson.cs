@@ -37,6 +37,7 @@ namespace Vectron.PlacementDriver.StateMachine.Serialization;
         typeof(PersistedEnumConverter<SchedulingKind>),
         typeof(PersistedEnumConverter<HistorySubject>),
         typeof(PersistedEnumConverter<MemberChange>),
+        typeof(PersistedEnumConverter<OutageChange>),
         typeof(PersistedEnumConverter<Copies.CopyVerdict>),
         typeof(PersistedEnumConverter<Copies.CopyReason>),
         typeof(PersistedEnumConverter<MoveKind>),

@@ -43,6 +43,12 @@ internal sealed record SnapshotLine
 
     public HistoryEntry? History { get; init; }
 
+    [SinceLevel(FeatureLevels.LastingHistory)]
+    public HistoryEntry? LastingHistory { get; init; }
+
+    [SinceLevel(FeatureLevels.LastingHistory)]
+    public CollectionOutage? OpenOutage { get; init; }
+
     public SnapshotRestorePart? RestorePart { get; init; }
 
     public SnapshotFooter? End { get; init; }

@@ -126,6 +126,7 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         ["/ui/api/feed"] = "vsbto",
         ["/ui/api/shards/{id}"] = "vsbto",
         ["/ui/api/progress"] = "vsbto",
+        ["/ui/api/activity"] = "vsbto",
     };
 
     private static readonly Dictionary<string, MethodType> MethodTypesByPath = GetServices().SelectMany(service => service.Methods)
