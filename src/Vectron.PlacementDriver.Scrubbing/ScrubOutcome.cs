@@ -31,6 +31,11 @@ public sealed record ScrubOutcome(
     /// <summary>How many shards were left out, because they were deleted or replaced during the scrub.</summary>
     public int SkippedShards { get; init; }
 
+    /// <summary>
+    /// Whether recording the scrub marks a copy, reports copies that differ, or changes the verdict on an index.
+    /// </summary>
+    public bool ChangesVerdicts { get; init; }
+
     /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
     internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
 
@@ -49,6 +54,7 @@ public sealed record ScrubOutcome(
         RecordFailure: null,
         [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
     {
+        ChangesVerdicts = outcomes.Any(outcome => outcome.MayChangeRoutes),
         ShardsWithFindings = [.. outcomes.Where(outcome => outcome.HasFindings).Select(outcome => outcome.Shard)],
     };
 
@@ -62,6 +68,7 @@ public sealed record ScrubOutcome(
         [.. reports.SelectMany(report => report.EmptyShardIds).Order()])
     {
         Breaks = [.. reports.SelectMany(report => report.Breaks)],
+        ChangesVerdicts = reports.Any(report => report.ChangesVerdicts),
         SkippedShards = reports.Sum(report => report.SkippedShards),
         ShardsWithFindings = [.. reports.SelectMany(report => report.ShardsWithFindings)],
     };

@@ -29,6 +29,10 @@ internal sealed record ShardOutcome(
     public bool IsEmpty =>
         !Shard.NeverWritten && NeededResults.All(result => result is { Sampled: 0, Status: CopyStatus.Ok });
 
+    /// <summary>Whether a copy is to be marked, copies differ, or the verdict on an index has changed.</summary>
+    public bool MayChangeRoutes =>
+        Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
+
     private IEnumerable<CopyResult> NeededResults =>
         Results.Where((_, position) => !Shard.Copies[position].DispensableSource);
 
@@ -36,9 +40,6 @@ internal sealed record ShardOutcome(
     // is recorded. So a delay would make an old scrub look recent. A check that is Done may expire before the removal.
     private bool MayAllowRemoval =>
         Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done || Shard.RepairState != RepairState.Unspecified;
-
-    private bool MayChangeRoutes =>
-        Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
 
     /// <summary>
     /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Microsoft.Playwright;
+using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Page.Tests;
 
@@ -99,6 +100,38 @@ public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
         await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("connection lost");
         await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("from 20 min ago");
         await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("is 20 min old");
+    }
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Category", "Long")]
+    public async Task Page_NodeHasNoMajority_ShowsItsDataInGreyWithItsAge(bool wasOpenBefore)
+    {
+        Browser.SkipIfNotInstalled();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        var page = fixture.Page;
+        await page.Clock.SetFixedTimeAsync("2026-01-02T03:00:00Z");
+        if (wasOpenBefore)
+        {
+            await fixture.NavigateAsync("overview");
+        }
+
+        var serving = fixture.Replication.Status;
+        fixture.Replication.UpdateStatus(
+            status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0, WaitingFor = "no leader is known" });
+        time.Advance(TimeSpan.FromSeconds(150));
+        await page.GotoAsync(new Uri(fixture.Server.Http, "/ui/#/overview").ToString());
+
+        await Assertions.Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("What you see here is 2 min old");
+        await Assertions.Expect(page.Locator(".live")).ToContainTextAsync("from 2 min ago");
+        await Assertions.Expect(page.Locator("section:has(.levels)")).ToHaveCSSAsync("filter", "grayscale(1)");
+        await Assertions.Expect(page.Locator("main")).Not.ToContainTextAsync("No problems");
+
+        fixture.Replication.UpdateStatus(_ => serving);
+        time.Advance(TimeSpan.FromSeconds(5));
+        await Assertions.Expect(page.Locator("section:has(.levels)")).ToHaveCSSAsync("filter", "none");
     }
 
     // A headless browser never hides a tab by itself.

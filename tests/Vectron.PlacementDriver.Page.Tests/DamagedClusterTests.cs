@@ -42,6 +42,22 @@ public sealed class DamagedClusterTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Overview_ShardsWithoutAMajority_SaysFirstThatWritesFail()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 3);
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator("main")).Not.ToContainTextAsync("Writes fail");
+
+        fixture.SetWorkerHealth(1, isHealthy: false);
+        fixture.SetWorkerHealth(2, isHealthy: false);
+
+        await Assertions.Expect(fixture.Page.Locator("main > h1 + *"))
+            .ToHaveTextAsync("Writes fail on 32 of 32 shards.");
+    }
+
+    [SkippableFact]
     public async Task Page_WithEveryWorkerDead_ShowsAnOutageAndNoLoad()
     {
         Browser.SkipIfNotInstalled();

@@ -179,7 +179,7 @@ public sealed class LayoutTests(Browser browser)
         var cell = fixture.Page.Locator("[role=gridcell]", new() { HasText = Address });
         await Assertions.Expect(cell).ToContainTextAsync("0 replicas, leads 0");
         (await IsCutOffAsync(cell)).Should().BeFalse();
-        (await cell.Locator(".shortened").EvaluateAsync<string>(VisibleText.Script)).Should().Be(Address);
+        (await cell.Locator(".whole").EvaluateAsync<string>(VisibleText.Script)).Should().Be(Address);
         (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
     }
 

@@ -8,7 +8,27 @@ namespace Vectron.PlacementDriver.Page.Tests;
 [Trait("Category", "Long")]
 public sealed class LongNameTests(Browser browser)
 {
-    private const string NameStart = "product-embeddings-of-the-european-shops-with-descriptions-";
+    private const string NameStart = "product-embeddings-of-the-european-shops.with-descriptions-and-prices-";
+    private const string NameEnd = ".second-generation-of-the-model.in-all-languages";
+
+    // Searches as the browser's own search does, and returns the text that a user would then copy.
+    private const string FindScript = """
+        text => {
+          getSelection().removeAllRanges();
+          return window.find(text) ? getSelection().toString() : "";
+        }
+        """;
+
+    private const string RowsFitScript = """
+        () => {
+          const rows = [...document.querySelectorAll(".all > *")];
+          const boxes = rows.map(row => row.getBoundingClientRect());
+          return rows.length > 1 && rows.every(row => row.scrollHeight <= row.clientHeight)
+            && boxes.slice(1).every((box, index) => Math.abs(box.top - boxes[index].bottom) <= 1);
+        }
+        """;
+
+    private static readonly string[] Names = [NameStart + "live" + NameEnd, NameStart + "test" + NameEnd];
 
     [SkippableTheory]
     [InlineData("shards", 390, "002")]
@@ -55,19 +75,21 @@ public sealed class LongNameTests(Browser browser)
         await Assertions.Expect(fixture.Page.Locator(".cell b")).ToHaveTextAsync(["1000000021"]);
 
         await fixture.NavigateAsync($"collections?find={search}");
-        await Assertions.Expect(fixture.Page.Locator(".row .shortened")).ToHaveTextAsync([NameStart + "test"]);
+        await Assertions.Expect(fixture.Page.Locator(".row .whole")).ToHaveTextAsync([Names[1]]);
     }
 
     [SkippableTheory]
     [InlineData("shards", 360)]
     [InlineData("shards/1000000001", 1200)]
     [InlineData("collections", 360)]
+    [InlineData("collections", 1400)]
     [InlineData("workers?find=shops", 360)]
-    public async Task Names_ThatDifferAtTheirEnd_LookDifferent(string view, int width)
+    [InlineData("activity", 360)]
+    public async Task Names_ThatDifferInTheMiddle_AreShownWholeAndCanBeFoundAndCopied(string view, int width)
     {
         Browser.SkipIfNotInstalled();
         await using var fixture = await OpenAsync(width);
-        foreach (var host in (string[])[NameStart + "live", NameStart + "test"])
+        foreach (var host in Names)
         {
             await fixture.Server.Placement.RegisterWorkerAsync(
                 new() { GrpcAddress = $"{host}:1", RaftAddress = $"{host}:2" });
@@ -75,15 +97,37 @@ public sealed class LongNameTests(Browser browser)
 
         await fixture.NavigateAsync(view);
 
-        var names = fixture.Page.Locator(".shortened");
-        (await names.First.EvaluateAsync<string>(VisibleText.Script)).Should().Match("pro*-live*");
-        (await names.Last.EvaluateAsync<string>(VisibleText.Script)).Should().Match("pro*-test*");
+        var shown = fixture.Page.Locator(view == "activity" ? "[data-kind=collection] + span" : ".whole");
+        foreach (var name in Names)
+        {
+            var element = shown.Filter(new() { HasText = name }).First;
+            (await element.EvaluateAsync<string>(VisibleText.Script)).Should().Contain(name);
+            (await fixture.Page.EvaluateAsync<string>(FindScript, name)).Should().Be(name);
+        }
+    }
+
+    [SkippableTheory]
+    [InlineData("shards")]
+    [InlineData("collections")]
+    public async Task Rows_WithLongNames_NeitherOverlapNorLeaveGapsWhenTheWindowChanges(string view)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await OpenAsync(1400);
+        await fixture.NavigateAsync(view);
+
+        foreach (var width in (int[])[360, 800, 1400])
+        {
+            await fixture.Page.SetViewportSizeAsync(width, 1000);
+            await fixture.Page.WaitForFunctionAsync(RowsFitScript);
+        }
+
+        fixture.BrowserErrors.Should().BeEmpty();
     }
 
     private async Task<PageFixture> OpenAsync(int width)
     {
         var fixture = await PageFixture.OpenAsync(browser, collectionCount: 0, width: width);
-        foreach (var name in (string[])[NameStart + "live", NameStart + "test"])
+        foreach (var name in Names)
         {
             var creation = new CreateCollection(name, 4, Distance.Cosine) { FirstShardId = 1_000_000_001 };
             fixture.Replication.Apply(creation).IsAccepted.Should().BeTrue();

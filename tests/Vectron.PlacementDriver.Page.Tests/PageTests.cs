@@ -190,6 +190,43 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
 
     [SkippableFact]
     [Trait("Category", "Long")]
+    public async Task ShardMap_Enter_DoesNotOpenAShardThatTheSearchHasHidden()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        await fixture.NavigateAsync("shards");
+        var map = fixture.Page.GetByLabel("Map of the shards over the key space");
+        await map.PressAsync("ArrowDown");
+        await Assertions.Expect(map).ToHaveAttributeAsync("aria-activedescendant", "shard-1");
+        await fixture.Page.GetByLabel("Find").FillAsync("collection-002");
+        await Assertions.Expect(fixture.Page.Locator("#shard-1")).ToHaveCountAsync(0);
+
+        await map.PressAsync("Enter");
+
+        (await fixture.Page.EvaluateAsync<string>("location.hash")).Should().Be("#/shards?find=collection-002");
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Counts_OfOne_AreSingular()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 1, collectionCount: 0);
+        var collections = new Protocol.Admin.V1.CollectionService.CollectionServiceClient(fixture.Server.Channel);
+        await collections.CreateCustomCollectionAsync(
+            new() { Name = "one", Dimension = 4, Shards = 1, Rules = new() { ReplicationFactor = 1 } });
+
+        foreach (var (view, text) in ((string, string)[])
+            [("collections/one", "1 shard"), ("workers/1", "1 replica, leads 0")])
+        {
+            await fixture.NavigateAsync(view);
+            await Assertions.Expect(fixture.Page.Locator(".drawer h3").Last).ToHaveTextAsync(text);
+            (await fixture.Page.Locator(".bar-top p").InnerTextAsync()).Should().MatchRegex("^1 of 1 [a-z]+[^s]$");
+        }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Workers_SortAndFilter_UpdateTheRows()
     {
         Browser.SkipIfNotInstalled();

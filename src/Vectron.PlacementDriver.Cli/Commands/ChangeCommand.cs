@@ -206,7 +206,8 @@ internal sealed partial record ChangeCommand
         var report = await BuildDryRunReportAsync(session, cancellationToken);
         if (await AskAsync(FindObjection, session, cancellationToken) is { } objection)
         {
-            return Show(session, ExitCode.No, report with { Sentences = [objection], Workers = 0 });
+            var objected = report with { Sentences = [objection], Workers = 0, WouldChange = false };
+            return Show(session, ExitCode.No, objected);
         }
 
         var replaced = await AskAsync(DescribeReplacedValue, session, cancellationToken);

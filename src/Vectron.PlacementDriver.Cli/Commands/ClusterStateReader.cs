@@ -15,17 +15,18 @@ internal static class ClusterStateReader
         Session session, ulong workerId, CancellationToken cancellationToken) =>
         session.Client.GetPictureAsync(new WatchRequest { WorkerId = workerId }, null, cancellationToken);
 
-    /// <summary>Asks for sizes, and the health of the unsound shards. The sound ones may only be counted.</summary>
+    /// <summary>Asks for sizes, rules, and the health of unsound shards. The sound ones may only be counted.</summary>
     public static WatchRequest CreateSummaryRequest(string collection = "") =>
-        new() { Collection = collection, ShardHealth = true, SkipSoundShards = true, Sizes = true };
+        new() { Collection = collection, ShardHealth = true, SkipSoundShards = true, Sizes = true, Rules = true };
 
     /// <summary>Checks the nodes' versions, and fetches what <see cref="CreateSummaryRequest"/> asks for.</summary>
     public static async Task<ClusterPicture> FetchSummaryAsync(
-        Session session, bool needsSizes, CancellationToken cancellationToken)
+        Session session, bool showsCollections, CancellationToken cancellationToken)
     {
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var request = CreateSummaryRequest();
-        request.Sizes = needsSizes;
+        request.Sizes = showsCollections;
+        request.Rules = showsCollections;
         return await session.Client.GetPictureAsync(request, call: null, cancellationToken);
     }
 }

@@ -57,10 +57,14 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         collection.CreatedUnixMs,
         collection.DeleteProtected,
         collection.Size?.Vectors,
-        collection.Size?.Bytes);
+        collection.Size?.Bytes,
+        collection.Rules?.RequiredCapabilities,
+        collection.Rules?.UseZones,
+        collection.Rules?.AvoidZones);
 
     /// <summary>
-    /// One collection. <c>LedShards</c> is the number of its shards that have a leader. An unknown size is null.
+    /// One collection. <c>LedShards</c> is the number of its shards that have a leader. An unknown size is null,
+    /// and so are rules that the node does not send.
     /// </summary>
     internal sealed record CollectionRow(
         string Name,
@@ -73,5 +77,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         long CreatedUnixMs,
         bool DeleteProtected,
         long? Vectors,
-        long? Bytes);
+        long? Bytes,
+        IReadOnlyList<string>? RequiredCapabilities,
+        IReadOnlyList<string>? UseZones,
+        IReadOnlyList<string>? AvoidZones);
 }

@@ -25,6 +25,9 @@ internal sealed record DryRunReport(
     ImmutableArray<string> Plan,
     ImmutableArray<string> Dangers) : Report
 {
+    /// <summary>Whether the real command would change anything; null if the nodes do not say.</summary>
+    public bool? WouldChange { get; init; }
+
     /// <summary>Warnings about shards that the change would make less healthy.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
@@ -41,9 +44,21 @@ internal sealed record DryRunReport(
         Plan: [.. responses.SelectMany(response => response.Plan)],
         Dangers: [.. responses.SelectMany(GetNotesNotInPlan), .. dangers])
     {
+        WouldChange = FindWouldChange(responses),
         Warnings = [.. responses.SelectMany(response => response.Warnings)],
         WaitReasons = [.. responses.SelectMany(response => response.WaitReasons)],
     };
+
+    /// <summary>Returns true if any response would change something, and otherwise null if any does not say.</summary>
+    public static bool? FindWouldChange(IReadOnlyCollection<DryRunResponse> responses)
+    {
+        if (responses.Any(response => response.WouldChange))
+        {
+            return true;
+        }
+
+        return responses.All(response => response.HasWouldChange) ? false : null;
+    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -42,6 +42,10 @@ internal sealed record ImportReport : Report
     /// <summary>Whether this is a dry run.</summary>
     public required bool DryRun { get; init; }
 
+    /// <summary>In a dry run, whether the import would be carried out; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange => DryRun ? Obstacles.IsEmpty : null;
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => this switch

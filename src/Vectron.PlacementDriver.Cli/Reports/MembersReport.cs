@@ -39,7 +39,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         // The status has a Problem only if the node did not respond. A row's Problem also says why it does not serve.
         var hasResponded = node.Problem.Length == 0;
         var problem = hasResponded ? node.WaitingFor : node.Problem;
-        long? lag = hasResponded ? status.GetLag(node) : null;
+        long? IfKnown(long figure) => hasResponded ? figure : null;
 
         var hasCertificate = node.CertificateEndUnixMs != 0;
         DateTimeOffset? certificateEnd =
@@ -55,13 +55,13 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             node.Member,
             problem,
             node.Role,
-            node.Term,
-            node.AppliedIndex,
-            lag,
-            node.SnapshotIndex,
-            node.ClockOffsetMs,
-            node.DiskFreeBytes,
-            node.DiskTotalBytes,
+            IfKnown(node.Term),
+            IfKnown(node.AppliedIndex),
+            hasResponded ? status.GetLag(node) : null,
+            IfKnown(node.SnapshotIndex),
+            IfKnown(node.ClockOffsetMs),
+            IfKnown(node.DiskFreeBytes),
+            IfKnown(node.DiskTotalBytes),
             certificateEnd,
             node.Version,
             maxFeatureLevel);
@@ -79,18 +79,18 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             row.GrpcAddress,
             row.RaftAddress,
             hasResponded ? row.Role : Unknown,
-            hasResponded ? Display.Format(row.Term) : Unknown,
-            hasResponded ? Display.Format(row.Index) : Unknown,
+            row.Term is { } term ? Display.Format(term) : Unknown,
+            row.Index is { } index ? Display.Format(index) : Unknown,
             row.Lag is { } lag ? Display.Format(lag) : Unknown,
-            hasResponded ? $"{row.ClockOffsetMs} ms" : Unknown,
-            hasResponded ? Display.FormatBytes(row.DiskFreeBytes) : Unknown,
+            row.ClockOffsetMs is { } offsetMs ? $"{offsetMs} ms" : Unknown,
+            row.DiskFreeBytes is { } bytes ? Display.FormatBytes(bytes) : Unknown,
             row.Version,
             hasResponded && row.MaxFeatureLevel is { } level ? Display.Format(level) : Unknown,
             row.Problem,
         ];
     }
 
-    /// <summary>The status of one driver node.</summary>
+    /// <summary>The status of one driver node. Its figures are null if it did not respond.</summary>
     /// <param name="NodeId">The node's id.</param>
     /// <param name="GrpcAddress">The address that clients call.</param>
     /// <param name="RaftAddress">The address that the other nodes call.</param>
@@ -118,13 +118,13 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         bool Member,
         string Problem,
         string Role,
-        long Term,
-        long Index,
+        long? Term,
+        long? Index,
         long? Lag,
-        long SnapshotIndex,
-        long ClockOffsetMs,
-        long DiskFreeBytes,
-        long DiskTotalBytes,
+        long? SnapshotIndex,
+        long? ClockOffsetMs,
+        long? DiskFreeBytes,
+        long? DiskTotalBytes,
         DateTimeOffset? CertificateEnd,
         string Version,
         uint? MaxFeatureLevel);

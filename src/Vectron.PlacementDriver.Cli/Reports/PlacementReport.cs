@@ -29,6 +29,10 @@ internal sealed record PlacementReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Changed { get; init; }
 
+    /// <summary>In a dry run, whether the real command would change anything; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange { get; init; }
+
     /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 

@@ -15,6 +15,10 @@ internal sealed record RepairReport(string Message, bool DryRun, int Shards, Imm
 {
     private const int MaxLines = 20;
 
+    /// <summary>In a dry run, whether a repair would be requested; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange { get; init; }
+
     /// <summary>How many repairs the driver has accepted.</summary>
     public int Accepted { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
@@ -12,6 +13,10 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="Restored">The restored state; null after a dry run.</param>
 internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, string ClusterUid, RestoreReport.RestoredState? Restored) : Report
 {
+    /// <summary>True in a dry run, because a restore that is not refused changes the cluster; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange => Restored is null ? true : null;
+
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {

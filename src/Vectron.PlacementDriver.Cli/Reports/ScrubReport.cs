@@ -16,6 +16,9 @@ internal sealed record ScrubReport : Report
 
     public bool DryRun => outcome.DryRun;
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange => DryRun ? outcome.ChangesVerdicts : null;
+
     public int Shards => outcome.Shards;
 
     public ImmutableArray<CopyResult> Copies => outcome.Copies;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Platform.Connections;
@@ -11,6 +12,10 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
 {
     /// <summary>Whether any setting has changed.</summary>
     public bool Changed => !DryRun && !Changes.IsEmpty;
+
+    /// <summary>In a dry run, whether any setting would change; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? WouldChange => DryRun ? !Changes.IsEmpty : null;
 
     /// <summary>What the new values endanger, or block at once.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];

@@ -31,9 +31,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         new("replicas#", worker => Display.Format(worker.Replicas)),
         new("leads#", worker => Display.Format(worker.Leads)),
         new("vectors#", FormatVectorCount, IsOptional: true),
-        new("cpu#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.CpuPercent), IsOptional: true),
-        new("memory#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.MemoryPercent), IsOptional: true),
-        new("disk#", worker => FormatPercent(worker.ShownLoad.DiskPercent), IsOptional: true),
+        new("cpu#", worker => FormatPercentIfHealthy(worker, worker.CpuPercent), IsOptional: true),
+        new("memory#", worker => FormatPercentIfHealthy(worker, worker.MemoryPercent), IsOptional: true),
+        new("disk#", worker => FormatPercent(worker.DiskPercent), IsOptional: true),
         new("capabilities", FormatCapabilities, IsOptional: true),
     ];
 
@@ -73,7 +73,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
 
         Display.WriteTable(console, table);
-        if (ShowAllColumns && Workers.Any(worker => worker.ShownLoad.DiskPercent is null))
+        if (ShowAllColumns && Workers.Any(worker => worker.DiskPercent is null))
         {
             console.WriteLine("Where disk use is not reported, watch the worker's disk yourself.");
         }
@@ -101,7 +101,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         WorkerView worker, long nowUnixMs, int leads, int incompleteCopies, bool isListTooLong)
     {
         var role = worker.SearchOnly ? "search_only" : "write";
-        var load = worker.Load;
+        var sent = worker.Load;
+        var load = MeasuredLoad.Of(
+            sent.CpuMilliPercent, sent.MemoryMilliPercent, sent.DiskMilliPercent, sent.VectorCount);
         return new WorkerRow(
             worker.WorkerId,
             worker.GrpcAddress,
@@ -116,10 +118,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             HeardAgoMs: Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs),
             worker.Replicas,
             leads,
-            load.VectorCount,
-            CpuPercent: load.CpuMilliPercent / 1000.0,
-            MemoryPercent: load.MemoryMilliPercent / 1000.0,
-            DiskPercent: load.DiskMilliPercent / 1000.0,
+            load.Vectors,
+            CpuPercent: worker.Healthy ? load.CpuPercent : null,
+            MemoryPercent: worker.Healthy ? load.MemoryPercent : null,
+            load.DiskPercent,
             worker.StrangeShardId,
             [.. worker.HungShards],
             isListTooLong,
@@ -127,13 +129,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.Health,
             [.. GetModes(worker)],
             incompleteCopies,
-            [.. worker.Capabilities])
-        {
-            // The raw figures above go into the JSON. For the table, missing figures become null. So does the fixed
-            // 50 % that Vectron's workers send for both CPU and disk.
-            ShownLoad = MeasuredLoad.Of(
-                load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent, load.VectorCount),
-        };
+            [.. worker.Capabilities]);
     }
 
     private static IEnumerable<string> GetModes(WorkerView worker)
@@ -208,7 +204,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         worker.Capabilities.IsEmpty ? "-" : string.Join(',', worker.Capabilities);
 
     private static string FormatVectorCount(WorkerRow worker) =>
-        worker.ShownLoad.Vectors is { } count ? Display.Format(count) : NotReported;
+        worker.Vectors is { } count ? Display.Format(count) : NotReported;
 
     private static string FormatPercentIfHealthy(WorkerRow worker, double? value) =>
         worker.Healthy ? FormatPercent(value) : "-";
@@ -235,10 +231,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="HeardAgoMs">The time since the last heartbeat.</param>
     /// <param name="Replicas">The number of replicas on the worker.</param>
     /// <param name="Leads">The number of shards that the worker leads.</param>
-    /// <param name="Vectors">The number of vectors on the worker.</param>
-    /// <param name="CpuPercent">The CPU usage.</param>
-    /// <param name="MemoryPercent">The memory usage.</param>
-    /// <param name="DiskPercent">The disk usage.</param>
+    /// <param name="Vectors">The number of vectors on the worker; null if it is not reported.</param>
+    /// <param name="CpuPercent">The CPU usage; null if it is not reported, or the worker is silent.</param>
+    /// <param name="MemoryPercent">The memory usage; null if it is not reported, or the worker is silent.</param>
+    /// <param name="DiskPercent">The disk usage at the last heartbeat; null if it is not reported.</param>
     /// <param name="StrangeShardId">A shard that the worker runs but that was never assigned to it; 0 for none.</param>
     /// <param name="HungShards">The shards whose replicas on this worker are hung.</param>
     /// <param name="ListTooLong">Whether the worker's assignment list is too large to deliver.</param>
@@ -261,10 +257,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         long HeardAgoMs,
         int Replicas,
         int Leads,
-        long Vectors,
-        double CpuPercent,
-        double MemoryPercent,
-        double DiskPercent,
+        long? Vectors,
+        double? CpuPercent,
+        double? MemoryPercent,
+        double? DiskPercent,
         ulong StrangeShardId,
         ImmutableArray<ulong> HungShards,
         bool ListTooLong,
@@ -272,9 +268,5 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         string Health,
         ImmutableArray<string> Modes,
         int IncompleteCopies,
-        ImmutableArray<string> Capabilities)
-    {
-        /// <summary>The load as the table shows it. It is not part of the JSON.</summary>
-        internal MeasuredLoad ShownLoad { get; init; }
-    }
+        ImmutableArray<string> Capabilities);
 }

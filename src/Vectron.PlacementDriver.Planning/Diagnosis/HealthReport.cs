@@ -94,6 +94,13 @@ public sealed class HealthReport
     /// <summary>The number of shards with the given health.</summary>
     public int CountOf(ShardHealth health) => shardCountsByHealth[(int)health];
 
+    /// <summary>Counts the shards of which a finding says that writes fail.</summary>
+    public int CountUnwritableShards()
+    {
+        var stopped = violatingShardsByChecker.Where(entry => entry.Checker is MajorityChecker or LeaderChecker);
+        return SignsOfLife.CountUnled(snapshot, stopped.SelectMany(entry => entry.ShardIds).Distinct());
+    }
+
     /// <summary>Runs only the selected checkers, and leaves out how long moves will take.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="shouldRun">Selects the checkers.</param>

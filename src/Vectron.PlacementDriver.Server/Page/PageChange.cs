@@ -19,6 +19,9 @@ internal sealed record PageChange
     /// <summary>The cluster's clock, in Unix milliseconds. It runs on while the state does not change.</summary>
     public long Clock { get; init; }
 
+    /// <summary>The time of the state. It stands still while the node does not serve.</summary>
+    public long StateClock { get; init; }
+
     /// <summary>The cluster's number; 0 before its first command.</summary>
     public required ulong Cluster { get; init; }
 
@@ -91,10 +94,11 @@ internal sealed record PageChange
         {
             Whole = previous is null,
             Revision = newSnapshot.Revision,
+            StateClock = newSnapshot.ClockUnixMs,
             Cluster = newSnapshot.Identity?.Number ?? 0,
             Uid = newSnapshot.Identity?.Uid ?? "",
             FeatureLevel = newSnapshot.FeatureLevel,
-            Health = PageHealth.Of(current.Source, status.Health),
+            Health = PageHealth.Of(current, status.Health),
             Node = node,
             Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
             Workers = [.. changedWorkers.Select(worker => PageWorker.Of(current, worker))],

@@ -16,7 +16,8 @@ internal sealed record PageEvent(long Revision, long At, string Kind, string Tex
 
     /// <summary>Describes an entry of the history.</summary>
     public static PageEvent Of(HistoryEntry entry) =>
-        new(entry.Revision, entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), entry.Text, entry.By)
+        new(entry.Revision, entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(),
+            entry.Text.ToStringWithWholeNames(), entry.By)
         {
             Subject = entry switch
             {

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Health.Verdicts;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Server.Diagnostics;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -17,6 +16,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Shards">The number of shards, by status.</param>
 /// <param name="Retiring">The number of shards that belong to deleted collections.</param>
 /// <param name="Leaderless">The number of shards without a serving leader.</param>
+/// <param name="Unwritable">The number of shards on which writes fail.</param>
 /// <param name="Replicas">The total number of replicas, excluding those of retiring and forming shards.</param>
 /// <param name="Zones">What the loss of each zone would stop.</param>
 internal sealed record PageHealth(
@@ -31,14 +31,16 @@ internal sealed record PageHealth(
     IReadOnlyDictionary<string, int> Shards,
     int Retiring,
     int Leaderless,
+    int Unwritable,
     int Replicas,
     IReadOnlyList<ZoneLoss> Zones)
 {
     private const int MaxFindings = 30;
 
     /// <summary>Describes the cluster's health, with the summary that <c>doctor</c> prints.</summary>
-    public static PageHealth Of(EvaluatedState state, ClusterHealth health)
+    public static PageHealth Of(PageState page, ClusterHealth health)
     {
+        var state = page.Source;
         var findingsWorstFirst = ClusterVerdict.GetFindings(health).Where(each => !each.HasCommonCause).ToList();
         var shownFindings = findingsWorstFirst.Take(MaxFindings).Select(PageFinding.Of).ToList();
         var summary = HealthSummary.Of(health);
@@ -55,6 +57,7 @@ internal sealed record PageHealth(
             Shards: health.Shards.ToDictionary(count => count.Status, count => count.Count),
             Retiring: state.Summary.RetiringShardCount,
             Leaderless: state.Report.LeaderlessShardCount,
+            Unwritable: page.UnwritableShardCount,
             Replicas: state.Summary.ReplicaCount,
             Zones: state.ZoneLosses);
     }

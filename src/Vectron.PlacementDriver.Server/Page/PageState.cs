@@ -21,6 +21,7 @@ internal sealed class PageState
     public PageState(EvaluatedState source)
     {
         Source = source;
+        UnwritableShardCount = source.Report.CountUnwritableShards();
         foreach (var shard in Snapshot.Shards.Values)
         {
             var health = PageShardHealth.Of(Snapshot, shard);
@@ -44,6 +45,9 @@ internal sealed class PageState
 
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => Source.Snapshot;
+
+    /// <summary>The number of shards on which writes fail.</summary>
+    public int UnwritableShardCount { get; }
 
     /// <summary>Returns the health of a shard.</summary>
     public PageShardHealth GetShardHealth(ulong shardId) => unhealthyShards.GetValueOrDefault(shardId, PageShardHealth.Full);

@@ -82,6 +82,15 @@ internal static class StateMessages
         DeleteProtected = collection.IsDeleteProtected,
     };
 
+    /// <summary>Converts the rules by which a collection's replicas are placed.</summary>
+    public static PlacementRules RulesOf(Collection collection) => new()
+    {
+        ReplicationFactor = collection.ReplicationFactor,
+        RequiredCapabilities = { collection.Placement.RequiredCapabilities },
+        UseZones = { collection.Placement.UseZones },
+        AvoidZones = { collection.Placement.AvoidZones },
+    };
+
     /// <summary>
     /// Converts a shard, including only the fields that a gateway needs. The message has the published epoch: the
     /// newest epoch that the shard's leader is believed to know.

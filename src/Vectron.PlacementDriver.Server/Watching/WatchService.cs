@@ -59,6 +59,7 @@ internal sealed class WatchService(
             ShowsHealth = request.ShardHealth,
             SkipsSoundShards = request.SkipSoundShards,
             ShowsSizes = request.Sizes,
+            ShowsRules = request.Rules,
         };
         var session = new WatchSession(feed, view, confirmer, nodeId, () => replication.NowUnixMs, output);
         return session.RunAsync(resumeRevision, cancellationToken);

@@ -29,6 +29,9 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Whether snapshots include the sizes of collections and shards. Routes never do.</summary>
     public bool ShowsSizes { get; init; }
 
+    /// <summary>Whether snapshots include the rules of collections. Routes never do.</summary>
+    public bool ShowsRules { get; init; }
+
     private bool ShowsOnlyRoutes => Kind != WatchKind.Everything;
 
     private bool ShowsAllCollections => Collection.Length == 0;
@@ -55,7 +58,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         foreach (var collections in FindVisibleCollections(snapshot).Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => Complete(BuildPart(collections, skipped)));
+            yield return new SnapshotPart(() => Complete(BuildPart(collections, skipped, snapshot)));
         }
 
         var toShardView = ChooseShardConversion(snapshot, health);
@@ -155,12 +158,17 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return part;
     }
 
-    private StateView BuildPart(StateMachine.Collections.Collection[] collections, SkippedShards skipped)
+    private StateView BuildPart(
+        StateMachine.Collections.Collection[] collections, SkippedShards skipped, PlacementSnapshot snapshot)
     {
         var part = new StateView { Collections = { ToVisibleMessages(collections, ToCollectionView) } };
         foreach (var collection in part.Collections)
         {
             collection.SkippedShards = skipped.CountOf(collection.Name);
+            if (ShowsRules && !ShowsOnlyRoutes)
+            {
+                collection.Rules = StateMessages.RulesOf(snapshot.Collections[collection.Name]);
+            }
         }
 
         return part;

@@ -58,6 +58,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// <summary>Converts the message to English text.</summary>
     public override string ToString() => RewordLevel1FreezeReason(EnglishMessages.Table.Render(this));
 
+    /// <summary>Like <see cref="ToString"/>, but quoted names are whole. The caller escapes the text.</summary>
+    public string ToStringWithWholeNames() => RewordLevel1FreezeReason(EnglishMessages.WholeNamesTable.Render(this));
+
     /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);
 

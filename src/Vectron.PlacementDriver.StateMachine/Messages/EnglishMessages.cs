@@ -15,4 +15,7 @@ internal static partial class EnglishMessages
             .. PlacementFixes,
             .. Planning, .. Revocations, .. Repairs,
         ]);
+
+    /// <summary>Has the texts of <see cref="Table"/>, but neither shortens nor escapes what it quotes.</summary>
+    public static MessageTable WholeNamesTable { get; } = new(value => $"'{value}'", []);
 }

@@ -36,6 +36,10 @@ public sealed class MembersCommandTests(ClusterFixture cluster)
 
         (await cluster.RunAsync("leader", "transfer", "3")).Output.Should().Be("node 3 leads\nnothing changed\n");
         (await cluster.RunAsync("leader", "transfer", "2", "--dry-run")).Output.Should().StartWith("node 2 is up to date and can lead");
+        (await cluster.RunAsync("leader", "transfer", "2", "--dry-run", "-o", "json")).Output
+            .Should().Contain("\"wouldChange\": true");
+        (await cluster.RunAsync("leader", "transfer", "3", "--dry-run", "-o", "json")).Output
+            .Should().Contain("\"wouldChange\": false");
         (await cluster.RunAsync("leader", "transfer", "9")).ExitCode.Should().Be((int)ExitCode.NotFound);
     }
 

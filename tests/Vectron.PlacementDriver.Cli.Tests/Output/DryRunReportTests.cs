@@ -6,6 +6,12 @@ namespace Vectron.PlacementDriver.Cli.Tests.Output;
 
 public sealed class DryRunReportTests
 {
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, true)]
+    public void WouldChange_IfANodeDoesNotSay_IsNeverFalse(bool other, bool? expected) =>
+        DryRunReport.Of([new(), new() { WouldChange = other }], []).WouldChange.Should().Be(expected);
+
     [Fact]
     public void Render_PlanWithSeveralLines_PrefixesOnlyTheFirstLine()
     {

@@ -80,14 +80,53 @@ public sealed class JsonResultTests : IAsyncLifetime
         await RunAsync("scheduling pause drain");
         await fixture.Workers.AddAsync(1);
 
+        var dryBefore = await RunAsync($"{line} --dry-run");
         var first = await RunAsync(line);
+        var dryAfter = await RunAsync($"{line} --dry-run");
         var second = await RunAsync(line);
         var text = await fixture.RunAsync(line.Split(' '));
 
         (((bool?)first["changed"], (bool?)second["changed"])).Should().Be((true, false));
+        (((bool?)dryBefore["wouldChange"], (bool?)dryAfter["wouldChange"])).Should().Be((true, false));
+        first.AsObject().ContainsKey("wouldChange").Should().BeFalse();
         (first[field]!.ToJsonString(), second[field]!.ToJsonString()).Should().Be((value, value));
         second["code"].Should().BeNull();
         text.Output.Should().MatchRegex("nothing (was )?changed");
+    }
+
+    [Theory]
+    [InlineData("rebalance", false)]
+    [InlineData("placement set docs", false)]
+    [InlineData("worker undrain 1", false)]
+    [InlineData("repair docs", false)]
+    [InlineData("scheduling resume all", false)]
+    [InlineData("scheduling pause all", true)]
+    [InlineData("access revoke somebody", true)]
+    public async Task DryRun_SaysWhetherTheCommandWouldChangeAnything(string line, bool expected) =>
+        ((bool?)(await RunAsync($"{line} --dry-run"))["wouldChange"]).Should().Be(expected);
+
+    [Fact]
+    public async Task DryRun_OfAScrub_WouldChangeOnlyWhileALossIsNotRecorded()
+    {
+        var lostId = fixture.Docs.Write(20)[0];
+        var sound = await RunAsync("scrub docs --dry-run");
+        fixture.Workers[0].LoseVector(lostId);
+        var damaged = await RunAsync("scrub docs --dry-run", exitCode: 7);
+        await RunAsync("scrub docs", exitCode: 7);
+        var recorded = await RunAsync("scrub docs --dry-run", exitCode: 7);
+
+        new[] { sound, damaged, recorded }.Select(run => (bool?)run["wouldChange"]).Should().Equal(false, true, false);
+    }
+
+    [Fact]
+    public async Task Collections_HaveTheRulesThatShowHas()
+    {
+        await RunAsync("placement set docs --require gpu --use-zone a b --avoid-zone c --force");
+
+        var listed = (await RunAsync("collections"))["collections"]![0]!;
+
+        listed["useZones"]!.ToJsonString().Should().Be("[\"a\",\"b\"]");
+        JsonNode.DeepEquals(listed, await RunAsync("collections show docs")).Should().BeTrue(listed.ToJsonString());
     }
 
     [Fact]

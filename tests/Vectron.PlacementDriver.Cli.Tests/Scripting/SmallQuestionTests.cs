@@ -131,13 +131,14 @@ public sealed class SmallQuestionTests : IAsyncLifetime
         Apply(new DeleteCollection("docs"));
 
         var summary = await client.GetPictureAsync(ClusterStateReader.CreateSummaryRequest());
-        var whole = await client.GetPictureAsync(new WatchRequest { ShardHealth = true, Sizes = true });
+        var whole = await client.GetPictureAsync(new WatchRequest { ShardHealth = true, Sizes = true, Rules = true });
 
         summary.Shards.Should().HaveCount(2 * SmallShardCount);
         whole.Shards.Should().HaveCount((2 * SmallShardCount) + LargeShardCount);
         WorkersReport.Of(summary, new()).Workers.Should().BeEquivalentTo(
             WorkersReport.Of(whole, new()).Workers, options => options.ComparingByMembers<WorkersReport.WorkerRow>());
-        CollectionsReport.Of(summary).Collections.Should().Equal(CollectionsReport.Of(whole).Collections);
+        CollectionsReport.Of(summary).Collections.Should().BeEquivalentTo(
+            CollectionsReport.Of(whole).Collections, options => options.WithStrictOrdering());
         ShardsReport.Of(summary, collection: null, workerId: null, problemsOnly: true).Shards.Select(row => row.ShardId)
             .Should().Equal(ShardsReport.Of(whole, null, null, problemsOnly: true).Shards.Select(row => row.ShardId));
     }

@@ -91,6 +91,7 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
         var run = await sharedCluster.RunAsync("import", $"{leader.Address},{follower.Address}", "--dry-run", "-o", "json");
 
         run.ExitCode.Should().Be((int)ExitCode.No);
+        run.Output.Should().Contain("\"wouldChange\": false");
         JsonDocument.Parse(run.Output).RootElement.GetProperty("obstacles")[0].GetString()
             .Should().StartWith($"{leader.Address} and {follower.Address} return different states")
             .And.Contain("only the node that the workers use");

@@ -45,7 +45,7 @@ public sealed class WorkersReportTests
     [Theory]
     [InlineData(50_000, 0, "*not reported*not reported*not reported*not reported*watch the worker's disk*")]
     [InlineData(0, 700, "* 700 * 0% * 2% * 50%*")]
-    public void Load_IsShownOnlyIfMeasured_AndScriptsGetItAsSent(int cpu, long count, string expected)
+    public void Load_IsShownOnlyIfMeasured_AndIsOtherwiseNull(int cpu, long count, string expected)
     {
         var state = new StateView { Workers = { CreateWorker(1) } };
         state.Workers[0].Load =
@@ -54,7 +54,21 @@ public sealed class WorkersReportTests
         var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(state), new()) with { ShowAllColumns = true };
 
         Render(report).Should().Match(expected);
-        (report.Workers[0].CpuPercent, report.Workers[0].DiskPercent).Should().Be((cpu / 1000.0, 50.0));
+        var row = report.Workers[0];
+        double?[] figures = [row.Vectors, row.CpuPercent, row.MemoryPercent, row.DiskPercent];
+        figures.Should().Equal(count == 0 ? [null, null, null, null] : (double?[])[700, 0, 2, 50]);
+    }
+
+    [Fact]
+    public void Load_OfASilentWorker_HasOnlyItsDisk()
+    {
+        var state = new StateView { Workers = { CreateWorker(1) } };
+        state.Workers[0].Healthy = false;
+        state.Workers[0].Load = new() { CpuMilliPercent = 1_000, MemoryMilliPercent = 2_000, DiskMilliPercent = 3_000 };
+
+        var row = WorkersReport.Of(ClusterPicture.Empty.WithChanges(state), new()).Workers[0];
+
+        (row.CpuPercent, row.MemoryPercent, row.DiskPercent).Should().Be((null, null, 3));
     }
 
     // The capabilities of workers 1, 2 and 3.

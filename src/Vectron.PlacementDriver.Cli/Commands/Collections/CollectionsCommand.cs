@@ -31,7 +31,7 @@ internal static class CollectionsCommand
 
     private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken)
     {
-        var picture = await ClusterStateReader.FetchSummaryAsync(session, needsSizes: true, cancellationToken);
+        var picture = await ClusterStateReader.FetchSummaryAsync(session, showsCollections: true, cancellationToken);
         var report = CollectionsReport.Of(picture);
         var rows = SizeOrder.Sort(report.Collections, session.Get(Sort), row => row.Vectors, row => row.Bytes);
         return report with { Collections = rows };

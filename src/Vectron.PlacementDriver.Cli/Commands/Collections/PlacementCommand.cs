@@ -92,7 +92,11 @@ internal static class PlacementCommand
         if (!hasWork)
         {
             var summary = "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'";
-            return PlacementReport.Of(collection, summary, oldRules) with { Changed = false };
+            return PlacementReport.Of(collection, summary, oldRules) with
+            {
+                Changed = false,
+                WouldChange = session.Get(ChangeCommand.DryRun) ? false : null,
+            };
         }
 
         var changes = PlacementRuleEdits.Read(session);
@@ -142,7 +146,8 @@ internal static class PlacementCommand
         var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
         var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
         var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", newRules);
-        return report with { Changed = false, Warnings = [.. response.Warnings] };
+        var wouldChange = DryRunReport.FindWouldChange([response]);
+        return report with { Changed = false, WouldChange = wouldChange, Warnings = [.. response.Warnings] };
     }
 
     private static async Task<PlacementReport> ApplyAsync(

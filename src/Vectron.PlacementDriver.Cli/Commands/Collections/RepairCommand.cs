@@ -31,8 +31,11 @@ internal static class RepairCommand
 
         await VersionGuard.CheckRepairsAsync(session, cancellationToken);
         var (plan, shardCount) = await scope.ScrubAndPlanAsync(session, options, cancellationToken);
-        var report = new RepairReport(Message: "", options.DryRun, shardCount, plan.Repairs);
         var requestedCount = plan.Requested.Count();
+        var report = new RepairReport(Message: "", options.DryRun, shardCount, plan.Repairs)
+        {
+            WouldChange = options.DryRun ? requestedCount > 0 : null,
+        };
         if (options.DryRun && requestedCount > 0)
         {
             return Show(session, Judge(plan), report with { Message = $"Dry run. {plan.DescribeRisks()}" });

@@ -41,7 +41,7 @@ internal static class ConfirmCommand
         {
             var message = $"worker {workerId} holds no copies, so there is nothing to confirm";
             var nothing = new ChangeReport(message) { Changed = false, WorkerId = workerId, ConfirmedCopies = 0 };
-            CommandOutput.Show(nothing, session.IsJsonOutput);
+            CommandOutput.Show(nothing with { WouldChange = options.DryRun ? false : null }, session.IsJsonOutput);
             return ExitCode.Done;
         }
 

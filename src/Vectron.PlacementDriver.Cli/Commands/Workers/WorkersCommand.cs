@@ -13,7 +13,8 @@ internal static class WorkersCommand
         var command = new Command("workers", "Lists the workers: location, health, replicas, load") { wide };
         return command.WithReport(async (session, cancellationToken) =>
         {
-            var picture = await ClusterStateReader.FetchSummaryAsync(session, needsSizes: false, cancellationToken);
+            var picture = await ClusterStateReader.FetchSummaryAsync(
+                session, showsCollections: false, cancellationToken);
             var scheduling = await SchedulingReader.FetchWithTooLongListsAsync(session.Admin, null, cancellationToken);
             return WorkersReport.Of(picture, scheduling) with { ShowAllColumns = session.Get(wide) };
         });

@@ -19,7 +19,7 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
     private const int MaxHistoryEntries = 1_000;
     private const string DryRunMethod = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
 
-    private readonly DryRunResponse response = new();
+    private readonly DryRunResponse response = new() { WouldChange = false };
 
     /// <summary>The response, with the results collected so far.</summary>
     public DryRunResponse Response => response;
@@ -100,6 +100,7 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
         var newEntries = after.History.Entries.Where(entry => entry.Revision > before.Revision);
         var sentences = newEntries.Select(entry => entry.Text.ToForecast());
         response.Sentences.AddRange(sentences.Take(MaxHistoryEntries));
+        response.WouldChange |= after.Revision != before.Revision;
         response.Workers += changes.Workers.Length;
         response.Collections += changes.Collections.Length;
         response.Shards += changes.Shards.Length;

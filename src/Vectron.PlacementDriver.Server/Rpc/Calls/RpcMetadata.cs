@@ -71,15 +71,16 @@ internal static class RpcMetadata
     /// <summary>The caller's idempotency key, or null.</summary>
     public static string? GetIdempotencyKey(ServerCallContext call) => GetSingleHeader(call, IdempotencyKey);
 
-    /// <summary>
-    /// Tells the caller of a successful write whether it changed anything. A dry run is told nothing.
-    /// </summary>
+    /// <summary>Tells the caller of a successful write whether it changed anything, or in a dry run would.</summary>
     public static void ReportChanged(ServerCallContext call, bool hasChanged)
     {
-        if (!DryRunContext.IsDryRun(call))
+        if (DryRunContext.Of(call) is { } dryRun)
         {
-            call.ResponseTrailers.Add(Changed, hasChanged ? "true" : "false");
+            dryRun.Response.WouldChange |= hasChanged;
+            return;
         }
+
+        call.ResponseTrailers.Add(Changed, hasChanged ? "true" : "false");
     }
 
     // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely

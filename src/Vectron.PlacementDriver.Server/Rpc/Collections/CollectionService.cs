@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Server.Watching;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -22,7 +23,7 @@ internal sealed class CollectionService(
         var name = CollectionRequests.RequireValidName(request.Collection);
         var snapshot = await reader.ReadAsync(context);
         return snapshot.Collections.TryGetValue(name, out var collection)
-            ? Describe(collection)
+            ? StateMessages.RulesOf(collection)
             : throw CollectionRequests.CreateNotFoundError(name);
     }
 
@@ -49,7 +50,9 @@ internal sealed class CollectionService(
         {
             Revision = committed.Snapshot.Revision,
             Warnings = { CallWarnings.Of(context) },
-            Rules = committed.Snapshot.FindCollection(command.Name) is { } changed ? Describe(changed) : null,
+            Rules = committed.Snapshot.FindCollection(command.Name) is { } changed
+                ? StateMessages.RulesOf(changed)
+                : null,
         };
     }
 
@@ -132,12 +135,4 @@ internal sealed class CollectionService(
                 + "Nothing was changed: name dot among the required capabilities, or add --force");
         }
     }
-
-    private static PlacementRules Describe(Collection collection) => new()
-    {
-        ReplicationFactor = collection.ReplicationFactor,
-        RequiredCapabilities = { collection.Placement.RequiredCapabilities },
-        UseZones = { collection.Placement.UseZones },
-        AvoidZones = { collection.Placement.AvoidZones },
-    };
 }

@@ -1,5 +1,7 @@
 import { html, render, useEffect, useLayoutEffect, useState } from "./vendor.js";
-import { store, connect, getAgeMs, isOutdated, isUnavailable, subscribe } from "./store.js";
+import {
+  store, connect, getAgeMs, getDataAgeMs, isOutdated, isUnavailable, showsOldData, subscribe,
+} from "./store.js";
 import { formatCount, formatDuration } from "./model.js";
 import { getRoute, subscribeToRoute } from "./route.js";
 import { Banner } from "./banner.js";
@@ -38,7 +40,7 @@ function App() {
       ${Object.entries(VIEWS).map(([key, [name]]) => html`
         <a key=${key} href=${`#/${key}`} aria-current=${key === view ? "page" : undefined}>${name}</a>`)}
     </nav>
-    <main id="main" tabindex="-1" data-outdated=${isOutdated()}>
+    <main id="main" tabindex="-1" data-outdated=${showsOldData()}>
       <h1 class="hidden">${title}</h1>
       <${Banner} role="alert" />
       ${store.loaded ? html`<${View} selectedId=${id} />` : html`<p class="loading">Waiting for the node's first answer…</p>`}
@@ -77,12 +79,14 @@ function ConnectionStatus() {
   const renderStatus = (state, text) => html`<p class="live" data-state=${state}>${text}</p>`;
   if (!store.loaded) return renderStatus("lost", "no answer yet");
   const revisionText = `revision ${store.revision.toLocaleString("en")}`;
-  const age = formatDuration(getAgeMs());
-  if (!store.connected) return renderStatus("lost", `connection lost: showing ${revisionText} from ${age} ago`);
+  const dataAgeMs = getDataAgeMs();
+  const oldRevisionText = dataAgeMs === null ? revisionText : `${revisionText} from ${formatDuration(dataAgeMs)} ago`;
+  if (!store.connected) return renderStatus("lost", `connection lost: showing ${oldRevisionText}`);
   if (isOutdated()) {
+    const age = formatDuration(getAgeMs());
     return renderStatus("quiet", `no update from node ${store.node.id} for ${age}: showing ${revisionText}`);
   }
-  if (isUnavailable()) return renderStatus("lost", `node ${store.node.id} does not serve: showing ${revisionText}`);
+  if (isUnavailable()) return renderStatus("lost", `node ${store.node.id} does not serve: showing ${oldRevisionText}`);
   return renderStatus("live", html`live from node ${store.node.id}<span class="wide">${`, ${store.node.role}, ${revisionText}`}</span>`);
 }
 

@@ -1,6 +1,8 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { LEVEL_DESCRIPTIONS, formatBytes, formatCompact, formatElapsed, matchesShardId, model } from "./model.js";
+import {
+  LEVEL_DESCRIPTIONS, formatBytes, formatCompact, formatCount, formatElapsed, matchesShardId, model,
+} from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
 import { Grid } from "./virtual.js";
 import { Figure, Name, SearchField, ShardStatusBadge } from "./parts.js";
@@ -45,7 +47,8 @@ export function Collections() {
   return html`
     <div class="bar-top">
       <${SearchField} value=${search} onInput=${setSearch} placeholder="name or shard id" />
-      <p class="muted" role="status">${rows.length.toLocaleString("en")} of ${store.collections.size.toLocaleString("en")} collections</p>
+      <p class="muted" role="status">
+        ${rows.length.toLocaleString("en")} of ${formatCount(store.collections.size, "collection")}</p>
     </div>
     <${Grid} label="Collections" columns=${columns} rows=${rows} rowKey=${row => row.name}
       onOpen=${row => selectItem(row.name)}

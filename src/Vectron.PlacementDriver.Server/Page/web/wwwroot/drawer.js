@@ -1,6 +1,6 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
-import { store, isOutdated } from "./store.js";
-import { capitalize, formatElapsed, model, formatLocation, formatCompact, formatSize } from "./model.js";
+import { store, showsOldData } from "./store.js";
+import { capitalize, formatElapsed, model, formatLocation, formatCount, formatSize } from "./model.js";
 import { usePolledAnswer } from "./polling.js";
 import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
@@ -24,7 +24,7 @@ export function Drawer({ view, id }) {
   }, []);
   const Details = DETAILS_BY_VIEW[view];
   return Details && html`
-    <div class="drawer" role="dialog" aria-labelledby="drawer-title" data-outdated=${isOutdated()}>
+    <div class="drawer" role="dialog" aria-labelledby="drawer-title" data-outdated=${showsOldData()}>
       <${Banner} />
       <div class="details">
         <button ref=${closeButton} class="close" onClick=${closeDrawer} aria-label="Close">✕</button>
@@ -116,7 +116,9 @@ function MoveDetails({ move }) {
     <dl class="facts">
       ${move.from && html`<dt>From</dt><dd><a href=${`#/workers/${move.from}`}>worker ${move.from}</a></dd>`}
       ${move.to && html`<dt>To</dt><dd><a href=${`#/workers/${move.to}`}>worker ${move.to}</a></dd>`}
-      <dt>Phase</dt><dd>${move.phase} for ${formatElapsed(move.since)}${move.behind ? `, ${formatCompact(move.behind)} entries behind` : ""}${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
+      <dt>Phase</dt><dd>${move.phase} for ${formatElapsed(move.since)}
+        ${move.behind ? `, ${formatCount(move.behind, "entry", "entries")} behind` : ""}
+        ${move.attempts ? `, attempt ${move.attempts + 1}` : ""}</dd>
       <dt>Waits for</dt><dd>${move.waits}</dd>
       <dt>Reason</dt><dd>${move.reason}</dd>
     </dl>`;
@@ -154,7 +156,7 @@ function WorkerDetails({ id }) {
           ${[outlook, advice].filter(Boolean).map(text => html`
             <small><${Advice} text=${capitalize(text)} commands=${commands} /></small>`)}
         </li>`)}</ul>`}
-    <h3>${shards.length} replicas, leads ${leaderCount}</h3>
+    <h3>${formatCount(shards.length, "replica")}, leads ${leaderCount}</h3>
     <${ShardLinks} shards=${shards} levels=${levels} workerId=${worker.id} />`;
 }
 
@@ -174,7 +176,7 @@ function CollectionDetails({ id }) {
       <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>
       <dt>Deletion</dt><dd>${collection.isProtected ? "protected" : "not protected"}</dd>
     </dl>
-    <h3>${shards.length} shards</h3>
+    <h3>${formatCount(shards.length, "shard")}</h3>
     <${ShardLinks} shards=${shards} levels=${levels} />`;
 }
 

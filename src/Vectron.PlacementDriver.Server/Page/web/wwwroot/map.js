@@ -31,13 +31,14 @@ export function ShardMap({ selectedId }) {
   const shardsPerLine = isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE;
   const shardFilter = levelFilter && (shard => levels.get(shard.id) === levelFilter);
   const lines = buildLines(byCollection, order, search.trim().toLowerCase(), shardsPerLine, shardFilter);
-  const { scroller, virtualizer } = useVirtualRows(lines.length, isNarrowScreen ? 72 : 54);
+  const lineHeight = isNarrowScreen ? 72 : 54;
+  const { scroller, virtualizer } = useVirtualRows(lines, line => line.key, lineHeight);
   const items = virtualizer.getVirtualItems();
   const openShard = shard => selectItem(shard.id);
   const onKeyDown = event => {
     const [line, cell] = findShardPosition(lines, activeId);
     const positionByKey = { ArrowRight: [line, cell + 1], ArrowLeft: [line, cell - 1], ArrowDown: [line + 1, cell], ArrowUp: [line - 1, cell], PageDown: [line + 8, cell], PageUp: [line - 8, cell], Home: [0, 0], End: [lines.length - 1, 0] };
-    if (event.key === "Enter" && activeId) {
+    if (event.key === "Enter" && line >= 0) {
       openShard({ id: activeId });
     } else if (positionByKey[event.key] && lines.length) {
       event.preventDefault();
@@ -71,7 +72,8 @@ export function ShardMap({ selectedId }) {
         onKeyDown=${onKeyDown} aria-activedescendant=${isActiveRendered ? `shard-${activeId}` : undefined}>
         <div class="all" role="rowgroup" style=${{ height: `${virtualizer.getTotalSize()}px` }}>
           ${items.map(item => lines[item.index] && html`
-            <${Line} key=${lines[item.index].key} line=${lines[item.index]} row=${item.index + 1} top=${item.start} height=${item.size}
+            <${Line} key=${lines[item.index].key} line=${lines[item.index]} index=${item.index}
+              top=${item.start} height=${lineHeight}
               levels=${levels} highlightedWorkerId=${Number(highlightedWorkerId)} activeId=${activeId} selectedId=${Number(selectedId)} onOpen=${openShard} onActivate=${setActiveId} />`)}
         </div>
       </div>
@@ -82,9 +84,10 @@ export function ShardMap({ selectedId }) {
       ${" "}A shard without a leader is striped.</p>`;
 }
 
-function Line({ line, row, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
+function Line({ line, index, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
   return html`
-    <div role="row" aria-rowindex=${row} class="line" style=${{ height: `${height}px`, transform: `translateY(${top}px)` }}>
+    <div role="row" aria-rowindex=${index + 1} data-index=${index} class="line"
+      style=${{ minHeight: `${height}px`, transform: `translateY(${top}px)` }}>
       <div role="rowheader" class="name"><b><${Name} text=${line.name} /></b><small>${line.note}</small></div>
       <div role="presentation" class="space">
         ${line.shards.map(shard => html`

@@ -1,6 +1,6 @@
 import { html } from "./vendor.js";
-import { store, isOutdated } from "./store.js";
-import { model, formatCompact } from "./model.js";
+import { store, showsOldData } from "./store.js";
+import { model, formatCompact, formatCount } from "./model.js";
 import { LevelBar } from "./parts.js";
 import { Advice } from "./advice.js";
 import { LiveChart } from "./charts.js";
@@ -16,6 +16,7 @@ export function Overview() {
   const shardCount = counts.full + counts.reduced + counts.no_majority + counts.none;
   const otherStatusCounts = Object.entries(workerCountByStatus).filter(([status, n]) => n && status !== "up").map(([status, n]) => `${n} ${status}`);
   return html`
+    <${FailingWrites} shardCount=${shardCount} />
     ${problems.length
       ? html`<ul class="problems card" aria-label="Problems">${problems.map((problem, position) => html`
           <li key=${position} data-severity=${problem.severity}>
@@ -26,10 +27,10 @@ export function Overview() {
                 <small key=${index} class="effect muted">${effect}</small>`)}
             </span>
           </li>`)}</ul>`
-      : !isOutdated() && html`<p class="well card">
+      : !showsOldData() && html`<p class="well card">
           ${`No problems: node ${store.node.leader} leads in term ${store.node.term}, `
-            + `and ${workerCountByStatus.up} of ${store.workers.size} workers `
-            + `serve ${formatCompact(shardCount)} shards.`}</p>`}
+            + `and ${workerCountByStatus.up} of ${formatCount(store.workers.size, "worker")} `
+            + `${workerCountByStatus.up === 1 ? "serves" : "serve"} ${formatCount(shardCount, "shard")}.`}</p>`}
     <section class="tiles" aria-label="Counts">
       <${Tile} title="Workers up" value=${`${workerCountByStatus.up}`} total=${store.workers.size} note=${otherStatusCounts.join(", ")} link="#/workers" />
       <${Tile} title="Collections" value=${formatCompact(store.collections.size)} link="#/collections" />
@@ -50,6 +51,13 @@ export function Overview() {
       ${store.events.length ? html`<${ActivityList} entries=${store.events.slice(0, RECENT_ENTRY_COUNT)} />
         <p><a href="#/activity">All activity</a></p>` : html`<p class="muted">Nothing has happened yet.</p>`}
     </section>`;
+}
+
+// The list of problems begins with the causes, and has what clients suffer only among their effects.
+function FailingWrites({ shardCount }) {
+  const { unwritable = 0 } = store.health;
+  return unwritable > 0 && html`<p class="failing card">
+    <b>Writes fail</b> on ${unwritable.toLocaleString("en")} of ${formatCount(shardCount, "shard")}.</p>`;
 }
 
 function Tile({ title, value, total, note, link }) {

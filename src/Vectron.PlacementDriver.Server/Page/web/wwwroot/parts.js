@@ -3,19 +3,13 @@ import { html } from "./vendor.js";
 import { LEVEL_DESCRIPTIONS, WORKER_LEVELS, formatCompact, formatWorkerStatus } from "./model.js";
 
 const SYMBOL_BY_LEVEL = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
-const NAME_END_LENGTH = 10;
-const segmenter = new Intl.Segmenter();
 
 /**
- * A name that loses its middle if it does not fit, because similar names often differ only at their end. With
- * `mayWrap`, its second half takes a second line first.
+ * A name or an address. It wraps and is never shortened, because similar names may differ anywhere. It is one piece of
+ * text, so that the browser can find and copy it.
  */
-export function Name({ text, mayWrap = false }) {
-  const letters = Array.from(segmenter.segment(text), ({ segment }) => segment);
-  const middle = Math.ceil(letters.length / 2);
-  const endIndex = mayWrap ? middle : Math.max(middle, letters.length - NAME_END_LENGTH);
-  return html`<span class="shortened" data-wraps=${mayWrap} dir="auto" title=${text}>
-    <span>${letters.slice(0, endIndex).join("")}</span><span>${letters.slice(endIndex).join("")}</span></span>`;
+export function Name({ text, isSmall = false }) {
+  return html`<span class="whole" data-small=${isSmall} dir="auto">${text}</span>`;
 }
 
 /** A search field. */

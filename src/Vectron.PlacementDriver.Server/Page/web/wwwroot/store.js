@@ -3,6 +3,7 @@ export const store = {
   connected: false, loaded: false, updatedAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
   shardSizes: new Map(), collectionSizes: new Map(), samples: [], hasSeenQueries: false, version: 0,
+  currentUntil: 0,
 };
 
 // A node sends a message at least every five seconds, even if nothing has changed.
@@ -32,6 +33,17 @@ export function getAgeMs() {
 /** Whether the node has died, hangs or is out of reach, so that the present state is unknown. */
 export function isOutdated() {
   return store.loaded && (!store.connected || getAgeMs() >= OUTDATED_AFTER_MS);
+}
+
+/** Whether the page shows the past, because its node does not answer or does not serve. */
+export function showsOldData() {
+  return isOutdated() || isUnavailable();
+}
+
+/** Returns the time since the data was last known to be current; null if the node has never had any. */
+export function getDataAgeMs() {
+  if (!isUnavailable()) return getAgeMs();
+  return store.currentUntil ? store.clock - store.currentUntil + getAgeMs() : null;
 }
 
 function notifyChanged() {
@@ -92,6 +104,8 @@ function applyChange(change) {
     loaded: true, connected: true, updatedAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
     cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, health: change.health, node: change.node, members: change.members ?? [],
   });
+  // A node that does not serve still sends messages, but its state stands still.
+  store.currentUntil = isUnavailable() ? Math.max(store.currentUntil, change.stateClock ?? 0) : store.clock;
   const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));
   store.samples = [...store.samples, ...samples].slice(-MAX_SAMPLES);
   // A worker that does not count queries sends 0. Once any has counted some, 0 is a measurement, and must stay visible.

@@ -2,13 +2,17 @@
 import { html, useEffect, useLayoutEffect, useRef, useState, Virtualizer, elementScroll, observeElementOffset, observeElementRect } from "./vendor.js";
 import { bindParameter } from "./route.js";
 
-/** Tracks which rows of a scrollable element are visible. Attach the returned `scroller` ref to that element. */
-export function useVirtualRows(count, rowHeight, headerHeight = 0) {
+/**
+ * Tracks which rows of a scrollable element are visible. Attach the returned `scroller` ref to that element, and give
+ * each row its `data-index`. A row may be higher than `rowHeight`, as with a long name.
+ */
+export function useVirtualRows(rows, getKey, rowHeight, headerHeight = 0) {
   const scroller = useRef(null);
   const virtualizer = useRef(null);
   const [, redraw] = useState(0);
   const options = {
-    count,
+    count: rows.length,
+    getItemKey: index => getKey(rows[index]),
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeight,
     overscan: 6,
@@ -24,8 +28,18 @@ export function useVirtualRows(count, rowHeight, headerHeight = 0) {
   virtualizer.current.setOptions(options);
   useLayoutEffect(() => virtualizer.current._didMount(), []);
   useLayoutEffect(() => virtualizer.current._willUpdate());
-  useEffect(() => virtualizer.current.measure(), [rowHeight]);
+  useLayoutEffect(() => measureRows(scroller.current, virtualizer.current));
+  useEffect(() => {
+    addEventListener("resize", options.onChange);
+    return () => removeEventListener("resize", options.onChange);
+  }, []);
   return { scroller, virtualizer: virtualizer.current };
+}
+
+function measureRows(scroller, virtualizer) {
+  const elements = [...(scroller?.querySelectorAll("[data-index]") ?? [])];
+  const heights = elements.map(element => [Number(element.dataset.index), element.offsetHeight]);
+  heights.forEach(([index, height]) => virtualizer.resizeItem(index, height));
 }
 
 /** Returns whether the screen is narrow, as on a phone. */
@@ -56,8 +70,10 @@ export function Grid({ label, columns, rows, rowKey, onOpen, emptyText }) {
   const sortBy = key => setSortParameter(sort.key === key && !sort.isDescending ? `-${key}` : key);
   const [activeKey, setActiveKey] = useState(null);
   const sorted = sortRows(rows, sortColumn, sort.isDescending);
-  const { scroller, virtualizer } = useVirtualRows(sorted.length, isNarrowScreen ? 52 : 40, HEADER_HEIGHT_PX);
+  const rowHeight = isNarrowScreen ? 52 : 40;
+  const { scroller, virtualizer } = useVirtualRows(sorted, rowKey, rowHeight, HEADER_HEIGHT_PX);
   const columnStyle = { gridTemplateColumns: visibleColumns.map(column => column.width).join(" ") };
+  const rowStyle = { ...columnStyle, minHeight: `${rowHeight}px` };
   const activeIndex = sorted.findIndex(row => rowKey(row) === activeKey);
   const items = virtualizer.getVirtualItems();
   const isActiveRendered = items.some(item => item.index === activeIndex);
@@ -90,10 +106,11 @@ export function Grid({ label, columns, rows, rowKey, onOpen, emptyText }) {
             const row = sorted[item.index];
             if (!row) return null;
             const key = rowKey(row);
+            const top = item.start - HEADER_HEIGHT_PX;
             return html`
               <div key=${key} id=${`row-${key}`} role="row" aria-rowindex=${item.index + 2} aria-selected=${key === activeKey}
                 class=${`cells row ${onOpen ? "opens" : ""}`} onClick=${() => { setActiveKey(key); onOpen?.(row); }}
-                style=${{ ...columnStyle, height: `${item.size}px`, transform: `translateY(${item.start - HEADER_HEIGHT_PX}px)` }}>
+                data-index=${item.index} style=${{ ...rowStyle, transform: `translateY(${top}px)` }}>
                 ${visibleColumns.map(column => html`<div key=${column.key} role="gridcell" class=${column.alignRight ? "end" : ""}>${column.cell(row)}</div>`)}
               </div>`;
           })}

@@ -31,7 +31,7 @@ function getColumns(rows, isNarrowScreen) {
   const isReported = key => workers.some(worker => worker[key] !== undefined);
   // A narrow screen has no room for the columns of replicas and leads, so they stand below the address.
   const renderAddress = worker => html`
-    <span class="pair"><${Name} text=${worker.grpc} mayWrap />${isNarrowScreen && html`
+    <span class="pair"><${Name} text=${worker.grpc} isSmall />${isNarrowScreen && html`
       <small class="muted">${formatCount(worker.replicas ?? 0, "replica")}, leads ${countLeads(worker)}</small>`}
     </span>`;
   // The addresses get the room that they need before the other columns share the rest.
@@ -46,7 +46,7 @@ function getColumns(rows, isNarrowScreen) {
     workers.some(formatLocation) && { key: "place", title: "Location", width: "minmax(7rem, 1fr)",
       sortValue: formatLocation,
       cell: worker => formatLocation(worker)
-        ? html`<${Name} text=${formatLocation(worker)} mayWrap />`
+        ? html`<${Name} text=${formatLocation(worker)} isSmall />`
         : html`<span class="muted">unknown</span>` },
     isReported("cpu") && meterColumn("cpu", "CPU"),
     isReported("memory") && meterColumn("memory", "Memory"),
@@ -72,7 +72,8 @@ export function Workers() {
   return html`
     <div class="bar-top">
       <${SearchField} value=${search} onInput=${setSearch} placeholder="id, address, zone, silent…" />
-      <p class="muted" role="status">${rows.length.toLocaleString("en")} of ${store.workers.size.toLocaleString("en")} workers</p>
+      <p class="muted" role="status">
+        ${rows.length.toLocaleString("en")} of ${formatCount(store.workers.size, "worker")}</p>
     </div>
     ${rows.some(worker => worker.disk === undefined) && html`<p class="muted">
       Where disk use is not reported, the driver cannot see a full disk: watch those disks yourself.</p>`}
