@@ -30,10 +30,11 @@ public sealed class LayoutTests(Browser browser)
         Browser.SkipIfNotInstalled();
         await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 12, width: 1200, height: 860);
         var state = fixture.Replication.Current;
+        var shard = state.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9, LeaderViews = [9, 9, 9, 9] };
         fixture.Replication.Restore(state with
         {
             Revision = state.Revision + 1,
-            Shards = state.Shards.SetItem(1, state.Shards[1] with { Replicas = [9, 10, 11, 12], LeaderId = 9 }),
+            Shards = state.Shards.SetItem(1, shard),
         });
 
         // The shard map is narrowest when the details panel is open.

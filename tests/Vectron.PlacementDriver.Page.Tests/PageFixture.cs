@@ -74,9 +74,10 @@ internal sealed class PageFixture : IAsyncDisposable
     }
 
     /// <summary>Reports the first replica of each shard as its leader.</summary>
-    public async Task ReportShardLeadersAsync()
+    /// <param name="byAllMembers">Whether the followers name it too, so that they take part in the group.</param>
+    public async Task ReportShardLeadersAsync(bool byAllMembers = false)
     {
-        var shardsByLeader = Replication.Current.Shards.Values.ToLookup(shard => shard.Replicas[0], shard => shard.Id);
+        var shards = Replication.Current.Shards;
         foreach (var worker in Replication.Current.Workers.Values)
         {
             var heartbeat = new HeartbeatRequest
@@ -89,8 +90,9 @@ internal sealed class PageFixture : IAsyncDisposable
                 VectorCount = 1000 * (long)worker.Id,
             };
             heartbeat.RunningShards.Add(worker.Shards);
-            heartbeat.ShardLeaderInfo.Add(shardsByLeader[worker.Id]
-                .Select(shard => new ShardLeaderInfo { ShardId = shard, LeaderId = worker.Id }));
+            heartbeat.ShardLeaderInfo.Add(worker.Shards
+                .Select(id => new ShardLeaderInfo { ShardId = id, LeaderId = shards[id].Replicas[0] })
+                .Where(info => byAllMembers || info.LeaderId == worker.Id));
             await Server.Placement.HeartbeatAsync(heartbeat);
         }
     }

@@ -12,6 +12,7 @@ public sealed class ZoneLossTests(Browser browser)
     {
         Browser.SkipIfNotInstalled();
         await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 3, collectionCount: 1);
+        await fixture.ReportShardLeadersAsync(byAllMembers: true);
         var shardCount = fixture.Replication.Current.Shards.Count;
         var losses = Assertions.Expect(fixture.Page.Locator("#zone-losses"));
         await fixture.NavigateAsync("overview");
