@@ -101,7 +101,7 @@ public sealed class JsonResultTests : IAsyncLifetime
     [InlineData("repair docs", false)]
     [InlineData("scheduling resume all", false)]
     [InlineData("scheduling pause all", true)]
-    [InlineData("access revoke somebody", true)]
+    [InlineData("access revoke somebody --force", true)]
     public async Task DryRun_SaysWhetherTheCommandWouldChangeAnything(string line, bool expected) =>
         ((bool?)(await RunAsync($"{line} --dry-run"))["wouldChange"]).Should().Be(expected);
 

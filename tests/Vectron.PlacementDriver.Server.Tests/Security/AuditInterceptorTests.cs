@@ -1,4 +1,6 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Platform.Certificates;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
@@ -16,7 +18,8 @@ public sealed class AuditInterceptorTests
         var logger = new RecordingLogger<AuditLog>();
         var marshaller = Marshallers.StringMarshaller;
         var method = new Method<string, string>(MethodType.Unary, PlacementService.Descriptor.FullName, "DeleteCollection", marshaller, marshaller);
-        var call = new AuditInterceptor(new AuditLog(logger.Factory)).Intercept<DeleteCollectionRequest, DeleteCollectionResponse>(method, (_, context) =>
+        var audit = new AuditInterceptor(new AuditLog(logger.Factory), new TokenDetector(credentials: null));
+        var call = audit.Intercept<DeleteCollectionRequest, DeleteCollectionResponse>(method, (_, context) =>
         {
             context.Status = refusal is null ? default : new Status(StatusCode.NotFound, refusal);
             return Task.FromResult(new DeleteCollectionResponse());
@@ -25,5 +28,21 @@ public sealed class AuditInterceptorTests
         await call(new DeleteCollectionRequest { Name = "docs" }, new InProcessCallContext(method.FullName));
 
         logger.Lines.Should().ContainSingle().Which.Message.Should().EndWith(expectedEnd);
+    }
+
+    [Fact]
+    public async Task Token_InPlaceOfAName_IsNotLogged()
+    {
+        var logger = new RecordingLogger<AuditLog>();
+        var marshaller = Marshallers.StringMarshaller;
+        var method = new Method<string, string>(
+            MethodType.Unary, AccessService.Descriptor.FullName, "RevokeName", marshaller, marshaller);
+        var audit = new AuditInterceptor(new AuditLog(logger.Factory), new TokenDetector(credentials: null));
+        var call = audit.Intercept<RevokeNameRequest, RevokeNameResponse>(
+            method, (_, _) => Task.FromResult(new RevokeNameResponse()));
+
+        await call(new() { Name = IssueTime.CreateToken(issuedUnixMs: 1) }, new InProcessCallContext(method.FullName));
+
+        logger.Lines.Should().ContainSingle().Which.Message.Should().Contain("(a token)").And.NotContain("vpd1");
     }
 }
