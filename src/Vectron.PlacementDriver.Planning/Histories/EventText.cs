@@ -36,6 +36,10 @@ public static class EventText
         return code.With(collections, FormatWorkers(outages), FormatLengths(outages, entry.UnixMs)).ToString();
     }
 
+    /// <summary>Like <see cref="Of"/>, but a quoted name is not shortened. The caller escapes the text.</summary>
+    public static string WithWholeNames(HistoryEntry entry) =>
+        entry.Subject == HistorySubject.Outage ? Of(entry) : entry.Text.ToStringWithWholeNames();
+
     /// <summary>Says for how long a collection has been out; empty if it has no open outage.</summary>
     public static string DescribeOpenOutage(PlacementSnapshot state, string collection, long nowUnixMs) =>
         state.OpenOutages.TryGetValue(collection, out var outage)

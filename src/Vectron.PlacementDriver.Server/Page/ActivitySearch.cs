@@ -96,7 +96,7 @@ internal sealed record ActivitySearch(HistoryQuery Query, string Text, string Ki
         return Text.Length == 0
             || HasText(entry.By ?? "")
             || HasText(entry.Collection)
-            || HasText(EventText.Of(entry))
+            || HasText(EventText.WithWholeNames(entry))
             || (entry.Outages ?? []).Any(outage => HasText(outage.Name));
     }
 

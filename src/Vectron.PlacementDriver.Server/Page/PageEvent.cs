@@ -16,7 +16,8 @@ internal sealed record PageEvent(long Revision, long At, string Kind, string Tex
 
     /// <summary>Describes an entry of the history.</summary>
     public static PageEvent Of(HistoryEntry entry) =>
-        new(entry.Revision, entry.UnixMs, EventText.NameSubject(entry.Subject), EventText.Of(entry), entry.By)
+        new(entry.Revision, entry.UnixMs, EventText.NameSubject(entry.Subject), EventText.WithWholeNames(entry),
+            entry.By)
         {
             Subject = entry switch
             {

@@ -63,6 +63,7 @@ internal sealed class WatchService(
             ShowsHealth = request.ShardHealth,
             SkipsSoundShards = request.SkipSoundShards,
             ShowsSizes = request.Sizes,
+            ShowsRules = request.Rules,
             HidesDriver = !isViewer,
         };
         var session = new WatchSession(feed, view, confirmer, nodeId, () => replication.NowUnixMs, output);
