@@ -16,7 +16,6 @@ internal static class RequiredRoles
         var group = (parsed.CommandResult.Parent as CommandResult)?.Command.Name;
         return (group, command.Name) switch
         {
-            ("worker", "drain" or "maintenance") => "operator, or that worker's own credential",
             ("collections", "create" or "delete" or "protect" or "unprotect") or ("placement", "set") =>
                 "tenant-admin or operator",
             (_, "backup") => "backup or operator",

@@ -34,6 +34,12 @@ public static class BackupOmissions
         {
             yield return "the splits that operators have asked for";
         }
+
+        var revocations = state.Revocations ?? [];
+        if (formatLevel < FeatureLevels.LastingRevocations && revocations.Any(name => name.AdmittedUnixMs is not null))
+        {
+            yield return "when names were admitted, so an older revocation in another backup would win";
+        }
     }
 
     private static bool IsOutage(HistoryEntry entry) => entry.Subject == HistorySubject.Outage;

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Platform.Files;
-using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.State;
 
@@ -78,13 +77,16 @@ internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Strea
             && totals.ClockUnixMs >= lastDecidedUnixMs);
     }
 
-    /// <summary>Whether a frozen cluster has revoked or admitted a name since its last backup.</summary>
-    public bool LacksRevocationsOf(PlacementSnapshot state, ClusterFreeze freeze)
+    /// <summary>
+    /// Whether a name was revoked or admitted after the last backup with the cluster's number. An earlier cluster's
+    /// backup counts, so that a mere restore does not make its outdated state the newest file.
+    /// </summary>
+    public bool LacksRevocationsOf(PlacementSnapshot state)
     {
-        // A restored cluster has no backups yet, and its older revocations come from the one that it has restored.
-        var savedUnixMs = ListByNameUpTo(state)
-            .Select(backup => BackupOutline.ReadTotals(backup.Path).ClockUnixMs)
-            .DefaultIfEmpty(freeze.SinceUnixMs)
+        var backups = Directory.Exists(path) ? BackupOutline.ReadAllTotals(path) : [];
+        var savedUnixMs = backups.Where(backup => backup.ClusterNumber == state.Identity!.Number)
+            .Select(backup => backup.ClockUnixMs)
+            .DefaultIfEmpty()
             .Max();
         return FindLastDecision(state) > savedUnixMs;
     }

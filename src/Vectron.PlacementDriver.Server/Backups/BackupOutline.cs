@@ -53,9 +53,12 @@ internal sealed class BackupOutline
     /// <summary>Reads only the totals.</summary>
     public static BackupOutline ReadTotals(string file) => Read(file, MaxTotalsBytes, goesOnAfter: _ => false);
 
-    /// <summary>Reads the totals and the revoked names, which follow them, or in format 12 are part of them.</summary>
-    public static BackupOutline ReadRevocations(string file) =>
-        Read(file, FileSizeLimit.MaxBackupLineBytes, goesOnAfter: kind => kind is "totals" or "revocation");
+    /// <summary>
+    /// Reads the totals and the revoked names, which follow them, or in format 12 are part of them. Then checks the
+    /// whole file's checksum, because one wrong bit in a name would let its holder in.
+    /// </summary>
+    public static BackupOutline ReadRevocations(string file) => Read(
+        file, FileSizeLimit.MaxBackupLineBytes, goesOnAfter: kind => kind is "totals" or "revocation", verifies: true);
 
     /// <summary>Reads the totals and the workers, which a backup lists before its shards.</summary>
     public static BackupOutline ReadWorkers(string file) =>
@@ -64,7 +67,8 @@ internal sealed class BackupOutline
     /// <summary>Whether the worker may have the cluster's vectors, even of deleted or moved shards.</summary>
     public bool MayHaveVectorsAt(string raftAddress) => NextShardId > 1 && raftAddresses.Contains(raftAddress);
 
-    private static BackupOutline Read(string file, int maxLineBytes, Func<string, bool> goesOnAfter)
+    private static BackupOutline Read(
+        string file, int maxLineBytes, Func<string, bool> goesOnAfter, bool verifies = false)
     {
         var backup = new BackupOutline(file);
         try
@@ -75,6 +79,11 @@ internal sealed class BackupOutline
                 backup.Add(content);
                 return goesOnAfter(content.Name);
             });
+            if (verifies)
+            {
+                input.Position = 0;
+                new BackupLineReader(input, "the file").Read();
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
         {

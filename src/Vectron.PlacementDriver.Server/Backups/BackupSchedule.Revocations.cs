@@ -31,7 +31,7 @@ internal sealed partial class BackupSchedule
 
     private bool SaveRevocations(BackupFolder backups, PlacementSnapshot state)
     {
-        var isNeeded = state.Freeze is { } freeze && !gate.IsClosed && backups.LacksRevocationsOf(state, freeze);
+        var isNeeded = state.Freeze is not null && !gate.IsClosed && backups.LacksRevocationsOf(state);
         if (isNeeded)
         {
             var file = SaveMakingRoom(backups, state, time.GetUtcNow(), BackupKind.Extra);

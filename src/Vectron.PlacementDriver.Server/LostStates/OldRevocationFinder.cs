@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Platform.Connections;
@@ -23,7 +24,7 @@ internal sealed partial class OldRevocationFinder(
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(30);
 
     private readonly Lock sync = new();
-    private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> loggedProblems = new(StringComparer.Ordinal);
     private Task scan = Task.CompletedTask;
     private long? scanTimestamp;
 
@@ -69,6 +70,9 @@ internal sealed partial class OldRevocationFinder(
         }
     }
 
+    /// <summary>Warns that a change could not wait for the scan.</summary>
+    public void ReportSlowScan() => Warn(options.BackupDirectory!, "reading it takes too long, and continues");
+
     /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
     public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
     {
@@ -96,9 +100,10 @@ internal sealed partial class OldRevocationFinder(
         try
         {
             var commands = BackupOutline.ReadAllTotals(directory)
+                .Select(ReadAgainIfUnreadable)
                 .Where(backup => backup.ClusterNumber == cluster.Number && backup.ClusterUid != cluster.Uid)
-                .OrderByDescending(backup => (backup.ClockUnixMs, backup.AppliedIndex))
                 .GroupBy(backup => backup.ClusterUid)
+                .SelectMany(SortNewestFirst)
                 .SelectMany(ReadNewestUsable)
                 .ToList();
             lock (sync)
@@ -116,7 +121,27 @@ internal sealed partial class OldRevocationFinder(
         }
     }
 
-    private AdoptRevocations[] ReadNewestUsable(IEnumerable<BackupOutline> newestFirst)
+    // In format 12, many revoked names make the totals too long for a quick look.
+    private BackupOutline ReadAgainIfUnreadable(BackupOutline totals)
+    {
+        var backup = totals.Problem is null ? totals : BackupOutline.ReadRevocations(totals.Path);
+        if (backup.Problem is { } problem)
+        {
+            Warn(backup.Path, problem);
+        }
+
+        return backup;
+    }
+
+    // A cluster that has gone back to an old disk has two newest backups: the last one, and the most advanced one.
+    private static IEnumerable<BackupOutline[]> SortNewestFirst(IEnumerable<BackupOutline> backups)
+    {
+        BackupOutline[] byTime = [.. backups.OrderByDescending(backup => (backup.ClockUnixMs, backup.AppliedIndex))];
+        BackupOutline[] byIndex = [.. byTime.OrderByDescending(backup => backup.AppliedIndex)];
+        return byTime[0] == byIndex[0] ? [byTime] : [byTime, byIndex];
+    }
+
+    private AdoptRevocations[] ReadNewestUsable(BackupOutline[] newestFirst)
     {
         foreach (var backup in newestFirst.Select(totals => BackupOutline.ReadRevocations(totals.Path)))
         {
@@ -136,10 +161,9 @@ internal sealed partial class OldRevocationFinder(
         return [];
     }
 
-    // Only the scan's thread calls this.
     private void Warn(string path, string problem)
     {
-        if (loggedProblems.Add($"{path}: {problem}"))
+        if (loggedProblems.TryAdd($"{path}: {problem}", true))
         {
             Log.Unreadable(logger, path, problem);
         }

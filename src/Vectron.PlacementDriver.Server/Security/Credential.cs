@@ -60,8 +60,9 @@ internal sealed record Credential(Identity Holder, long IssuedUnixMs)
             : "";
         if (!entry.IsBlocked)
         {
-            return $"{Holder} was revoked at {Format(entry.IssuedUpToUnixMs)}: only a certificate or token that "
-                + $"'vectron-pd' has made since then works, or another tool's certificate that starts later{source}";
+            return $"{Holder} was revoked at {Format(entry.RevokedUnixMs)}: only a certificate or token that "
+                + $"'vectron-pd' has made since {Format(entry.IssuedUpToUnixMs)} works, "
+                + $"or another tool's certificate that starts later{source}";
         }
 
         var reuse = Holder.Role == Role.Worker ? ". A new worker at a reused address needs that too" : "";

@@ -33,7 +33,11 @@ internal sealed class RevocationInterceptor(
     private async Task<PlacementSnapshot> AdoptOldRevocationsAsync(PlacementSnapshot state, ServerCallContext call)
     {
         // A folder that hangs must not stop all changes. What it holds is then adopted later.
-        _ = await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfEmptyAsync(state), call);
+        if (!await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfEmptyAsync(state), call))
+        {
+            oldRevocations.ReportSlowScan();
+        }
+
         while (oldRevocations.PlanAdoption(state) is { } adoption)
         {
             var token = deadlines.GetToken(call);

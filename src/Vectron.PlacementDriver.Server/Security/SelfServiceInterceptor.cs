@@ -20,7 +20,7 @@ internal sealed class SelfServiceInterceptor(IReplicationHost replication, State
     /// <summary>Wraps a unary method, if its rule allows self-service.</summary>
     public UnaryServerMethod<object, object> Intercept(IMethod method, UnaryServerMethod<object, object> next)
     {
-        if (AccessPolicy.FindMethodRule(method.FullName) is not { AllowsSelfService: true } rule)
+        if (AccessPolicy.FindMethodRule(method.FullName) is not { AllowsSelfService: true })
         {
             return next;
         }
@@ -30,9 +30,7 @@ internal sealed class SelfServiceInterceptor(IReplicationHost replication, State
             if (CallerAuthenticator.GetIdentity(context) is { Role: Role.Worker } caller
                 && await FindObjectionAsync(caller, request, context) is { } objection)
             {
-                var roles = request is DryRunRequest ? Role.Operator : rule.Roles;
-                var reason = $"{caller} may call {method.Name} only {objection}: "
-                    + $"anything else needs the role {Identity.FormatRoles(roles)}";
+                var reason = $"{caller} may call {method.Name} only {objection}: anything else needs the role operator";
                 throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
             }
 

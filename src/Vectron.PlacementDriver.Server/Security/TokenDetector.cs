@@ -9,12 +9,18 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class TokenDetector(Credentials? credentials)
 {
     private const string Placeholder = "(a token)";
+    private const int MaxPieces = 8;
 
-    /// <summary>Whether a name has our tokens' form, or is a listed token, also after a role or a scheme.</summary>
+    // What people paste around a token, as in "Authorization: Bearer TOKEN" or "tom:TOKEN".
+    private static readonly char[] Separators = [' ', '\t', '\r', '\n', '/', ':', ',', ';', '"', '\''];
+
+    /// <summary>Whether a name holds a token of our form, or one that is in the list.</summary>
     public bool IsToken(string name)
     {
-        var afterPrefix = name[(name.AsSpan().IndexOfAny('/', ' ') + 1)..];
-        return IssueTime.ContainsToken(name) || IsListed(name) || IsListed(afterPrefix);
+        // A token may hold separators itself, so the rest after each of the first few counts too.
+        var rests = Enumerable.Range(1, MaxPieces).Select(count => name.Split(Separators, count)[^1]);
+        var candidates = rests.Concat(name.Split(Separators, MaxPieces)).Select(text => text.Trim(Separators));
+        return IssueTime.ContainsToken(name) || IsListed(name) || candidates.Distinct().Any(IsListed);
     }
 
     /// <summary>Returns the request as it may be logged.</summary>
@@ -25,5 +31,5 @@ internal sealed class TokenDetector(Credentials? credentials)
         _ => request,
     };
 
-    private bool IsListed(string text) => credentials?.Tokens.Holders.ContainsKey(TokenHash.Of(text.Trim())) is true;
+    private bool IsListed(string text) => credentials?.Tokens.Holders.ContainsKey(TokenHash.Of(text)) is true;
 }

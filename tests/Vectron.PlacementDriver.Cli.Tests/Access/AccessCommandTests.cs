@@ -109,6 +109,19 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         replication.Current.Revocations.Should().BeNull();
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Revoke_ANameThatOnlyASilentNodeMayKnow_WorksWithAWarning()
+    {
+        await StartAsync();
+        replication.CallerSources.Add(_ => new() { SilentNodeIds = { 2 } });
+
+        var run = await cli.ShouldExitAsync(ExitCode.Done, Anna, "access revoke bob");
+
+        run.Errors.Should().Contain("node 2 did not answer");
+        run.Output.Should().Contain("matches no credential");
+    }
+
     [Theory]
     [InlineData("1")]
     [InlineData("w1.test")]
@@ -142,6 +155,9 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         await cli.ShouldExitAsync(ExitCode.Done, Own, "worker drain 1 --wait");
 
         (await cli.ShouldExitAsync(ExitCode.Forbidden, Own, "worker drain 2")).Errors
+            .Should().Contain("needs the role operator");
+        await cli.Certs.PrepareAsync("create-gateway edge");
+        (await cli.ShouldExitAsync(ExitCode.Forbidden, "gateway-edge.pem", "worker drain 2")).Errors
             .Should().Contain("The whole command needs the role operator");
         await cli.ShouldExitAsync(ExitCode.Forbidden, Own, "worker undrain 1");
     }
@@ -160,6 +176,7 @@ public sealed class AccessCommandTests : IAsyncLifetime, IAsyncDisposable
         await cli.ShouldExitAsync(ExitCode.Done, "backup-job.pem", line);
 
         (await File.ReadAllTextAsync(cli.Certs["state.jsonl"])).Should().Contain("\"eve\"");
+        await cli.ShouldExitAsync(ExitCode.Done, Anna, $"restore {cli.Certs["state.jsonl"]} --dry-run");
     }
 
     [Theory]

@@ -185,6 +185,25 @@ public sealed partial class BackupScheduleTests
             .Should().Equal(true, false);
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task Extra_InANewClustersFreeze_IsTakenOnlyIfNoOldBackupHasTheRevocation(bool isOld, int count)
+    {
+        await TakeBackupsAsync(replication, count: 1);
+        var successor = CreateCluster('b');
+        AddWorker(successor);
+        var unixMs = isOld ? 1 : time.GetUtcNow().AddSeconds(1).ToUnixTimeMilliseconds();
+        successor.Apply(new StateMachine.Access.AdoptRevocations("file", [new("tom", 1, unixMs)]));
+        time.Advance(TimeSpan.FromSeconds(2));
+        successor.Apply(new StateMachine.Freezing.DeclareRestore("a test"));
+
+        using var schedule = CreateSchedule(successor);
+        await RunForAsync(schedule, seconds: 30);
+
+        ExtraFiles.Should().HaveCount(count);
+    }
+
     [Fact]
     public async Task Extra_IsNeitherCancelledNorCausedByARestart()
     {

@@ -72,7 +72,8 @@ public sealed class RevocationTests : IAsyncLifetime
     [InlineData("vpd1_1800000000000_0123456789abcdef0123456789abcdef", "")]
     [InlineData("token-of-the-viewer-0123456789abcdef", "")]
     [InlineData("token-of-the-viewer-0123456789abcdef", "viewer/")]
-    [InlineData("token-of-the-viewer-0123456789abcdef", "Bearer ")]
+    [InlineData("token-of-the-viewer-0123456789abcdef", "Authorization: Bearer ")]
+    [InlineData("token-of-the-viewer-0123456789abcdef,", "tom:")]
     public async Task Revoke_AToken_IsRefusedEvenWithForce_AndNeitherRepeatedNorLogged(string token, string prefix)
     {
         var failure = await Assert.ThrowsAsync<RpcException>(() => RevokeAsync(prefix + token));
@@ -154,6 +155,10 @@ public sealed class RevocationTests : IAsyncLifetime
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         WriteBackup("older.jsonl", number: 1, clockUnixMs: 1, TokenName);
         WriteBackup("newest.jsonl", number: 1, clockUnixMs: 2, "anna");
+        WriteBackup("damaged.jsonl", number: 1, clockUnixMs: 3, "anna");
+        var damaged = Path.Combine(folder, "damaged.jsonl");
+        var text = await File.ReadAllTextAsync(damaged);
+        await File.WriteAllTextAsync(damaged, text.Replace("anna", "anne", StringComparison.Ordinal));
         WriteBackup("other.jsonl", number: 2, clockUnixMs: 3, TokenName);
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         await using var node = await SecureServer.StartAsync(
@@ -195,11 +200,14 @@ public sealed class RevocationTests : IAsyncLifetime
     [InlineData(-600, 0)]
     [InlineData(10, 10)]
     [InlineData(600, 60)]
-    public async Task Revoke_ByACallerWithAnotherClock_TakesTheLaterTimeWithinAnHour(int minutes, int expectedMinutes)
+    public async Task Admit_ByACallerWithAnotherClock_TakesTheLaterTimeWithinAnHour(int minutes, int expectedMinutes)
     {
         var now = DateTimeOffset.UtcNow;
 
-        var response = await RevokeAsync("tom", callerUnixMs: now.AddMinutes(minutes).ToUnixTimeMilliseconds());
+        await RevokeAsync("tom", callerUnixMs: now.AddMinutes(30).ToUnixTimeMilliseconds());
+
+        var response = await Connect("operator")
+            .AdmitNameAsync(new() { Name = "tom", CallerUnixMs = now.AddMinutes(minutes).ToUnixTimeMilliseconds() });
 
         DateTimeOffset.FromUnixTimeMilliseconds(response.Revocation.IssuedUpToUnixMs)
             .Should().BeCloseTo(now.AddMinutes(expectedMinutes), Eventually.Limit);

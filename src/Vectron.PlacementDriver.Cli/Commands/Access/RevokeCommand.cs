@@ -43,13 +43,26 @@ internal static class RevokeCommand
                 return await RevokeAsync(session, workerName, force: false, cancellationToken);
             }
 
-            if (!session.Get(Force))
+            if (!session.Get(Force) && !await WarnOfSilentNodesAsync(session, name, cancellationToken))
             {
                 throw;
             }
 
             return await RevokeAsync(session, name, force: true, cancellationToken);
         }
+    }
+
+    // Only a silent node may know the name, and it must not hold up a revocation.
+    private static async Task<bool> WarnOfSilentNodesAsync(Session session, string name, CancellationToken token)
+    {
+        var callers = await session.Admin.ListCallersAsync(new ListCallersRequest { Name = name }, call: null, token);
+        foreach (var nodeId in callers.Value.SilentNodeIds)
+        {
+            CommandOutput.WriteError(
+                $"warning: node {nodeId} did not answer, and no other node knows '{name}', so check its spelling");
+        }
+
+        return callers.Value.SilentNodeIds.Count > 0;
     }
 
     // A worker's credentials name its raft address, and other commands take its id, its gRPC address or its host.

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -76,7 +77,9 @@ internal sealed class AccessService(
             throw RefuseUnknown(request.Name, callers);
         }
 
-        var command = new RevokeName(request.Name, ChooseTime(request.CallerUnixMs));
+        // A block covers all dates, so the caller's clock would only delay the admission.
+        var blocks = state.FeatureLevel >= FeatureLevels.LastingRevocations;
+        var command = new RevokeName(request.Name, ChooseTime(blocks ? 0 : request.CallerUnixMs));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new RevokeNameResponse
         {
