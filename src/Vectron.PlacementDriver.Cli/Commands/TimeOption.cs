@@ -14,24 +14,23 @@ internal static class TimeOption
         "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
     ];
 
-    /// <summary>Creates the option. Its value is in Unix milliseconds, and 0 if it is not given.</summary>
-    public static Option<long> Create(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "time",
-        CustomParser = result =>
-        {
-            var text = result.Tokens[0].Value;
-            if (Parse(text, TimeProvider.System.GetUtcNow()) is { } unixMs)
-            {
-                return unixMs;
-            }
+    /// <summary>Creates the option.</summary>
+    public static Option<string> Create(string name, string description) =>
+        new(name) { Description = description, HelpName = "time" };
 
-            result.AddError($"{name} is '{text}', must be an age like 90m, 2h or 7d, "
-                + "or a time like 2026-03-01 or 2026-03-01T14:30:00Z");
+    /// <summary>Returns the option's moment in Unix milliseconds; 0 if it is not given.</summary>
+    /// <exception cref="UsageException">The value is no moment.</exception>
+    public static long GetUnixMs(Session session, Option<string> option)
+    {
+        if (session.Get(option) is not { } text)
+        {
             return 0;
-        },
-    };
+        }
+
+        return Parse(text, TimeProvider.System.GetUtcNow())
+            ?? throw new UsageException($"{option.Name} is '{text}', must be an age like 90m, 2h or 7d, "
+                + "or a time like 2026-03-01 or 2026-03-01T14:30:00Z");
+    }
 
     /// <summary>Returns the moment in Unix milliseconds, at least 1; null if the text is neither form.</summary>
     public static long? Parse(string text, DateTimeOffset now)

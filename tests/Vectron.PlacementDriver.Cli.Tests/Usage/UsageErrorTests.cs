@@ -60,6 +60,8 @@ public sealed class UsageErrorTests : IAsyncLifetime
     [InlineData("--dimension is '3.5', but must be a whole number", "collections", "create", "docs", "--dimension", "3.5")]
     [InlineData("specify the workers by their ids, or with --zone", "can-stop")]
     [InlineData("--limit is 0, must be at least 1", "history", "--limit", "0")]
+    [InlineData("--since is 'soon', must be an age like 90m", "history", "--since", "soon")]
+    [InlineData("--until is before --since", "history", "--since", "1h", "--until", "2h")]
     [InlineData("/nowhere/saved cannot be written: its folder does not exist", "backup", "/nowhere/saved")]
     [InlineData("'max_workers=5\\r' must be name=value", "settings", "set", "max_workers=5\r")]
     public async Task Run_WithAnInvalidValue_NamesTheArgumentWithoutDotNetTypeNames(string expected, params string[] arguments)

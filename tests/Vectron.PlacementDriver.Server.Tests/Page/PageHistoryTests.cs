@@ -34,7 +34,8 @@ public sealed class PageHistoryTests : ServiceFixture
         var sent = Replication.Current;
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
         var created = Replication.Current.History.Entries[^1] with { UnixMs = 5 };
-        var restored = Replication.Current with { History = HistoryLedger.Of([created]) };
+        var ledger = HistoryLedger.Of([created]);
+        var restored = Replication.Current with { History = ledger, LastingHistory = ledger };
 
         var history = PageHistory.Between(sent, restored);
 

@@ -41,8 +41,8 @@ internal static class HistoryCommand
                 Collection = session.Get(collection) ?? "",
                 Subject = session.Get(subject) ?? "",
                 AfterRevision = session.Get(after),
-                SinceUnixMs = session.Get(since),
-                UntilUnixMs = session.Get(until),
+                SinceUnixMs = TimeOption.GetUnixMs(session, since),
+                UntilUnixMs = TimeOption.GetUnixMs(session, until),
                 By = session.Get(by) ?? "",
                 Limit = session.GetCountOrZero(limit),
             };
