@@ -58,6 +58,7 @@ public sealed class ReleasedStateTests
         // New clusters now get one shard for each collection. The stored value must still be the same.
         releasedResponses!["GetSettings { }"]!["settings"]![0]!["defaultValue"] = "1";
         RemoveRoutesToStoppedReplicas(releasedResponses, state);
+        RemoveSettingsFromHistory(releasedResponses, responses);
         var differences = JsonSubset.FindDifferences(releasedResponses, responses).ToArray();
         differences.Should().BeEmpty("data written by the released program must be read without any loss");
     }
@@ -131,6 +132,23 @@ public sealed class ReleasedStateTests
 
             (releasedResponses[$$"""ListWorkersForCollection { "collection": "{{name}}" }"""] as JsonObject)?["grpcAddresses"]!.AsArray()
                 .RemoveAll(address => !routedAddresses.Contains(address!.GetValue<string>()));
+        }
+    }
+
+    // The history now also lists the changes of settings. On a full page, they take the places of the oldest events.
+    private static void RemoveSettingsFromHistory(JsonNode releasedResponses, JsonNode responses)
+    {
+        const string Call = "GetHistory { }";
+        if (releasedResponses[Call] is not JsonObject released || responses[Call]!["entries"] is not JsonArray entries)
+        {
+            return;
+        }
+
+        var removedCount = entries.RemoveAll(entry => (string?)entry!["subject"] == "settings");
+        if (responses[Call]!["more"]?.GetValue<bool>() is true && released["entries"] is JsonArray releasedEntries)
+        {
+            releasedEntries.RemoveRange(0, Math.Clamp(releasedEntries.Count - entries.Count, 0, removedCount));
+            released.Remove("more");
         }
     }
 

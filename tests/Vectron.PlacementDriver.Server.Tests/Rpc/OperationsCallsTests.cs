@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -282,7 +283,7 @@ public sealed class OperationsCallsTests : ServiceFixture
         collectionHistory.Entries.Should().ContainSingle().Which.Text.Should().StartWith("collection 'docs' was created with 16 shards, ids 1 to 16");
         laterHistory.Entries.Should().BeEmpty();
         (await GetFailureStatusAsync(CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Subject = "x" }))).Detail
-            .Should().Be("subject 'x' must be one of worker, collection, move, scheduling, cluster");
+            .Should().Be("subject 'x' must be one of worker, collection, move, scheduling, cluster, outage, settings");
     }
 
     [Fact]
@@ -293,7 +294,11 @@ public sealed class OperationsCallsTests : ServiceFixture
         var text = StateMachine.Messages.CodedMessage.FromText("collection was deleted");
         var plain = created with { UnixMs = 1, Text = text };
         Replication.Apply(new StateMachine.Upgrades.RaiseFeatureLevel(StateMachine.Upgrades.FeatureLevels.Newest));
-        Replication.Restore(Replication.Current with { History = StateMachine.History.HistoryLedger.Of([plain]) });
+        Replication.Restore(Replication.Current with
+        {
+            History = StateMachine.History.HistoryLedger.Of([plain]),
+            LastingHistory = PlacementSnapshot.Empty.LastingHistory,
+        });
         await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance" });
 
         var all = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { OnlyChanges = true });
