@@ -44,7 +44,7 @@ public sealed class SweepRowsTests
     public void Exemptions_AreThoseThatTheReadmeCounts() =>
         SweepCoverage.ExemptServices.Keys
             .Select(service => SweepCoverage.Methods.Count(method => method.Service.FullName == service))
-            .Should().Equal(13, 2);
+            .Should().Equal(14, 2);
 
     [Fact]
     public void TheWorstRows_AreFiveDifferentOnesAboveTheNoise()

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Warnings;
+using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -42,11 +43,22 @@ public sealed class LimitTests
 
         var shares = HealthReport.Of(cluster.Current).Limits.ToDictionary(limit => limit.Name, limit => limit.Share);
 
-        shares.Should().HaveCount(5).And.Contain("max_workers", 1).And.Contain("max_collections", 0.25)
+        shares.Should().HaveCount(6).And.Contain("max_workers", 1).And.Contain("max_collections", 0.25)
             .And.Contain("max_shards", 0.1);
         var listBytes = cluster.GetAssignmentsJson(1).Length;
         (shares["assignment_list"] * (4 << 20)).Should().BeInRange(listBytes, listBytes * 1.5);
         cluster.Current.GetFinding("limits")!.DegradesCluster.Should().BeFalse();
+    }
+
+    [Theory]
+    [InlineData(23_999, false)]
+    [InlineData(24_000, true)]
+    public void RevokedNames_AreAnnouncedFromFourFifthsOfTheirLimit(int count, bool isAnnounced)
+    {
+        var names = Enumerable.Range(10_000, count).Select(number => new Revocation($"{number}", 1, 1));
+        var state = TestCluster.WithWorkers(3).Current with { Revocations = [.. names] };
+
+        (state.GetFinding("limits") is not null).Should().Be(isAnnounced);
     }
 
     [Theory]
