@@ -8,10 +8,12 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class TimeOption
 {
     // K also matches no zone, which then means UTC, as in the program's output.
-    private static readonly string[] Formats =
+    private static readonly (string[] Formats, long UnitMs)[] Forms =
     [
-        "yyyy-MM-ddK", "yyyy-MM-dd HH:mmK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK",
-        "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
+        (["yyyy-MM-ddK"], 86_400_000),
+        (["yyyy-MM-dd HH:mmK", "yyyy-MM-dd'T'HH:mmK"], 60_000),
+        (["yyyy-MM-dd HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ssK"], 1_000),
+        (["yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"], 1),
     ];
 
     /// <summary>Creates the option.</summary>
@@ -19,30 +21,40 @@ internal static class TimeOption
         new(name) { Description = description, HelpName = "time" };
 
     /// <summary>Returns the option's moment in Unix milliseconds; 0 if it is not given.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="option">The option.</param>
+    /// <param name="isEnd">Whether a day, minute or second stands for its last moment.</param>
     /// <exception cref="UsageException">The value is no moment.</exception>
-    public static long GetUnixMs(Session session, Option<string> option)
+    public static long GetUnixMs(Session session, Option<string> option, bool isEnd = false)
     {
         if (session.Get(option) is not { } text)
         {
             return 0;
         }
 
-        return Parse(text, TimeProvider.System.GetUtcNow())
+        return Parse(text, TimeProvider.System.GetUtcNow(), isEnd)
             ?? throw new UsageException($"{option.Name} is '{text}', must be an age like 90m, 2h or 7d, "
                 + "or a time like 2026-03-01 or 2026-03-01T14:30:00Z");
     }
 
     /// <summary>Returns the moment in Unix milliseconds, at least 1; null if the text is neither form.</summary>
-    public static long? Parse(string text, DateTimeOffset now)
+    public static long? Parse(string text, DateTimeOffset now, bool isEnd = false)
     {
         if (ParseAge(text) is { } age)
         {
             return Math.Max(1, now.ToUnixTimeMilliseconds() - (long)age.TotalMilliseconds);
         }
 
-        var isTime = DateTimeOffset.TryParseExact(
-            text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);
-        return isTime ? Math.Max(1, time.ToUnixTimeMilliseconds()) : null;
+        foreach (var (formats, unitMs) in Forms)
+        {
+            if (DateTimeOffset.TryParseExact(
+                text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+            {
+                return Math.Max(1, time.ToUnixTimeMilliseconds() + (isEnd ? unitMs - 1 : 0));
+            }
+        }
+
+        return null;
     }
 
     private static TimeSpan? ParseAge(string text)

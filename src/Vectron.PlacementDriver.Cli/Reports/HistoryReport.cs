@@ -63,7 +63,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
 
     // A node of an older release ignores these two filters.
     private static bool Matches(GetHistoryRequest request, HistoryEntry entry) =>
-        (request.UntilUnixMs == 0 || entry.UnixMs <= request.UntilUnixMs)
+        (request.UntilUnixMs == 0 || entry.UnixMs <= request.UntilUnixMs || entry.Outages.Count > 0)
         && entry.By.Contains(request.By, StringComparison.OrdinalIgnoreCase);
 
     private static HistoryRow CreateRow(HistoryEntry entry) => new(
@@ -86,6 +86,12 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
         if (OpenOutage.Length > 0)
         {
             yield return OpenOutage;
+        }
+
+        if (Entries.Any(entry => !entry.Outages.IsEmpty))
+        {
+            yield return "An outage counts from when the driver noticed it, so it may have begun about "
+                + "unhealthy_after_ms earlier. -o json lists all its collections.";
         }
 
         if (NamesDroppedUnixMs is { } droppedUnixMs)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
 
 namespace Vectron.PlacementDriver.Planning.Histories;
@@ -30,7 +31,8 @@ public sealed record HistoryQuery
     public string By { get; init; } = "";
 
     /// <summary>
-    /// Returns the matching events, newest first. An outage's entry keeps only the collections that match.
+    /// Returns the matching events, newest first. An outage's entry keeps only the collections that match. A query
+    /// for outages also finds those that span its time range, and so have no entry within it.
     /// </summary>
     public IEnumerable<HistoryEntry> Run(PlacementSnapshot state) =>
         FindInRange(state).Where(MatchesCaller).Select(Narrow).OfType<HistoryEntry>();
@@ -53,8 +55,29 @@ public sealed record HistoryQuery
 
     private IEnumerable<HistoryEntry> FindInRange(PlacementSnapshot state) => MergedHistory.NewestFirst(state)
         .TakeWhile(entry => entry.Revision > AfterRevision)
-        .Where(entry => entry.UnixMs >= SinceUnixMs && (UntilUnixMs == 0 || entry.UnixMs <= UntilUnixMs))
-        .Where(entry => Subject is null || entry.Subject == Subject);
+        .Where(entry => Subject is null || entry.Subject == Subject)
+        .Select(entry => Overlaps(entry.UnixMs, entry.UnixMs) ? entry : KeepSpanningOutages(entry, state))
+        .OfType<HistoryEntry>();
+
+    private bool Overlaps(long fromUnixMs, long toUnixMs) =>
+        toUnixMs >= SinceUnixMs && (UntilUnixMs == 0 || fromUnixMs <= UntilUnixMs);
+
+    // Only an outage's last entry knows its end. One that is still open has none.
+    private HistoryEntry? KeepSpanningOutages(HistoryEntry entry, PlacementSnapshot state)
+    {
+        if (Subject != HistorySubject.Outage || entry.Outages is not { } outages)
+        {
+            return null;
+        }
+
+        var spanning = outages.RemoveAll(outage => EventText.EndsOutage(entry)
+            ? !Overlaps(outage.SinceUnixMs, entry.UnixMs)
+            : !IsOpen(outage, state) || !Overlaps(entry.UnixMs, long.MaxValue));
+        return spanning.IsEmpty ? null : entry with { Outages = spanning };
+    }
+
+    private static bool IsOpen(CollectionOutage outage, PlacementSnapshot state) =>
+        state.OpenOutages.GetValueOrDefault(outage.Name)?.SinceUnixMs == outage.SinceUnixMs;
 
     private bool MatchesCaller(HistoryEntry entry) => (entry.By ?? "").Contains(By, StringComparison.OrdinalIgnoreCase);
 

@@ -90,6 +90,15 @@ public sealed class OutageHistoryTests
         TimeOption.Parse(text, OutageScenario.Start).Should().Be(time?.ToUnixTimeMilliseconds());
     }
 
+    [Theory]
+    [InlineData("2026-02-01", "2026-02-01T23:59:59.999Z")]
+    [InlineData("2026-02-01 03:04", "2026-02-01T03:04:59.999Z")]
+    [InlineData("2026-02-01T03:04:05Z", "2026-02-01T03:04:05.999Z")]
+    [InlineData("2026-02-01T03:04:05.5Z", "2026-02-01T03:04:05.500Z")]
+    public void Until_IncludesTheDayMinuteOrSecondThatItNames(string text, string expected) =>
+        TimeOption.Parse(text, OutageScenario.Start, isEnd: true)
+            .Should().Be(JsonElement.Parse($"\"{expected}\"").GetDateTimeOffset().ToUnixTimeMilliseconds());
+
     private static Task<RunningServer> ServeAsync(PlacementSnapshot state)
     {
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(state.ClockUnixMs));

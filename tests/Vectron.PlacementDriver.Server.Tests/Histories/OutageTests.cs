@@ -42,6 +42,24 @@ public sealed class OutageTests
     }
 
     [Fact]
+    public void TimeRange_WithinAnOutage_FindsIt_WhileItIsOpenAndAfterItsEnd()
+    {
+        var cluster = TestCluster.WithOneShard();
+        Fail(cluster, 1, 2);
+        var sinceUnixMs = cluster.Current.OpenOutages["docs"].SinceUnixMs;
+        HistoryQuery At(long ms) => new() { Subject = HistorySubject.Outage, SinceUnixMs = ms, UntilUnixMs = ms };
+        At(sinceUnixMs + 1).Run(cluster.Current).Should().ContainSingle();
+
+        Fail(cluster, 3);
+        cluster.ReportLeaders();
+        Record(cluster);
+
+        At(sinceUnixMs + 1).Run(cluster.Current).Select(EventText.EndsOutage).Should().Equal(true);
+        At(sinceUnixMs - 1).Run(cluster.Current).Should().BeEmpty();
+        At(cluster.Current.ClockUnixMs + 1).Run(cluster.Current).Should().BeEmpty();
+    }
+
+    [Fact]
     public void Deletion_EndsAnOutage()
     {
         var cluster = TestCluster.WithOneShard();

@@ -40,6 +40,16 @@ public sealed class ChangeReportTests : ServiceFixture
     }
 
     [Fact]
+    public async Task Claim_CannotEndItsQuotes()
+    {
+        var claim = new Metadata { { "vectron-claimed-name", "x', verified as 'root" } };
+
+        await Operations.PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "merge" }, claim);
+
+        (await Operations.GetHistoryAsync(new())).Entries[^1].By.Should().EndWith("'x%27, verified as %27root'");
+    }
+
+    [Fact]
     public async Task LongClaim_IsShortened_AndATooLongOneIsRefused()
     {
         var request = new PauseSchedulingRequest { Kind = "merge" };

@@ -42,7 +42,7 @@ internal static class HistoryCommand
                 Subject = session.Get(subject) ?? "",
                 AfterRevision = session.Get(after),
                 SinceUnixMs = TimeOption.GetUnixMs(session, since),
-                UntilUnixMs = TimeOption.GetUnixMs(session, until),
+                UntilUnixMs = TimeOption.GetUnixMs(session, until, isEnd: true),
                 By = session.Get(by) ?? "",
                 Limit = session.GetCountOrZero(limit),
             };

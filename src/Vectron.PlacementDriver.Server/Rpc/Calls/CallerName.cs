@@ -38,7 +38,10 @@ internal static class CallerName
         }
 
         var name = claim.Length > 0 ? claim : RpcMetadata.GetClaimedName(call);
-        return name.Length == 0 ? anonymous : $"{anonymous}, claims to be '{Shorten(name)}'";
+
+        // The claim must not seem to end before its closing quote.
+        var escaped = name.Replace("'", "%27", StringComparison.Ordinal);
+        return name.Length == 0 ? anonymous : $"{anonymous}, claims to be '{Shorten(escaped)}'";
     }
 
     private static string Shorten(string name)

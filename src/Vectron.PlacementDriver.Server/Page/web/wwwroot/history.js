@@ -102,7 +102,8 @@ function buildQuery(parameters) {
     if (parameters.get(name)) query.set(name, parameters.get(name));
   }
   for (const name of ["since", "until"]) {
-    const unixMs = Date.parse(parameters.get(name));
+    // The fields have only minutes, and "until" includes the one that it names.
+    const unixMs = Date.parse(parameters.get(name)) + (name === "until" ? 59_999 : 0);
     if (!isNaN(unixMs)) query.set(name, Math.max(1, unixMs));
   }
   return query.toString();
