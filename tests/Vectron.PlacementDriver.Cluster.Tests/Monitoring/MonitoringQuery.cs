@@ -54,6 +54,7 @@ internal sealed partial record MonitoringQuery(string Location, string Expressio
     [GeneratedRegex(@"\b(?:by|on)\s*\(([^)]*)\)")]
     private static partial Regex GroupingRegex();
 
-    [GeneratedRegex(@"\{\{\s*(?:\$labels\.)?(\w+)\s*\}\}")]
+    // {{ end }} closes a block of an alert's template.
+    [GeneratedRegex(@"\{\{\s*(?!end\b)(?:\$labels\.)?(\w+)\s*\}\}")]
     private static partial Regex LabelPlaceholderRegex();
 }

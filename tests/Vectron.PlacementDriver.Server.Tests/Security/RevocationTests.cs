@@ -165,9 +165,13 @@ public sealed class RevocationTests : IAsyncLifetime
             server.Authority, replication, options => options with { BackupDirectory = folder });
         await Eventually.TrueAsync(() => replication.Current is { Identity: not null, FeatureLevel: 13 });
 
-        var failure = await Assert.ThrowsAsync<RpcException>(() => PauseAsync("operator"));
+        // An adoption just after the handshake closes the connection, and so may cut off the first call.
+        var failure = await Eventually.ResultAsync(
+            () => Assert.ThrowsAsync<RpcException>(() => PauseAsync("operator")),
+            refusal => refusal.StatusCode == StatusCode.Unauthenticated);
 
         failure.Status.Detail.Should().ContainAll("operator/anna was revoked", "newest.jsonl", "ca.key");
+        replication.Current.Pauses.Should().BeEmpty();
         await PauseAsync("operator token");
 
         Task PauseAsync(string caller) =>
