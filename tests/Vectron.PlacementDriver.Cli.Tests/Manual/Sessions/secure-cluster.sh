@@ -224,7 +224,7 @@ example secure-cluster.md 'route trial'
 install_scrubber_files
 on pd1 example secure-cluster.md 'enable --now vectron-pd-scrub'
 as_scrubber members >/dev/null
-prints 'that needs the role operator' as_scrubber backup -
+prints 'that needs the role backup or operator' as_scrubber backup -
 
 for host in "${nodes[@]}"; do await prints "node-${host#pd}-index.*jsonl$" ls "$host/var/lib/vectron-backups"; done
 example secure-cluster.md 'backup list'
