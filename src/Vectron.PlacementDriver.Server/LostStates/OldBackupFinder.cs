@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Vectron.PlacementDriver.Planning.Restoring;
-using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Commands;
@@ -13,35 +12,12 @@ namespace Vectron.PlacementDriver.Server.LostStates;
 internal sealed partial class OldBackupFinder(
     PlacementDriverOptions options, TimeProvider time, ILogger<OldBackupFinder> logger)
 {
-    private readonly Lock sync = new();
     private readonly ConcurrentDictionary<string, BackupOutline> backupsByPath = new(StringComparer.Ordinal);
-    private readonly HashSet<string> loggedProblems = new(StringComparer.Ordinal);
-    private Task scan = Task.CompletedTask;
-    private long? scanTimestamp;
+    private readonly BackupFolderScan scan =
+        new(options.BackupDirectory, time, (path, problem) => Log.Unreadable(logger, path, problem));
 
-    /// <summary>
-    /// Reads the directory, unless a scan is running or began within the given time. The scan has a thread of its own,
-    /// because a network volume can hang.
-    /// </summary>
-    public Task ScanAsync(TimeSpan maxAge)
-    {
-        if (options.BackupDirectory is not { } directory)
-        {
-            return Task.CompletedTask;
-        }
-
-        lock (sync)
-        {
-            var isFresh = scanTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < maxAge;
-            if (scan.IsCompleted && !isFresh)
-            {
-                scanTimestamp = time.GetTimestamp();
-                scan = DedicatedThread.Run(() => Scan(directory));
-            }
-
-            return scan;
-        }
-    }
+    /// <summary>Reads the directory, unless a scan is running or began within the given time.</summary>
+    public Task ScanAsync(TimeSpan maxAge) => scan.RunAsync(maxAge, Scan);
 
     /// <summary>Returns the command that records a backup of one of these workers; null if there is no news.</summary>
     public Command? PlanRecord(PlacementSnapshot state, IEnumerable<string> raftAddresses)
@@ -59,7 +35,7 @@ internal sealed partial class OldBackupFinder(
     }
 
     /// <summary>Warns that a worker could not wait for the scan.</summary>
-    public void ReportSlowScan() => Warn(options.BackupDirectory!, "reading it takes too long, and continues");
+    public void ReportSlowScan() => scan.ReportSlowScan();
 
     /// <summary>Frees what the scans have found.</summary>
     public void Clear()
@@ -72,27 +48,16 @@ internal sealed partial class OldBackupFinder(
 
     private void Scan(string directory)
     {
-        try
+        var backups = BackupOutline.ReadAllTotals(directory);
+        foreach (var deletedFile in backupsByPath.Keys.Except(backups.Select(backup => backup.Path)))
         {
-            var backups = BackupOutline.ReadAllTotals(directory);
-            foreach (var deletedFile in backupsByPath.Keys.Except(backups.Select(backup => backup.Path)))
-            {
-                backupsByPath.TryRemove(deletedFile, out _);
-            }
+            backupsByPath.TryRemove(deletedFile, out _);
+        }
 
-            var newestFirst = backups.OrderByDescending(backup => backup.AppliedIndex);
-            foreach (var backupsOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid))
-            {
-                ReadUntilOneIsUsable(backupsOfCluster);
-            }
-        }
-        catch (DirectoryNotFoundException)
+        var newestFirst = backups.OrderByDescending(backup => backup.AppliedIndex);
+        foreach (var backupsOfCluster in newestFirst.GroupBy(backup => backup.ClusterUid))
         {
-            // The directory holds no backups, and this node's first backup will create it.
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            Warn(directory, failure.Message);
+            ReadUntilOneIsUsable(backupsOfCluster);
         }
     }
 
@@ -112,23 +77,7 @@ internal sealed partial class OldBackupFinder(
                 return;
             }
 
-            Warn(backup.Path, backup.Problem);
-        }
-    }
-
-    private void Warn(string path, string problem)
-    {
-        if (IsNewProblem($"{path}: {problem}"))
-        {
-            Log.Unreadable(logger, path, problem);
-        }
-    }
-
-    private bool IsNewProblem(string problem)
-    {
-        lock (sync)
-        {
-            return loggedProblems.Add(problem);
+            scan.Warn(backup.Path, backup.Problem);
         }
     }
 

@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Restoring;
-using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Scheduling;
@@ -24,9 +22,8 @@ internal sealed partial class OldRevocationFinder(
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(30);
 
     private readonly Lock sync = new();
-    private readonly ConcurrentDictionary<string, bool> loggedProblems = new(StringComparer.Ordinal);
-    private Task scan = Task.CompletedTask;
-    private long? scanTimestamp;
+    private readonly BackupFolderScan scan =
+        new(options.BackupDirectory, time, (path, problem) => Log.Unreadable(logger, path, problem));
 
     // What the last scan has found, and the state may lack. It is still proposed if the cluster has filled meanwhile.
     private ImmutableQueue<AdoptRevocations> findings = [];
@@ -45,33 +42,12 @@ internal sealed partial class OldRevocationFinder(
         return PlanAdoption(state);
     }
 
-    /// <summary>
-    /// Reads the folder if the cluster is empty, unless a scan is running or recent. The scan has a thread of its own,
-    /// because a network volume can hang.
-    /// </summary>
-    public Task ScanIfEmptyAsync(PlacementSnapshot state)
-    {
-        if (!LostState.IsPossible(state) || options.BackupDirectory is not { } directory
-            || state.Identity is not { } cluster)
-        {
-            return Task.CompletedTask;
-        }
-
-        lock (sync)
-        {
-            var isFresh = scanTimestamp is { } timestamp && time.GetElapsedTime(timestamp) < ScanInterval;
-            if (scan.IsCompleted && !isFresh)
-            {
-                scanTimestamp = time.GetTimestamp();
-                scan = DedicatedThread.Run(() => Scan(directory, cluster));
-            }
-
-            return scan;
-        }
-    }
+    /// <summary>Reads the folder if the cluster is empty, unless a scan is running or recent.</summary>
+    public Task ScanIfEmptyAsync(PlacementSnapshot state) =>
+        LostState.IsPossible(state) && state.Identity is { } cluster ? ScanAsync(cluster) : Task.CompletedTask;
 
     /// <summary>Warns that a change could not wait for the scan.</summary>
-    public void ReportSlowScan() => Warn(options.BackupDirectory!, "reading it takes too long, and continues");
+    public void ReportSlowScan() => scan.ReportSlowScan();
 
     /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
     public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
@@ -95,29 +71,21 @@ internal sealed partial class OldRevocationFinder(
         }
     }
 
+    private Task ScanAsync(ClusterIdentity cluster) =>
+        scan.RunAsync(ScanInterval, directory => Scan(directory, cluster));
+
     private void Scan(string directory, ClusterIdentity cluster)
     {
-        try
+        var commands = BackupOutline.ReadAllTotals(directory)
+            .Select(ReadAgainIfUnreadable)
+            .Where(backup => backup.ClusterNumber == cluster.Number && backup.ClusterUid != cluster.Uid)
+            .GroupBy(backup => backup.ClusterUid)
+            .SelectMany(SortNewestFirst)
+            .SelectMany(ReadNewestUsable)
+            .ToList();
+        lock (sync)
         {
-            var commands = BackupOutline.ReadAllTotals(directory)
-                .Select(ReadAgainIfUnreadable)
-                .Where(backup => backup.ClusterNumber == cluster.Number && backup.ClusterUid != cluster.Uid)
-                .GroupBy(backup => backup.ClusterUid)
-                .SelectMany(SortNewestFirst)
-                .SelectMany(ReadNewestUsable)
-                .ToList();
-            lock (sync)
-            {
-                findings = [.. commands];
-            }
-        }
-        catch (DirectoryNotFoundException)
-        {
-            // The directory holds no backups, and this node's first backup will create it.
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            Warn(directory, failure.Message);
+            findings = [.. commands];
         }
     }
 
@@ -127,7 +95,7 @@ internal sealed partial class OldRevocationFinder(
         var backup = totals.Problem is null ? totals : BackupOutline.ReadRevocations(totals.Path);
         if (backup.Problem is { } problem)
         {
-            Warn(backup.Path, problem);
+            scan.Warn(backup.Path, problem);
         }
 
         return backup;
@@ -155,18 +123,10 @@ internal sealed partial class OldRevocationFinder(
                 return commands;
             }
 
-            Warn(backup.Path, problem);
+            scan.Warn(backup.Path, problem);
         }
 
         return [];
-    }
-
-    private void Warn(string path, string problem)
-    {
-        if (loggedProblems.TryAdd($"{path}: {problem}", true))
-        {
-            Log.Unreadable(logger, path, problem);
-        }
     }
 
     private static partial class Log
