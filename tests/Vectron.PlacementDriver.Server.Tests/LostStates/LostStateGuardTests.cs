@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.V1;
@@ -222,12 +221,15 @@ public sealed class LostStateGuardTests : IDisposable
     private static void Initialize(InMemoryReplicationHost host, char uid) =>
         host.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uid, 32)), ClusterSettings.Default));
 
+    // The empty list overrides the tasks, which are registered later. Their scans would empty a test's pipe.
     private Task<RunningServer> StartAsync(string? backupDirectory = null) => RunningServer.StartAsync(
         cluster,
         time,
         mapPeerEndpoints: null,
         options => options with { BackupDirectory = backupDirectory ?? directory },
-        services => services.RemoveAll<IScheduledTask>().AddSingleton<ILogger<OldBackupFinder>>(scanLog));
+        services => services
+            .AddSingleton<IEnumerable<IScheduledTask>>([])
+            .AddSingleton<ILogger<OldBackupFinder>>(scanLog));
 
     private void Save(string name, string text) => File.WriteAllText(Path.Combine(directory, $"{name}.jsonl"), text);
 
