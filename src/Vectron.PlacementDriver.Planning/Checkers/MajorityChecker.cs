@@ -15,6 +15,13 @@ internal sealed class MajorityChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
+    /// <summary>Whether writes fail for lack of a majority. Members that only the driver misses still vote.</summary>
+    public static bool FailsWrites(PlacementSnapshot snapshot, in ShardTally tally) =>
+        !tally.HasLiveMajority && !SignsOfLife.IsStillLed(snapshot, tally.Shard);
+
+    /// <summary>Whether reads fail too, because no replica is live.</summary>
+    public static bool FailsReads(in ShardTally tally) => tally.Health == ShardHealth.None;
+
     public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLiveMajority;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
@@ -23,7 +30,8 @@ internal sealed class MajorityChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var snapshot = context.Snapshot;
-        var failingCount = SignsOfLife.CountUnled(snapshot, shardIds);
+        var tallies = shardIds.Select(id => ShardTally.Of(snapshot, snapshot.Shards[id])).ToList();
+        var failingCount = tallies.Count(tally => FailsWrites(snapshot, tally));
         if (failingCount == 0)
         {
             const string Problem = "no live majority, but the live replicas still name a leader, so writes should work";
@@ -33,7 +41,7 @@ internal sealed class MajorityChecker : ShardChecker
             };
         }
 
-        var failure = DescribeFailure(snapshot, shardIds, failingCount);
+        var failure = DescribeFailure(tallies, failingCount);
         if (DroppedCollections.Describe(snapshot, shardIds) is { ExplainsAll: true } dropped)
         {
             return ShardsHave(Severity.Error, shardIds, failure, dropped.Text);
@@ -52,18 +60,16 @@ internal sealed class MajorityChecker : ShardChecker
                 Severity.Error, shardIds, failure, $"{advice}: a shard without a majority cannot replace its replicas");
     }
 
-    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds, int failingCount)
+    private static string DescribeFailure(List<ShardTally> tallies, int failingCount)
     {
-        var scope = failingCount == shardIds.Count ? "" : InvariantText.Of($" on {failingCount} of them");
-        var withoutLiveReplica = shardIds
-            .Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]))
-            .Count(tally => tally.Health == ShardHealth.None);
+        var scope = failingCount == tallies.Count ? "" : InvariantText.Of($" on {failingCount} of them");
+        var withoutLiveReplica = tallies.Count(tally => FailsReads(tally));
         if (withoutLiveReplica == 0)
         {
             return $"no live majority, so writes fail{scope}";
         }
 
-        if (withoutLiveReplica == shardIds.Count)
+        if (withoutLiveReplica == tallies.Count)
         {
             return "no live replica, so reads and writes fail";
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.History;
@@ -33,9 +34,8 @@ public static class OutagePlanner
         var failures = new SortedDictionary<string, Failure>(StringComparer.Ordinal);
         foreach (var shard in state.Shards.Values.Where(HealthContext.ShouldCheck))
         {
-            // Members that are only cut off from the driver still take writes, as the check says too.
             var tally = ShardTally.Of(state, shard);
-            if (tally.HasLiveMajority || SignsOfLife.IsStillLed(state, shard))
+            if (!MajorityChecker.FailsWrites(state, tally))
             {
                 continue;
             }
@@ -45,7 +45,7 @@ public static class OutagePlanner
                 failures[shard.Collection] = failure = new Failure();
             }
 
-            failure.ReadsFail |= tally.Health == ShardHealth.None;
+            failure.ReadsFail |= MajorityChecker.FailsReads(tally);
             var missing = state.GetReplicas(shard).Where(replica => !replica.IsLive);
             failure.WorkerIds.UnionWith(missing.Select(replica => replica.WorkerId));
         }
