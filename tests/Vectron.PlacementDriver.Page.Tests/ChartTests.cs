@@ -24,6 +24,7 @@ public sealed class ChartTests(Browser browser)
         await fixture.NavigateAsync("overview");
 
         await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Img, new() { Name = "Queries on all workers: now 72 per second" })).ToBeVisibleAsync();
+        await Assertions.Expect(fixture.Page.Locator(".chart").First).ToContainTextAsync("Times in UTC");
         (await GetChartRatesAsync(fixture)).Should().HaveCount(180).And.OnlyContain(rate => rate >= 5);
 
         // Both charts fill the area under their line. Check that the pixels a quarter of the way from the left edge are

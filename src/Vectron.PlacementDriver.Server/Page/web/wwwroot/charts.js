@@ -1,4 +1,5 @@
 import { html, useLayoutEffect, useRef, uPlot } from "./vendor.js";
+import { formatZone } from "./activity.js";
 import { formatCompact } from "./model.js";
 
 const HEIGHT_PX = 150;
@@ -49,5 +50,6 @@ export function LiveChart({ title, unit, samples, getValue }) {
     <figure class="card chart">
       <figcaption>${title}<b>${latestValueText} <small>${unit}</small></b></figcaption>
       <div ref=${container} role="img" aria-label=${`${title}: now ${latestValueText} ${unit}`}></div>
+      <small class="zone">Times in ${formatZone(new Date())}</small>
     </figure>`;
 }
