@@ -22,4 +22,7 @@ internal abstract record Report
 
     /// <summary>Writes the report as human-readable text.</summary>
     public abstract void Render(IAnsiConsole console);
+
+    /// <summary>Converts a figure for which the API sends 0 if it is unknown.</summary>
+    protected static long? NullIfZero(long value) => value == 0 ? null : value;
 }

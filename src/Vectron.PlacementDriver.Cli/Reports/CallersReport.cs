@@ -52,8 +52,6 @@ internal sealed record CallersReport(
         credential.Name, credential.Role, credential.Kind, credential.Id, NullIfZero(credential.LastUsedUnixMs),
         credential.Revoked);
 
-    private static long? NullIfZero(long unixMs) => unixMs == 0 ? null : unixMs;
-
     /// <summary>A certificate or token. Its id is a serial number, or the start of a hash in the token list.</summary>
     internal sealed record CallerRow(
         string Name, string Role, string Kind, string Id, long? LastUsedUnixMs, bool Revoked);

@@ -76,8 +76,6 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
     private static OutageRow CreateRow(CollectionOutage outage) => new(
         outage.Collection, outage.SinceUnixMs, NullIfZero(outage.UntilUnixMs), outage.ReadsFail, [.. outage.WorkerIds]);
 
-    private static long? NullIfZero(long value) => value == 0 ? null : value;
-
     private static string FormatBeginning(long revision, long unixMs) =>
         $"revision {Display.Format(revision)} ({Display.FormatTime(unixMs)})";
 
