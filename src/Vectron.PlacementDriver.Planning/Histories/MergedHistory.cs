@@ -13,6 +13,17 @@ public static class MergedHistory
         return Merge(Merge(Backwards(state.History.Entries), Backwards(state.LastingHistory.Entries)), settings);
     }
 
+    /// <summary>Counts the events that would be gone if each list kept only its newest entries.</summary>
+    internal static int CountLost(PlacementSnapshot state, int keptCount)
+    {
+        var shortened = state with
+        {
+            History = HistoryLedger.Of([.. state.History.Entries.TakeLast(keptCount)]),
+            LastingHistory = HistoryLedger.Of([.. state.LastingHistory.Entries.TakeLast(keptCount)]),
+        };
+        return NewestFirst(state).Count() - NewestFirst(shortened).Count();
+    }
+
     private static IEnumerable<T> Backwards<T>(IReadOnlyList<T> items)
     {
         for (var i = items.Count - 1; i >= 0; i--)

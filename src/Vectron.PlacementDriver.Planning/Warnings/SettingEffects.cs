@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Advice;
+using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Placement;
@@ -24,8 +25,7 @@ internal static class SettingEffects
         "replication_factor" => DescribeWorkerShortage(state),
         "disk_high_water_milli_percent" => DescribeFullDisks(state),
         "down_after_ms" => DescribeReplacedWorkers(state),
-        "history_kept" when state.History.Entries.Count - change.To is > 0 and var surplus =>
-            $"the history loses its {Plural.Of(surplus, "oldest event")} for good",
+        "history_kept" => DescribeLostEvents(state),
         "split_vectors" or "split_mebibytes" or "split_queries_per_second" when change.To > 0 =>
             DescribeReshapes(state, ReshapeKind.Split, "split"),
         "merge_vectors" when change.To > 0 => DescribeReshapes(state, ReshapeKind.Merge, "merge"),
@@ -35,6 +35,11 @@ internal static class SettingEffects
 
     private static string? DescribeLimit(int count, long limit, string noun) =>
         count >= limit ? $"the cluster has {Plural.Of(count, noun)}, so new ones are refused" : null;
+
+    private static string? DescribeLostEvents(PlacementSnapshot state) =>
+        MergedHistory.CountLost(state, state.Settings.HistoryKept) is > 0 and var count
+            ? $"the history loses {Plural.Of(count, "older event")} for good"
+            : null;
 
     private static string? DescribeShardLimit(PlacementSnapshot state)
     {

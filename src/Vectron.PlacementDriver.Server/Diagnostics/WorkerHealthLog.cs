@@ -114,8 +114,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     private void LogIfDrained(Worker? previous, Worker worker)
     {
         var isDrained = worker is { IsDraining: true, Shards.IsEmpty: true };
-        var hadReplicas = previous is { IsRetired: false, Shards.IsEmpty: false };
-        if (isDrained && hadReplicas && quotas.TryReserveLine(DrainedStatus, new object()))
+        var isNews = previous is { IsRetired: false } and not { IsDraining: true, Shards.IsEmpty: true };
+        if (isDrained && isNews && quotas.TryReserveLine(DrainedStatus, new object()))
         {
             Log.WorkerDrained(logger, worker.Id, worker.GrpcAddress);
         }

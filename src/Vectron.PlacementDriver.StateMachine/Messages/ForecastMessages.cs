@@ -24,6 +24,7 @@ internal static class ForecastMessages
         (MessageCode.CollectionProtected, "collection {0:q} would be protected from deletion"),
         (MessageCode.CollectionUnprotected, "collection {0:q} would no longer be protected from deletion"),
         (MessageCode.WorkerDraining, "worker {0} would be drained: its {1:replica} would be moved away"),
+        (MessageCode.DrainCompleted, "the drain of worker {0} would be complete"),
         (MessageCode.WorkerUndrained, "worker {0} would stop draining and keep {1:replica}"),
         (MessageCode.WorkerRemoved, "worker {0} would be removed"),
         // {1}, the cause, is left out.

@@ -128,7 +128,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             RetiringShards = worker.RetiringShards.Remove(shardId),
             MovingShards = worker.MovingShards.Remove(shardId),
         });
-        draft.NoteReleasedReplica(workerId);
+        draft.NoteIfDrained(workerId);
     }
 
     private void AddToWorker(ulong workerId, ulong shardId, Shard shard)

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.State;
 /// <summary>Writes both lists of the history, and keeps the outages that have not ended.</summary>
 internal sealed partial class PlacementDraft
 {
-    // The draining workers that gave up their last replica in the current command.
+    // The workers whose drain the current command has completed.
     private ImmutableSortedSet<ulong> drainedWorkerIds = [];
 
     public HistoryLedger History { get; private set; }
@@ -73,8 +73,8 @@ internal sealed partial class PlacementDraft
         return outage;
     }
 
-    /// <summary>Notes that a worker has lost a replica, which may have completed its drain.</summary>
-    public void NoteReleasedReplica(ulong workerId)
+    /// <summary>Notes the end of a drain, if a worker that has just begun one or lost a replica holds none.</summary>
+    public void NoteIfDrained(ulong workerId)
     {
         if (FindWorker(workerId) is { IsDraining: true, IsRetired: false, Shards.IsEmpty: true }
             && FeatureLevel >= FeatureLevels.LastingHistory)

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Page;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
@@ -90,6 +91,42 @@ public sealed class LastingHistoryTests
         cluster.Current.History.Entries.Count(entry => entry.Text.HasCode(MessageCode.DrainCompleted))
             .Should().Be(entryCount);
         logger.Lines.Select(line => line.Item2).Should().Equal("The drain of worker 1 at worker-1:9190 is complete");
+    }
+
+    [Fact]
+    public void DrainOfAnEmptyWorker_EndsAtOnce_AndOnlyOnce()
+    {
+        var cluster = TestCluster.WithWorkers(1);
+        var logger = new RecordingLogger<WorkerHealthLog>();
+        using var log = new WorkerHealthLog(cluster.Current, new FakeTimeProvider(), logger);
+        cluster.OnApplied = _ => log.Update(cluster.Current);
+
+        cluster.Apply(new DrainWorker(1));
+        cluster.Apply(new DrainWorker(1));
+        cluster.SendHeartbeat(1);
+
+        cluster.Current.History.Entries.TakeLast(2).Select(entry => entry.Text.Code)
+            .Should().Equal(MessageCode.WorkerDraining, MessageCode.DrainCompleted);
+        logger.Lines.Select(line => line.Item2).Should().Equal("The drain of worker 1 at worker-1:9190 is complete");
+    }
+
+    [Fact]
+    public void LowerHistoryKept_WarnsOfTheEventsThatNeitherListKeeps()
+    {
+        var cluster = new TestCluster();
+        Ask(cluster, new UpdateSettings([new SettingValue("history_kept", 5)]));
+        for (var i = 1UL; i <= 5; i++)
+        {
+            Ask(cluster, new RecordMemberChange(MemberChange.Added, i));
+        }
+
+        for (var i = 1UL; i <= 5; i++)
+        {
+            cluster.Apply(new RecordMemberChange(MemberChange.Removed, i));
+        }
+
+        SettingWarnings.Of([new SettingChange("history_kept", From: 5, To: 2)], cluster.Current)
+            .Should().ContainSingle().Which.Should().Contain("loses 6 older events for good");
     }
 
     [Fact]

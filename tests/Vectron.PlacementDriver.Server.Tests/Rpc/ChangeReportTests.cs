@@ -22,7 +22,7 @@ public sealed class ChangeReportTests : ServiceFixture
 
         var history = await Operations.GetHistoryAsync(new GetHistoryRequest { WorkerId = "1" });
         history.Entries.Select(entry => (entry.ChangeKind, entry.By))
-            .Should().Equal(("", ""), ("drain-begun", "anonymous at 127.0.0.1"));
+            .Should().Equal(("", ""), ("drain-begun", "anonymous at 127.0.0.1"), ("", "anonymous at 127.0.0.1"));
     }
 
     [Fact]

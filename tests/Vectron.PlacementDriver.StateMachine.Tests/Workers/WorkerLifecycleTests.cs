@@ -278,7 +278,8 @@ public sealed class WorkerLifecycleTests
             "worker 2 is silent: no heartbeat for 30 s",
             "worker 2 is down: silent for 630 s; its 0 replicas will be replaced, except where the replacement might end up empty",
             "worker 2 is back after 630 s and is no longer down",
-            "worker 2 is draining: its 0 replicas will be moved away");
+            "worker 2 is draining: its 0 replicas will be moved away",
+            "the drain of worker 2 is complete: it holds no replicas");
     }
 
     [Fact]

@@ -44,6 +44,7 @@ public sealed record DrainWorker(ulong WorkerId) : Command
             HistorySubject.Worker,
             MessageCode.WorkerDraining.With(WorkerId, worker.Shards.Count),
             WorkerId);
+        draft.NoteIfDrained(WorkerId);
         return CommandOutcome.Accepted(WorkerId);
     }
 }
