@@ -105,7 +105,7 @@ public static class BalanceExplainer
             return null;
         }
 
-        var problem = $"collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move";
+        var problem = $"collection {QuotedText.Whole(collection.Name)} is lopsided, but no replica can move";
         var source = planning.Pool.Find(fullest.Id)!;
         var target = planning.Pool.Find(emptier.Id)!;
         return $"{problem}: {DescribeFirstObstacle(planning, source, target, collection.Name)}";

@@ -73,7 +73,7 @@ public static class ShardExplainer
 
     private static string DescribeShard(PlacementSnapshot snapshot, Shard shard)
     {
-        var name = InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)}");
+        var name = InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Whole(shard.Collection)}");
         var workers = Wording.FormatWorkers(shard.Replicas);
         var redundancy = ShardTally.Of(snapshot, shard).Describe();
         var leader = DescribeLeader(snapshot, shard);

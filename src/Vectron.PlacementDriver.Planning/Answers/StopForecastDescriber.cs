@@ -200,8 +200,8 @@ internal static class StopForecastDescriber
         var collections = shards
             .DistinctBy(shard => shard.Collection)
             .OrderBy(shard => shard.Collection, StringComparer.Ordinal)
-            .Select(shard => InvariantText.Of(
-                $"collection {QuotedText.Of(shard.Collection)} has the replication factor {shard.ReplicationFactor}"))
+            .Select(shard => $"collection {QuotedText.Whole(shard.Collection)} "
+                + InvariantText.Of($"has the replication factor {shard.ReplicationFactor}"))
             .ToArray();
         var named = string.Join(", ", collections.Take(MaxNamedCollections));
         var otherCount = collections.Length - MaxNamedCollections;

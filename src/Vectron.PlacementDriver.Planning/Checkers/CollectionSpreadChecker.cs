@@ -128,7 +128,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
     private static Violation Describe(HealthContext context, Collection collection, Worker fullest, Worker emptier)
     {
         var spread = context.GetSpread(collection.Name);
-        var problem = $"collection {QuotedText.Of(collection.Name)} is lopsided: "
+        var problem = $"collection {QuotedText.Whole(collection.Name)} is lopsided: "
             + InvariantText.Of($"worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
             + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, ")
             + InvariantText.Of($"and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}");

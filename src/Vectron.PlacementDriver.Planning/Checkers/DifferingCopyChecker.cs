@@ -41,7 +41,7 @@ internal sealed class DifferingCopyChecker : ShardChecker
     private static AdviceText Advise(PlacementSnapshot snapshot, Shard[] shards)
     {
         var shard = shards[0];
-        var newCollection = $"load the vectors of {QuotedText.Of(shard.Collection)} into a new collection";
+        var newCollection = $"load the vectors of {QuotedText.Whole(shard.Collection)} into a new collection";
         var check = "a lost insert and a missed delete look the same. Run " + ShellCommand.Of("scrub", shard.Collection)
             + ", and check the ids against your source. ";
         if (!RepairAdvice.MayBePossible(snapshot, [shard]))

@@ -33,7 +33,7 @@ internal sealed class IdleShardChecker : ShardChecker
         var others = collections.Length > 1
             ? ", and in the others that " + ShellCommand.Of("shards --problems") + " lists"
             : "";
-        var advice = $"write once to each shard of collection {QuotedText.Of(collections[0])}" + others + ". "
+        var advice = $"write once to each shard of collection {QuotedText.Whole(collections[0])}" + others + ". "
             + "Deleting an id that never existed is enough; see 'Idle shards' in docs/reference/scheduling.md";
         var problem = $"{Wording.FormatShards(shardIds, "needs", "need")} one write before a replica can be added: "
             + "a leader that reports no applied index would leave the new replica empty";

@@ -55,7 +55,7 @@ internal sealed class LargeShardChecker : ClusterChecker
     private static Violation Describe(HealthContext context, Collection collection, LargeShard[] shards, long limit)
     {
         var (largest, size) = shards[0];
-        var problem = InvariantText.Of($"shard {largest.Id} of collection {QuotedText.Of(collection.Name)} holds ")
+        var problem = InvariantText.Of($"shard {largest.Id} of collection {QuotedText.Whole(collection.Name)} holds ")
             + InvariantText.Of($"{size.Vectors} vectors ({ByteSize.Format(size.Bytes)}), ")
             + "so it may take minutes to restart or move";
         if (shards.Length > 1)

@@ -40,6 +40,6 @@ internal sealed class LeftFolderChecker : WorkerChecker
     private static string DescribeFolders(string collectionName, IEnumerable<ulong> shardIds)
     {
         var folderNames = shardIds.Select(id => InvariantText.Of($"shard-{id}"));
-        return $"collection {QuotedText.Of(collectionName)} ({string.Join(", ", folderNames)})";
+        return $"collection {QuotedText.Whole(collectionName)} ({string.Join(", ", folderNames)})";
     }
 }

@@ -92,7 +92,7 @@ internal sealed class LocationSpellingChecker : ClusterChecker
 
     private static Violation DescribeRule(Collection collection, string name, Spelling[] missed) => new(
         Severity.Warning,
-        $"the zone {QuotedText.Of(name)} in a rule of collection {QuotedText.Of(collection.Name)} does not match "
+        $"the zone {QuotedText.Of(name)} in a rule of collection {QuotedText.Whole(collection.Name)} does not match "
         + $"{Format(missed)}, although the names differ only in letter case or spaces",
         "use one spelling on the workers and in the rule, which 'vectron-pd placement set' changes");
 

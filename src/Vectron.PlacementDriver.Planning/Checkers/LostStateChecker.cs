@@ -95,7 +95,7 @@ internal sealed class LostStateChecker : ClusterChecker
         return early.Length switch
         {
             0 => null,
-            1 => $"collection {QuotedText.Of(early[0].Name)}",
+            1 => $"collection {QuotedText.Whole(early[0].Name)}",
             _ => InvariantText.Of($"{early.Length} collections that existed at {Wording.FormatTime(skipUnixMs)}"),
         };
     }

@@ -72,7 +72,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
     {
         var names = new SortedSet<string>(shards.Select(shard => shard.Collection), StringComparer.Ordinal);
         var noun = names.Count == 1 ? "collection" : "collections";
-        var listed = string.Join(", ", names.Take(MaxListedCollections).Select(name => QuotedText.Of(name)));
+        var listed = string.Join(", ", names.Take(MaxListedCollections).Select(QuotedText.Whole));
         return names.Count > MaxListedCollections
             ? InvariantText.Of($"{noun} {listed} and {names.Count - MaxListedCollections} more")
             : $"{noun} {listed}";

@@ -89,7 +89,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             var command = InvariantText.Of(
                 $"'vectron-pd placement set COLLECTION --replication-factor {suggestedFactor}'");
             var others = collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}";
-            steps.Add($"{command} for {QuotedText.Of(collections[0].Name)}{others}");
+            steps.Add($"{command} for {QuotedText.Whole(collections[0].Name)}{others}");
         }
 
         return "run " + AdviceText.Join(", and ", steps);

@@ -20,7 +20,7 @@ internal sealed class RequestedSplitChecker : ClusterChecker
                 var status = SplitGoal.Check(context.Snapshot, collection.Name, shards);
                 yield return new Violation(
                     Severity.Warning,
-                    $"collection {QuotedText.Of(collection.Name)} is being split into {Plural.Of(shards, "shard")}: "
+                    $"collection {QuotedText.Whole(collection.Name)} is being split into {Plural.Of(shards, "shard")}: "
                         + status.Reason,
                     "wait, or remove what it waits for. To call it off, run "
                         + ShellCommand.Of("collections split --cancel", collection.Name));

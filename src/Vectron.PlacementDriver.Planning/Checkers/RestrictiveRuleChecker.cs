@@ -49,7 +49,7 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
             {
                 yield return new Violation(
                     Severity.Error,
-                    $"collection {QuotedText.Of(collection.Name)} cannot be repaired: {problem}",
+                    $"collection {QuotedText.Whole(collection.Name)} cannot be repaired: {problem}",
                     "correct the rules with 'vectron-pd placement set', or "
                         + context.Advice.PrependRemedyIfUnmovable(
                             collection.Routes.ShardIds, "add workers that satisfy them"));

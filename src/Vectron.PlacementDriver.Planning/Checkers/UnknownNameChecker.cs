@@ -54,7 +54,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
             {
                 yield return new Violation(
                     Severity.Warning,
-                    $"collection {QuotedText.Of(collection.Name)} has a rule that may be misspelt: {problem}",
+                    $"collection {QuotedText.Whole(collection.Name)} has a rule that may be misspelt: {problem}",
                     "correct the rule with 'vectron-pd placement set'; names are case-sensitive");
             }
         }

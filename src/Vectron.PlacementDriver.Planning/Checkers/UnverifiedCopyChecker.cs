@@ -47,7 +47,7 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
             problem += $"; this concerns {Wording.FormatWorkers(allWorkerIds)}";
         }
 
-        var advice = $"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', "
+        var advice = $"check collection {QuotedText.Whole(firstShard.Collection)} with 'vectron-pd scrub', "
             + "then run " + ShellCommand.Of("worker confirm", firstWorkerId);
         return new Violation(Severity.Warning, problem, ScrubAdvice.Adapt(context, shardIds, advice));
     }

@@ -11,8 +11,7 @@ public static class CollectionNames
     /// <param name="maxNames">How many names are shown.</param>
     public static string Format(IEnumerable<string> names, int count, int maxNames)
     {
-        // Names are shown whole, because long ones may differ only at their end.
-        var parts = names.Take(maxNames).Select(name => $"'{name}'").ToList();
+        var parts = names.Take(maxNames).Select(QuotedText.Whole).ToList();
         if (count > parts.Count)
         {
             parts.Add(InvariantText.Of($"{count - parts.Count} more"));

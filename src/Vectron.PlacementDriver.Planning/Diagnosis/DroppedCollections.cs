@@ -30,7 +30,7 @@ internal static class DroppedCollections
         }
 
         var others = dropped.Length == 1 ? "" : $" and {Plural.Of(dropped.Length - 1, "other collection")}";
-        var text = $"running workers lack the shards of {QuotedText.Of(dropped[0])}{others}. A restore cannot bring "
+        var text = $"running workers lack the shards of {QuotedText.Whole(dropped[0])}{others}. A restore cannot bring "
             + "back a collection that was deleted after the backup, because workers cannot start a shard that they "
             + "have dropped: see docs/reference/disasters.md#a-deleted-collection";
         return (text, dropped.Length == names.Length);

@@ -17,7 +17,7 @@ public static class SplitGoal
     {
         if (state.FindCollection(name) is not { } collection)
         {
-            return new(Remaining: 0, GoalVerdict.Withdrawn, $"collection {QuotedText.Of(name)} was deleted");
+            return new(Remaining: 0, GoalVerdict.Withdrawn, $"collection {QuotedText.Whole(name)} was deleted");
         }
 
         if (collection.Split is { } request)

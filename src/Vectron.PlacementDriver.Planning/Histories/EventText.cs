@@ -43,7 +43,7 @@ public static class EventText
     /// <summary>Says for how long a collection has been out; empty if it has no open outage.</summary>
     public static string DescribeOpenOutage(PlacementSnapshot state, string collection, long nowUnixMs) =>
         state.OpenOutages.TryGetValue(collection, out var outage)
-            ? $"Collection {QuotedText.Of(collection)} has been out for {FormatLengths([outage], nowUnixMs)}, "
+            ? $"Collection {QuotedText.Whole(collection)} has been out for {FormatLengths([outage], nowUnixMs)}, "
                 + "and still is."
             : "";
 

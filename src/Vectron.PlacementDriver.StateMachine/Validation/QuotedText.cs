@@ -9,12 +9,17 @@ public static class QuotedText
     private const int MaxLength = 64;
 
     /// <summary>Quotes a value. Control characters are escaped, unpaired surrogates are replaced, and long values are truncated.</summary>
-    public static string Of(string value)
+    public static string Of(string value) => Quote(value, MaxLength);
+
+    /// <summary>Like <see cref="Of"/>, but for a stored name, which may differ from another only at its end.</summary>
+    public static string Whole(string name) => Quote(name, int.MaxValue);
+
+    private static string Quote(string value, int maxLength)
     {
         var text = new StringBuilder("'");
         foreach (var rune in value.EnumerateRunes())
         {
-            if (text.Length >= MaxLength)
+            if (text.Length >= maxLength)
             {
                 return text.Append("...'").ToString();
             }

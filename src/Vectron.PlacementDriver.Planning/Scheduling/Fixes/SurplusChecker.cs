@@ -71,7 +71,7 @@ internal sealed class SurplusChecker : ShardChecker
                 problem + ", and an operator has accepted that the removal may lose vectors",
                 "run " + ShellCommand.Of("moves")
                     + " to follow it. To withdraw that, repeat 'vectron-pd placement set' "
-                    + $"for collection {QuotedText.Of(waived.Collection)} without --accept-loss");
+                    + $"for collection {QuotedText.Whole(waived.Collection)} without --accept-loss");
         }
 
         // Every shard has passed its scrub, or needs none.
@@ -133,7 +133,7 @@ internal sealed class SurplusChecker : ShardChecker
 
     private static string AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)
     {
-        var collection = QuotedText.Of(shard.Collection);
+        var collection = QuotedText.Whole(shard.Collection);
         var remedy = CopyRules.AreAllMarked(snapshot, shard)
             ? $"load a new collection in place of collection {collection}"
             : $"repair the copies that should keep collection {collection}";

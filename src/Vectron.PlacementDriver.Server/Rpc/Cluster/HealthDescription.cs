@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -47,7 +48,7 @@ internal static class HealthDescription
     // Some checks name their collections themselves.
     private static string NameCollections(string problem, Finding finding)
     {
-        var areNamed = finding.Collections.All(name => problem.Contains($"'{name}'", StringComparison.Ordinal));
+        var areNamed = finding.Collections.Select(QuotedText.Whole).All(problem.Contains);
         if (problem.Length == 0 || areNamed)
         {
             return problem;
