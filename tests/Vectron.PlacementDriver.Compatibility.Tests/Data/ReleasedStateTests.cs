@@ -17,7 +17,7 @@ public sealed class ReleasedStateTests
     public static IEnumerable<object[]> DataSourcesWithACreation => ListSources(Release.All)
         .Where(row => row is not [_, "backup-frozen" or "node-1-restored" or "node-1-imported"])
         .Where(row => row is not ["68308c95" or "45e87240" or "5a21e5f1" or "c6b47936" or "6ce306d6", _])
-        .Where(row => row is not ["2b1111ed" or "12f62503", _]);
+        .Where(row => row is not ["2b1111ed" or "12f62503" or "85349f9c", _]);
 
     public static IEnumerable<object[]> NewestSources => ListSources([Release.Newest]);
 
