@@ -77,7 +77,7 @@ public sealed class PlacementStateMachine
 
         // Every retry of an invalid command is invalid too, so its rejection need not be stored. Earlier levels must
         // still store it, because the stored outcomes have to be the same on old and new nodes.
-        if (draft.FeatureLevel >= FeatureLevels.UnstoredInvalidCommands
+        if (draft.FeatureLevel >= Level2.UnstoredInvalidCommands
             && proposal.Command.Validate() is { } commandError)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);

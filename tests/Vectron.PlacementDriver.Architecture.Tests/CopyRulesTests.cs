@@ -7,8 +7,8 @@ public sealed class CopyRulesTests
 {
     private static readonly string[] LevelsOfOldRules =
     [
-        "FeatureLevels.CompleteCopies", "FeatureLevels.MarkedCopies", "FeatureLevels.SearchCopies",
-        "FeatureLevels.ScrubRecords", "FeatureLevels.ContinuousScrubs", "FeatureLevels.CopyReasons",
+        "Level2.CompleteCopies", "Level3.MarkedCopies", "Level4.SearchCopies",
+        "Level4.ScrubRecords", "Level5.ContinuousScrubs", "Level5.CopyReasons",
     ];
 
     [Fact]

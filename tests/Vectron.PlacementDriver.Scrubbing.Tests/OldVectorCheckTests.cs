@@ -232,7 +232,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     [Trait("Category", "Long")]
     public async Task Memory_AtLevel12_OutlastsAnOutageAndAScrubByHand()
     {
-        await StartAsync(featureLevel: FeatureLevels.MissedIds - 1);
+        await StartAsync(featureLevel: Level13.MissedIds - 1);
         SetIsolated(true);
         (await VisitAsync()).Should().Contain("was not checked");
         SetIsolated(false);
@@ -345,7 +345,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     // A scrub by hand erases only a finding that has no missed id.
     private async Task EraseFindingAsync()
     {
-        await FindPoorIndexAsync(featureLevel: FeatureLevels.MissedIds - 1);
+        await FindPoorIndexAsync(featureLevel: Level13.MissedIds - 1);
         await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         PoorIndex.Should().BeNull();
     }

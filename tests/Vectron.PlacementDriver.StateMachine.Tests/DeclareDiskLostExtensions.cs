@@ -7,5 +7,5 @@ internal static class DeclareDiskLostExtensions
 {
     /// <summary>Returns the forced command for a feature level. A level without the guard needs no force.</summary>
     public static DeclareDiskLost ForcedAt(this DeclareDiskLost command, int featureLevel) =>
-        featureLevel >= FeatureLevels.GuardedDisks ? command with { Force = true } : command;
+        featureLevel >= Level12.GuardedDisks ? command with { Force = true } : command;
 }

@@ -96,7 +96,7 @@ internal static class RouteRanking
     private static bool DoesDoubtCount(in Replica replica)
     {
         if (replica is not { Reason: CopyReason.Doubt, IsProven: false }
-            || replica.State.FeatureLevel < FeatureLevels.CutOffFollowers)
+            || replica.State.FeatureLevel < Level12.CutOffFollowers)
         {
             return false;
         }

@@ -29,7 +29,7 @@ internal static class BackupFormat
         }
 
         var blocked = state.Revocations?.FirstOrDefault(entry => entry.IsBlocked);
-        if (blocked is not null && maxVersion < FeatureLevels.LastingRevocations)
+        if (blocked is not null && maxVersion < Level13.LastingRevocations)
         {
             throw RpcStatus.FailedPrecondition(
                 $"backup format {maxVersion} cannot say that '{blocked.Name}' stays revoked, so a renewed certificate "

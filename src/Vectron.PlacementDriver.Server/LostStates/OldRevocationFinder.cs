@@ -52,7 +52,7 @@ internal sealed partial class OldRevocationFinder(
     /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
     public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
     {
-        if (state.FeatureLevel < FeatureLevels.LastingRevocations)
+        if (state.FeatureLevel < Level13.LastingRevocations)
         {
             return null;
         }

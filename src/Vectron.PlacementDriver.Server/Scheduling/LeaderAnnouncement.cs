@@ -23,7 +23,7 @@ internal sealed class LeaderAnnouncement(IReplicationHost replication) : ISchedu
         }
 
         announcedTerm = status.Term;
-        if (state.FeatureLevel < FeatureLevels.LastingHistory)
+        if (state.FeatureLevel < Level13.LastingHistory)
         {
             // An entry after the upgrade would have the wrong time.
             return null;

@@ -187,7 +187,7 @@ internal sealed class MoveScheduler(
         if (!reshapes.IsEmpty)
         {
             var takesBackups = options?.BackupDirectory is not null
-                && snapshot.FeatureLevel >= FeatureLevels.GuardedSplits;
+                && snapshot.FeatureLevel >= Level13.GuardedSplits;
             return new StartReshapes(reshapes) { TakesBackups = takesBackups ? true : null };
         }
 

@@ -30,7 +30,7 @@ internal sealed class OutageMonitor(IReplicationHost replication, TimeProvider t
     {
         var (status, state) = (replication.Status, replication.Current);
         var isLeading = status is { Role: RaftRole.Leader, WaitingFor: "" };
-        if (!isLeading || state.FeatureLevel < FeatureLevels.LastingHistory)
+        if (!isLeading || state.FeatureLevel < Level13.LastingHistory)
         {
             return null;
         }

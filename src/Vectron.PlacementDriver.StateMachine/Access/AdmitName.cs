@@ -17,7 +17,7 @@ public sealed record AdmitName(string Name, long IssuedUpToUnixMs) : Command
     public override string? Validate() => TextRule.ValidateRequired("name", Name, RevocationList.MaxNameBytes);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LastingRevocations;
+    public override int GetRequiredFeatureLevel() => Level13.LastingRevocations;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + Name.Length;

@@ -34,7 +34,7 @@ public sealed record AdoptRevocations(string BackupFile, ImmutableArray<Revocati
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LastingRevocations;
+    public override int GetRequiredFeatureLevel() => Level13.LastingRevocations;
 
     /// <inheritdoc/>
     public override int EstimateBytes() =>

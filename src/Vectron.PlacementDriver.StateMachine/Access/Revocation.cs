@@ -10,15 +10,15 @@ namespace Vectron.PlacementDriver.StateMachine.Access;
 public sealed record Revocation(string Name, long IssuedUpToUnixMs, long RevokedUnixMs)
 {
     /// <summary>When the name was last revoked until further notice; null if only older levels revoked it.</summary>
-    [SinceLevel(FeatureLevels.LastingRevocations)]
+    [SinceLevel(Level13.LastingRevocations)]
     public long? BlockedUnixMs { get; init; }
 
     /// <summary>When the name was last admitted; null for never.</summary>
-    [SinceLevel(FeatureLevels.LastingRevocations)]
+    [SinceLevel(Level13.LastingRevocations)]
     public long? AdmittedUnixMs { get; init; }
 
     /// <summary>The backup in which an empty cluster has found the last decision; null for any other source.</summary>
-    [SinceLevel(FeatureLevels.LastingRevocations)]
+    [SinceLevel(Level13.LastingRevocations)]
     public string? BackupFile { get; init; }
 
     /// <summary>Whether every credential of the name is refused, whatever its time of issue.</summary>

@@ -19,14 +19,14 @@ public sealed record RevokeName(string Name, long IssuedUpToUnixMs) : Command
     public override string? Validate() => TextRule.ValidateRequired("name", Name, RevocationList.MaxNameBytes);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.Revocations;
+    public override int GetRequiredFeatureLevel() => Level12.Revocations;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + Name.Length;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var blocks = draft.FeatureLevel >= FeatureLevels.LastingRevocations;
+        var blocks = draft.FeatureLevel >= Level13.LastingRevocations;
         var earlier = RevocationList.Find(draft.Revocations, Name);
         if (earlier is not null && earlier.IssuedUpToUnixMs >= IssuedUpToUnixMs && earlier.IsBlocked == blocks)
         {

@@ -48,6 +48,6 @@ public static class AnswerLimit
     {
         var defaultCount = getMaxCount(ClusterSettings.Default);
         var maxBytes = GrowthBytes * Math.Max(getMaxCount(draft.Settings), defaultCount) / defaultCount;
-        return draft.FeatureLevel < FeatureLevels.AnswerLimits || bytes <= maxBytes;
+        return draft.FeatureLevel < Level12.AnswerLimits || bytes <= maxBytes;
     }
 }

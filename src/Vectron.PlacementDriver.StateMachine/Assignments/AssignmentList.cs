@@ -98,7 +98,7 @@ public static class AssignmentList
 
         // A search-only worker reports no epochs, so it never releases a deleted shard. At early feature levels, a
         // deleted shard therefore always stays listed until it leaves the state.
-        if (snapshot.FeatureLevel < FeatureLevels.PromptDeletion)
+        if (snapshot.FeatureLevel < Level5.PromptDeletion)
         {
             return true;
         }
@@ -188,7 +188,7 @@ public static class AssignmentList
         }
 
         // It tells a worker to release the calls that it holds, and to leave the shard out of searches by name.
-        if (shard.Retiring && snapshot.FeatureLevel >= FeatureLevels.GuardedSplits)
+        if (shard.Retiring && snapshot.FeatureLevel >= Level13.GuardedSplits)
         {
             json.Write(",\"retiring\":true"u8);
         }

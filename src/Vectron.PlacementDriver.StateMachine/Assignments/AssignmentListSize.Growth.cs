@@ -49,7 +49,7 @@ public static partial class AssignmentListSize
             }
 
             // With very long names and addresses, even a short list may lack the room for a large collection.
-            var isMeasured = state.FeatureLevel >= FeatureLevels.AnswerLimits
+            var isMeasured = state.FeatureLevel >= Level12.AnswerLimits
                 && (MaxBytesOfAnyEntry * worker.Shards.Count) + addedBytes > MaxBytes;
             var listBytes = isMeasured ? SumEntries(state, worker) : EstimateList(state, worker);
             if (listBytes + addedBytes > MaxBytes)

@@ -25,7 +25,7 @@ public static partial class AssignmentListSize
 
     /// <summary>Whether the list stays within <see cref="MaxBytes"/> if it grows by so many bytes.</summary>
     internal static bool HasSearchOnlyListRoom(PlacementDraft state, long addedBytes) =>
-        state.FeatureLevel < FeatureLevels.AnswerLimits || state.AssignmentBytes.OfSearchOnly + addedBytes <= MaxBytes;
+        state.FeatureLevel < Level12.AnswerLimits || state.AssignmentBytes.OfSearchOnly + addedBytes <= MaxBytes;
 
     /// <summary>An upper bound for a shard's entry, which has neither addresses nor node ids.</summary>
     internal static long EstimateSearchOnlyEntry(string collection, ImmutableArray<ulong> replicas) =>

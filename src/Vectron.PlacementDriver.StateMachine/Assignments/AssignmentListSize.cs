@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.StateMachine.Assignments;
 /// </summary>
 /// <remarks>
 /// This file finds the lists that are too large already. AssignmentListSize.Growth.cs decides whether a list has room
-/// for more shards. The estimates serve levels below <see cref="FeatureLevels.CountedLists"/>, and those of memory.
+/// for more shards. The estimates serve levels below <see cref="Level13.CountedLists"/>, and those of memory.
 /// </remarks>
 public static partial class AssignmentListSize
 {
@@ -100,7 +100,7 @@ public static partial class AssignmentListSize
 
     // The size that counts against the limit at the state's feature level.
     private static long Measure(PlacementSnapshot state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.CountedLists ? state.GetListBytes(worker.Id) : SumEntries(state, worker);
+        state.FeatureLevel >= Level13.CountedLists ? state.GetListBytes(worker.Id) : SumEntries(state, worker);
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
 
@@ -162,7 +162,7 @@ public static partial class AssignmentListSize
 
         // This covers the fields node_id, leader_id and preferred_leader, and a long epoch.
         const int FieldBytes = 128;
-        return state.FeatureLevel >= FeatureLevels.Rejoins ? FieldBytes + (BytesPerReplica * replicaCount) : 0;
+        return state.FeatureLevel >= Level12.Rejoins ? FieldBytes + (BytesPerReplica * replicaCount) : 0;
     }
 
     /// <summary>The length of a name in a list.</summary>

@@ -32,7 +32,7 @@ internal static class AbsentWorkerRule
         int replicationFactor,
         ImmutableArray<Worker> present)
     {
-        if (state.FeatureLevel < FeatureLevels.FullFirstPlacement || present.Length >= replicationFactor)
+        if (state.FeatureLevel < Level12.FullFirstPlacement || present.Length >= replicationFactor)
         {
             return null;
         }
@@ -62,7 +62,7 @@ internal static class AbsentWorkerRule
         IPlacementState state, int replicationFactor, int presentCount, ImmutableArray<Worker> absent)
     {
         var missingCount = (replicationFactor / 2) + 1 - presentCount;
-        if (state.FeatureLevel < FeatureLevels.MajorityAtCreation || missingCount <= 0)
+        if (state.FeatureLevel < Level13.MajorityAtCreation || missingCount <= 0)
         {
             return null;
         }

@@ -43,8 +43,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => this switch
     {
-        { FirstShardId: not null } => FeatureLevels.DistinctShardIds,
-        { Options: not null } => FeatureLevels.CollectionOptions,
+        { FirstShardId: not null } => Level12.DistinctShardIds,
+        { Options: not null } => Level3.CollectionOptions,
         _ => FeatureLevels.First,
     };
 
@@ -204,7 +204,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
     private CodedMessage? FindTooLongList(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
     {
-        if (draft.FeatureLevel < FeatureLevels.AssignmentListSizeLimit)
+        if (draft.FeatureLevel < Level2.AssignmentListSizeLimit)
         {
             return null;
         }
@@ -214,7 +214,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return MessageCode.SearchOnlyListFull.With(Name, searchOnly.Id, draft.ShardCount);
         }
 
-        var worker = draft.FeatureLevel >= FeatureLevels.CountedLists
+        var worker = draft.FeatureLevel >= Level13.CountedLists
             ? ListRoom.FindWorkerOverLimit(draft, SketchShards(draft, replicaSets))
             : AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets);
         return worker is null ? null : MessageCode.ListTooLong.With(Name, worker.Id, worker.Shards.Count);

@@ -49,7 +49,7 @@ internal static class DotRule
         && rules.RequiredCapabilities.Contains(WorkerCapability.Dot);
 
     private static bool Applies(IPlacementState state, Distance distance) =>
-        distance == Distance.Dot && state.FeatureLevel >= FeatureLevels.AnnouncedDot;
+        distance == Distance.Dot && state.FeatureLevel >= Level12.AnnouncedDot;
 
     private static bool LacksDot(Worker worker) => !worker.Capabilities.Contains(WorkerCapability.Dot);
 }

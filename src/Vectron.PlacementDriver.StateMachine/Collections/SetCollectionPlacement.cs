@@ -37,10 +37,10 @@ public sealed record SetCollectionPlacement(
     {
         if (Only is not null)
         {
-            return FeatureLevels.PartialRuleChanges;
+            return Level12.PartialRuleChanges;
         }
 
-        return AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
+        return AcceptsLoss is null ? base.GetRequiredFeatureLevel() : Level5.CopyReasons;
     }
 
     /// <inheritdoc/>

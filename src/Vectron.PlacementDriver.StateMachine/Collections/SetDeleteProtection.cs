@@ -14,7 +14,7 @@ public sealed record SetDeleteProtection(string Name, bool IsProtected) : Comman
     public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.CollectionOptions;
+    public override int GetRequiredFeatureLevel() => Level3.CollectionOptions;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

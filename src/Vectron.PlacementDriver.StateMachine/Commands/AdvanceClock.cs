@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 internal sealed record AdvanceClock : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LostStates;
+    public override int GetRequiredFeatureLevel() => Level9.LostStates;
 
     internal override CommandOutcome Apply(PlacementDraft draft) => CommandOutcome.Accepted();
 }

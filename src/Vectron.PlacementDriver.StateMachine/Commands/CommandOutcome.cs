@@ -37,14 +37,14 @@ public sealed record CommandOutcome
     /// Set only for a steady heartbeat, which needs no log entry: the time at which the leader buffered it. The state
     /// does not show such a heartbeat yet.
     /// </summary>
-    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    [SinceLevel(Level4.SuspectWorkers)]
     public long? HeartbeatUnixMs { get; init; }
 
     /// <summary>
     /// Whether an accepted command changed the state. Null unless its proposal has <see cref="Proposal.By"/>, because
     /// only such a caller is told.
     /// </summary>
-    [SinceLevel(FeatureLevels.QuietRepeats)]
+    [SinceLevel(Level12.QuietRepeats)]
     public bool? Changed { get; init; }
 
     /// <summary>Whether the command was accepted.</summary>

@@ -18,9 +18,9 @@ public sealed record Proposal(Guid Id, Command Command, IdempotencyKey? Key = nu
     public string? By { get; init; }
 
     /// <summary>Whether the cluster's feature level allows <see cref="By"/>.</summary>
-    public static bool MayNameCaller(IPlacementState state) => state.FeatureLevel >= FeatureLevels.HistoryActors;
+    public static bool MayNameCaller(IPlacementState state) => state.FeatureLevel >= Level12.HistoryActors;
 
     /// <summary>The lowest feature level whose nodes can read the proposal.</summary>
     internal int GetRequiredFeatureLevel() =>
-        Math.Max(Command.GetRequiredFeatureLevel(), By is null ? FeatureLevels.First : FeatureLevels.HistoryActors);
+        Math.Max(Command.GetRequiredFeatureLevel(), By is null ? FeatureLevels.First : Level12.HistoryActors);
 }

@@ -40,7 +40,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
+    public override int GetRequiredFeatureLevel() => Level3.MarkedCopies;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
@@ -72,7 +72,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         var confirmsEmptiness = heldShards.Any(AwaitsConfirmationAsEmpty);
-        var skipsRepeat = draft.FeatureLevel >= FeatureLevels.QuietRepeats && !confirmsEmptiness;
+        var skipsRepeat = draft.FeatureLevel >= Level12.QuietRepeats && !confirmsEmptiness;
         if (skipsRepeat && IsRepeat(draft, worker, heldShards))
         {
             return CommandOutcome.Accepted((ulong)heldShards.Length);
@@ -89,7 +89,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         // Record the worker as caught up with the logs of its shards, so that a later outage shows what it has missed.
-        long? confirmedRevision = draft.FeatureLevel >= FeatureLevels.DecidingFields ? draft.NextRevision : null;
+        long? confirmedRevision = draft.FeatureLevel >= Level13.DecidingFields ? draft.NextRevision : null;
         draft.Put(ReplicaIndexes.RaiseAllToHighest(draft, worker) with { ConfirmedRevision = confirmedRevision });
         var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
         draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
@@ -106,7 +106,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         SortedSet<ulong> workerIds = draft.CopyRules.DependsOnReplicas(worker)
             ? [WorkerId, .. heldShards.SelectMany(shard => shard.Replicas)]
             : [WorkerId];
-        if (draft.FeatureLevel < FeatureLevels.DecidingFields)
+        if (draft.FeatureLevel < Level13.DecidingFields)
         {
             return Level12Readers.FindEventSince(draft.History, WorkerId, workerIds, Revision);
         }

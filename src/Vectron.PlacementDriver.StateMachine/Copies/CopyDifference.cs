@@ -16,13 +16,13 @@ public readonly record struct CopyDifference(ulong WorkerId, ulong HolderId, str
     /// <summary>
     /// How much of the holder's own sample the lacking copy had, from 0 to 100, rounded down; null if it is unknown.
     /// </summary>
-    [SinceLevel(FeatureLevels.DifferenceShares)]
+    [SinceLevel(Level12.DifferenceShares)]
     public int? HeldPercent { get; init; }
 
     /// <summary>
     /// The revision up to which <see cref="HeldPercent"/> allows for the reasons against the holder. The state sets it
     /// for each difference with a share. Otherwise it is null.
     /// </summary>
-    [SinceLevel(FeatureLevels.DifferenceShares)]
+    [SinceLevel(Level12.DifferenceShares)]
     public long? Revision { get; init; }
 }

@@ -21,7 +21,7 @@ public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, i
 
     /// <summary>Returns the finding with what a repair would lose, if the feature level knows repairs.</summary>
     public CopyFinding WithRisk(bool onlyLacks, int atRiskPerMille, int featureLevel) =>
-        featureLevel < FeatureLevels.CopyRepairs
+        featureLevel < Level13.CopyRepairs
             ? this
             : this with
             {

@@ -21,6 +21,6 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 public readonly record struct CopyRecord(ulong WorkerId, CopyReason Reason, long Revision, bool HeldMost = false)
 {
     /// <summary>When a scrub first marked the copy; null for any other reason, and if that is not known.</summary>
-    [SinceLevel(FeatureLevels.CopyRepairs)]
+    [SinceLevel(Level13.CopyRepairs)]
     public MarkOrigin? Origin { get; init; }
 }

@@ -30,7 +30,7 @@ internal partial class CopyRules
 
         var isLedByMarkedCopy = state.GetReplica(shard, shard.LeaderId).IsMarked
             && CopyProof.HaveAllFullSnapshots(state, shard);
-        return isLedByMarkedCopy && state.FeatureLevel >= FeatureLevels.CopyRepairs
+        return isLedByMarkedCopy && state.FeatureLevel >= Level13.CopyRepairs
             ? MessageCode.MarkedLeaderWouldSend.With(shard.LeaderId, shard.Id, shard.Collection)
             : MessageCode.CopyUnproven.With(shard.Id);
     }

@@ -29,7 +29,7 @@ internal static class CutOffReplicas
     /// <param name="replicaBefore">The replica as the previous heartbeat showed it.</param>
     /// <param name="heartbeat">The heartbeat.</param>
     public static bool HasStoodStill(in Replica replica, in Replica replicaBefore, RecordHeartbeat heartbeat) =>
-        replica.State.FeatureLevel >= FeatureLevels.CutOffFollowers
+        replica.State.FeatureLevel >= Level12.CutOffFollowers
         && replicaBefore is { LeaderView: 0, ReportsIndex: true }
         && replica.ReportsIndex
         && replica.AppliedIndex == replicaBefore.AppliedIndex
@@ -42,7 +42,7 @@ internal static class CutOffReplicas
     /// </remarks>
     public static CopyReason ProposeReason(in Replica replica)
     {
-        if (replica.State.FeatureLevel < FeatureLevels.MajorityGaps)
+        if (replica.State.FeatureLevel < Level13.MajorityGaps)
         {
             return CopyReason.Gap;
         }

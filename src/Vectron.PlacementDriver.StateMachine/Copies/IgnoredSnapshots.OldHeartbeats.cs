@@ -28,7 +28,7 @@ internal static partial class IgnoredSnapshots
     {
         var (state, shard) = (reporter.State, reporter.Shard);
         var reporterBefore = reporter.With(workerBefore);
-        if (state.FeatureLevel < FeatureLevels.RepeatedHeartbeats || !IsFirstReportOfWrite(reporter, reporterBefore))
+        if (state.FeatureLevel < Level11.RepeatedHeartbeats || !IsFirstReportOfWrite(reporter, reporterBefore))
         {
             return shard;
         }
@@ -73,5 +73,5 @@ internal static partial class IgnoredSnapshots
     // process has just reported an index. A second one is.
     private static bool MayHeartbeatBeOvertaken(in Replica replicaBefore) =>
         replicaBefore is { ReportsIndex: true, Shard.WasRestoredOrImported: false }
-        && replicaBefore.State.FeatureLevel >= FeatureLevels.RepeatedHeartbeats;
+        && replicaBefore.State.FeatureLevel >= Level11.RepeatedHeartbeats;
 }

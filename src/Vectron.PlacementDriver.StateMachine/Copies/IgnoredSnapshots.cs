@@ -19,7 +19,7 @@ internal static partial class IgnoredSnapshots
     /// <summary>Whether a shard's snapshots count as full only if their sender reports an index.</summary>
     public static bool IsIndexRequired(IPlacementState state, Shard shard)
     {
-        if (state.FeatureLevel < FeatureLevels.IndexedSnapshots)
+        if (state.FeatureLevel < Level10.IndexedSnapshots)
         {
             return false;
         }
@@ -57,7 +57,7 @@ internal static partial class IgnoredSnapshots
     /// <param name="views">The leaders that the heartbeat names, in order of shard id.</param>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBefore, List<ShardLeaderReport> views)
     {
-        if (draft.FeatureLevel < FeatureLevels.IndexedSnapshots)
+        if (draft.FeatureLevel < Level10.IndexedSnapshots)
         {
             return;
         }

@@ -37,7 +37,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
+    public override int GetRequiredFeatureLevel() => Level3.MarkedCopies;
 
     /// <inheritdoc/>
     public override int EstimateBytes()

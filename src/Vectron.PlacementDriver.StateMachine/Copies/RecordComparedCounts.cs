@@ -22,7 +22,7 @@ public sealed record RecordComparedCounts(ImmutableArray<ComparedCounts> Shards)
         : null;
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.ComparedCounts;
+    public override int GetRequiredFeatureLevel() => Level13.ComparedCounts;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + (200 * Shards.Length);

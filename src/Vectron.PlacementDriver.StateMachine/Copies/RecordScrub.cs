@@ -45,27 +45,27 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     {
         if (!Shards.IsDefault && Shards.Any(HasMissedIds))
         {
-            return FeatureLevels.MissedIds;
+            return Level13.MissedIds;
         }
 
         if (!Shards.IsDefault && Shards.Any(StatesRisk))
         {
-            return FeatureLevels.CopyRepairs;
+            return Level13.CopyRepairs;
         }
 
         var hasResults = !Shards.IsDefault && Shards.Any(shard => shard?.Result is not null);
         if (!hasResults)
         {
-            return FeatureLevels.ScrubRecords;
+            return Level4.ScrubRecords;
         }
 
         if (Shards.Any(HasShares))
         {
-            return FeatureLevels.DifferenceShares;
+            return Level12.DifferenceShares;
         }
 
         var reportsEmptiness = Shards.Any(shard => shard?.Result?.IsEmpty is not null);
-        return reportsEmptiness ? FeatureLevels.EmptiedShards : FeatureLevels.ContinuousScrubs;
+        return reportsEmptiness ? Level6.EmptiedShards : Level5.ContinuousScrubs;
     }
 
     /// <inheritdoc/>
@@ -115,7 +115,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var events = new List<CopyEvent>();
-        var dropsOutdatedReadings = draft.FeatureLevel >= FeatureLevels.OutdatedScrubs;
+        var dropsOutdatedReadings = draft.FeatureLevel >= Level6.OutdatedScrubs;
         var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft).Shards : Shards;
         foreach (var scrubbed in scrubbedShards)
         {

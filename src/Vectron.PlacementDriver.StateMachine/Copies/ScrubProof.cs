@@ -44,7 +44,7 @@ internal static class ScrubProof
 
         var isDeadSource = source.WorkerId == move.SourceId
             && source is { IsDead: true, Worker.IsInMaintenance: false };
-        if (!isDeadSource || state.FeatureLevel < FeatureLevels.DeadSources)
+        if (!isDeadSource || state.FeatureLevel < Level11.DeadSources)
         {
             return false;
         }

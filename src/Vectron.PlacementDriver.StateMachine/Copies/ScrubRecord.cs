@@ -61,14 +61,14 @@ public sealed record ScrubRecord
     public long? DifferencesRevision { get; init; }
 
     /// <summary>True if the last recorded visit was an empty visit; otherwise null, never false.</summary>
-    [SinceLevel(FeatureLevels.EmptiedShards)]
+    [SinceLevel(Level6.EmptiedShards)]
     public bool? WasEmpty { get; init; }
 
     /// <summary>
     /// What the last empty visit found; null if there was none, or a scrub has checked a copy since. Unlike
     /// <see cref="WasEmpty"/>, it outlasts a visit that found no vector and missed a replica.
     /// </summary>
-    [SinceLevel(FeatureLevels.MissedIds)]
+    [SinceLevel(Level13.MissedIds)]
     public Emptiness? Emptiness { get; init; }
 
     /// <summary>Whether a comparison that began at or after a revision has read all these replicas.</summary>

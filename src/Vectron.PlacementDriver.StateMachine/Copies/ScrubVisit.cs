@@ -51,7 +51,7 @@ internal sealed class ScrubVisit(PlacementDraft draft, Shard shard, ScrubbedShar
 
     private Emptiness? UpdateEmptiness(Emptiness? stored)
     {
-        if (draft.FeatureLevel < FeatureLevels.MissedIds || !scrubbed.CheckedWorkerIds.IsEmpty)
+        if (draft.FeatureLevel < Level13.MissedIds || !scrubbed.CheckedWorkerIds.IsEmpty)
         {
             return null;
         }

@@ -31,7 +31,7 @@ public sealed record ScrubbedShard(
     public ScrubbedShard WithMisses(
         ImmutableArray<MissedVector> missed, ImmutableArray<MissedVector> settled, int featureLevel)
     {
-        if (featureLevel < FeatureLevels.MissedIds)
+        if (featureLevel < Level13.MissedIds)
         {
             return this;
         }

@@ -12,7 +12,7 @@ internal static class SearchOnlyChecks
 {
     /// <summary>Whether a search-only worker is in no route, because no scrub has found vectors on it yet.</summary>
     public static bool IsAwaited(IPlacementState state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.CheckedSearchCopies
+        state.FeatureLevel >= Level12.CheckedSearchCopies
         && worker.WasScrubbed != true
         && !worker.Capabilities.Contains(WorkerCapability.Backfill);
 
@@ -35,7 +35,7 @@ internal static class SearchOnlyChecks
     /// </summary>
     public static void ForgetAll(PlacementDraft draft)
     {
-        if (draft.FeatureLevel < FeatureLevels.CheckedSearchCopies)
+        if (draft.FeatureLevel < Level12.CheckedSearchCopies)
         {
             return;
         }
@@ -51,7 +51,7 @@ internal static class SearchOnlyChecks
 
     private static bool HasPassed(PlacementDraft draft, Worker worker, ScrubResult? result)
     {
-        if (draft.FeatureLevel < FeatureLevels.CheckedSearchCopies)
+        if (draft.FeatureLevel < Level12.CheckedSearchCopies)
         {
             return true;
         }

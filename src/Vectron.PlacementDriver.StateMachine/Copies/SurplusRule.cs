@@ -56,7 +56,7 @@ internal static class SurplusRule
     /// <summary>A worker whose copy a scrub must read, but that is silent or down; null for none.</summary>
     public static ulong? FindAwaitedWorkerId(IPlacementState state, Shard shard)
     {
-        if (state.FeatureLevel < FeatureLevels.ScrubbedSurplus)
+        if (state.FeatureLevel < Level12.ScrubbedSurplus)
         {
             return null;
         }
@@ -95,7 +95,7 @@ internal static class SurplusRule
         // A worker may have gained full snapshots after the damage, so they do not excuse a lower factor. But a move
         // needs no scrub, and neither does the removal of what it has left.
         var trustsFullSnapshots = (shard.IsSurplusFromMove == true && !HasDisputedCopy(state, shard))
-            || state.FeatureLevel < FeatureLevels.ScrubbedSurplus;
+            || state.FeatureLevel < Level12.ScrubbedSurplus;
         if (trustsFullSnapshots && CopyProof.HaveAllFullSnapshots(state, shard))
         {
             return false;
@@ -233,14 +233,14 @@ internal static class SurplusRule
 
     /// <summary>
     /// Whether a copy lacked something in a scrub, or has evidence against it that no scrub has checked. Always false
-    /// below <see cref="FeatureLevels.LackingCopiesFirst"/>.
+    /// below <see cref="Level8.LackingCopiesFirst"/>.
     /// </summary>
     /// <remarks>
     /// Evidence alone can mislead. An import may record a shard's only full copy as late.
     /// </remarks>
     public static bool MayLackVectors(Replica replica)
     {
-        if (replica.State.FeatureLevel < FeatureLevels.LackingCopiesFirst)
+        if (replica.State.FeatureLevel < Level8.LackingCopiesFirst)
         {
             return false;
         }

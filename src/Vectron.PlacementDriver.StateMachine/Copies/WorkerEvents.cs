@@ -12,20 +12,20 @@ internal static class WorkerEvents
 {
     /// <summary>Whether the worker may have had an event after the revision.</summary>
     public static bool MayHaveOccurredSince(PlacementDraft draft, Worker worker, long revision) =>
-        draft.FeatureLevel >= FeatureLevels.DecidingFields
+        draft.FeatureLevel >= Level13.DecidingFields
             ? worker.EventRevision > revision
             : Level12Readers.MayHaveEventSince(draft.History, worker.Id, revision);
 
     /// <summary>Whether a confirmation was the worker's last event.</summary>
     public static bool EndWithConfirmation(PlacementDraft draft, Worker worker) =>
-        draft.FeatureLevel >= FeatureLevels.DecidingFields
+        draft.FeatureLevel >= Level13.DecidingFields
             ? worker.ConfirmedRevision is not null && worker.ConfirmedRevision == worker.EventRevision
             : Level12Readers.EndsWithConfirmation(draft.History, worker.Id);
 
     /// <summary>The workers that an operator has confirmed, each with the revision of the confirmation.</summary>
     public static (ulong WorkerId, long Revision)[] FindConfirmations(IPlacementState state)
     {
-        if (state.FeatureLevel < FeatureLevels.DecidingFields)
+        if (state.FeatureLevel < Level13.DecidingFields)
         {
             return Level12Readers.FindConfirmations(state.History);
         }

@@ -42,11 +42,11 @@ public sealed record ClusterFreeze
     public ImportProgress? Import { get; init; }
 
     /// <summary>By how much restores have raised the shards' epochs; null for any other kind of freeze.</summary>
-    [SinceLevel(FeatureLevels.RestoredRoutes)]
+    [SinceLevel(Level6.RestoredRoutes)]
     public ulong? EpochsRaisedBy { get; init; }
 
     /// <summary>True if the freeze began only because a backup is arriving; otherwise null.</summary>
-    [SinceLevel(FeatureLevels.DecidingFields)]
+    [SinceLevel(Level13.DecidingFields)]
     public bool? IsForRestore { get; init; }
 
     /// <summary>Rejects a command because the cluster is frozen.</summary>

@@ -38,7 +38,7 @@ public sealed record DeclareRestore(string Reason) : Command
 
     private CodedMessage Describe(int featureLevel)
     {
-        if (featureLevel < FeatureLevels.DeclaredFreezes)
+        if (featureLevel < Level9.DeclaredFreezes)
         {
             return CreateFreezeReason(Reason);
         }

@@ -23,7 +23,7 @@ internal static class FreezeEvidence
     /// </returns>
     public static bool FreezeIfOutdated(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        if (draft.FeatureLevel < FeatureLevels.ConfirmedFreezes)
+        if (draft.FeatureLevel < Level2.ConfirmedFreezes)
         {
             // These levels freeze at once, so they flag no worker.
             FreezeOnAnyEvidence(draft, heartbeat);
@@ -127,7 +127,7 @@ internal static class FreezeEvidence
     // The message includes the Raft address, because a worker's credentials are tied to that address.
     private static CodedMessage WithSender(PlacementDraft draft, ulong senderId, CodedMessage evidence)
     {
-        if (draft.FeatureLevel < FeatureLevels.ConfirmedFreezes)
+        if (draft.FeatureLevel < Level2.ConfirmedFreezes)
         {
             return evidence;
         }

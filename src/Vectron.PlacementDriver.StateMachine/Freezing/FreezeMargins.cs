@@ -27,7 +27,7 @@ internal static class FreezeMargins
     /// <summary>The amount to add to the next worker id and to the next shard id.</summary>
     public static ulong GetIdMargin(PlacementDraft draft)
     {
-        if (draft.FeatureLevel < FeatureLevels.RepeatedRestores)
+        if (draft.FeatureLevel < Level8.RepeatedRestores)
         {
             return EpochBump.Increment;
         }
@@ -40,7 +40,7 @@ internal static class FreezeMargins
     /// <summary>Returns the assignments epoch that follows the given one.</summary>
     public static ulong GetRaisedAssignmentsEpoch(PlacementDraft draft, ulong epoch)
     {
-        if (draft.FeatureLevel < FeatureLevels.RepeatedRestores)
+        if (draft.FeatureLevel < Level8.RepeatedRestores)
         {
             return epoch + Level7AssignmentsEpochMargin;
         }

@@ -28,7 +28,7 @@ public sealed record LeaveFreeze(bool Force) : Command
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() =>
-        AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.GuardedSplits;
+        AcceptsLoss is null ? base.GetRequiredFeatureLevel() : Level13.GuardedSplits;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

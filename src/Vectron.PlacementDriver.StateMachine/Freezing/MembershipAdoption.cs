@@ -78,7 +78,7 @@ internal static class MembershipAdoption
             }
         }
 
-        return draft.FeatureLevel >= FeatureLevels.VerifiedGroups
+        return draft.FeatureLevel >= Level13.VerifiedGroups
             ? GroupVerification.Require(draft, CancelStartUnderOldNodeId(draft, shard))
             : shard;
     }
@@ -135,7 +135,7 @@ internal static class MembershipAdoption
         // The limit on shards that lack a voter for a repair must count those that the backup does not know.
         var hasLostMarkedCopy = shard.FindMarkedReplica() is not 0 and var markedId && !members.Contains(markedId);
         if (hasLostMarkedCopy && members.Length < shard.ReplicationFactor
-            && draft.FeatureLevel >= FeatureLevels.CopyRepairs)
+            && draft.FeatureLevel >= Level13.CopyRepairs)
         {
             updated = updated with { RepairedUnixMs = draft.ClockUnixMs };
         }
@@ -176,7 +176,7 @@ internal static class MembershipAdoption
 
     private static Shard AddFormerMember(PlacementDraft draft, Shard shard, ulong workerId)
     {
-        if (draft.FeatureLevel >= FeatureLevels.Rejoins)
+        if (draft.FeatureLevel >= Level12.Rejoins)
         {
             return FormerHostLedger.AddFormerMember(draft, shard, workerId);
         }
@@ -201,7 +201,7 @@ internal static class MembershipAdoption
         }
 
         // The unknown move may have started the replica as a learner.
-        if (draft.FeatureLevel >= FeatureLevels.Learners && draft.FindWorker(workerId)!.SupportsLearners)
+        if (draft.FeatureLevel >= Level13.Learners && draft.FindWorker(workerId)!.SupportsLearners)
         {
             shard = Learners.WithStart(shard, workerId);
         }

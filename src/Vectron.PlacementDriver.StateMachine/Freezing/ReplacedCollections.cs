@@ -16,7 +16,7 @@ internal static class ReplacedCollections
     /// <summary>Returns their names in order.</summary>
     public static ImmutableArray<string> Find(IPlacementState state, IEnumerable<Shard> shards, ClusterFreeze freeze)
     {
-        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
+        if (state.FeatureLevel < Level13.GuardedSplits)
         {
             return [];
         }

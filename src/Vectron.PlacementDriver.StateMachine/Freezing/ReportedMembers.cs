@@ -20,11 +20,11 @@ internal static class ReportedMembers
 {
     /// <summary>The worker that a reported node id belongs to.</summary>
     public static ulong GetWorkerId(IPlacementState state, ulong nodeId) =>
-        state.FeatureLevel >= FeatureLevels.Rejoins ? NodeId.GetWorkerId(nodeId) : nodeId;
+        state.FeatureLevel >= Level12.Rejoins ? NodeId.GetWorkerId(nodeId) : nodeId;
 
     public static void Record(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
+        var needsConfirmation = draft.FeatureLevel >= Level2.ConfirmedFreezes;
         if (needsConfirmation)
         {
             RecordConfirmedStrangers(draft, heartbeat);

@@ -17,14 +17,14 @@ public sealed record HistoryEntry(
     CodedMessage Text)
 {
     /// <summary>The caller whose request caused the event; null if there was none, or if it was not recorded.</summary>
-    [SinceLevel(FeatureLevels.HistoryActors)]
+    [SinceLevel(Level12.HistoryActors)]
     public string? By { get; init; }
 
     /// <summary>
     /// The collections of an outage's entry, in order of their names. Only the lasting history has them, and only as
     /// long as <see cref="OutageNames"/> has room for them. Otherwise null.
     /// </summary>
-    [SinceLevel(FeatureLevels.LastingHistory)]
+    [SinceLevel(Level13.LastingHistory)]
     public ImmutableArray<CollectionOutage>? Outages { get; init; }
 
     /// <summary>
@@ -35,7 +35,7 @@ public sealed record HistoryEntry(
 
     /// <summary>Returns the entry with a subject that the readers of a feature level know.</summary>
     internal HistoryEntry ToFeatureLevel(int level) =>
-        level < FeatureLevels.LastingHistory && Subject > HistorySubject.Cluster
+        level < Level13.LastingHistory && Subject > HistorySubject.Cluster
             ? this with { Subject = HistorySubject.Cluster }
             : this;
 }

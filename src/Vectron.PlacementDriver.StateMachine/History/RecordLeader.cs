@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.History;
 public sealed record RecordLeader(ulong NodeId, long Term) : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LastingHistory;
+    public override int GetRequiredFeatureLevel() => Level13.LastingHistory;
 
     /// <summary>Whether the history has this election. Only the proposer asks that.</summary>
     public bool IsIn(HistoryLedger history)

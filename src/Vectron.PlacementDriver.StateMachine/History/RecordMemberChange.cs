@@ -12,7 +12,7 @@ public sealed record RecordMemberChange(MemberChange Change, ulong NodeId) : Com
     public override string? Validate() => Enum.IsDefined(Change) ? null : "kind of member change is unknown";
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.HistoryActors;
+    public override int GetRequiredFeatureLevel() => Level12.HistoryActors;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

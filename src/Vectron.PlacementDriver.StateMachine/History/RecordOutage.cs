@@ -40,7 +40,7 @@ public sealed record RecordOutage(OutageChange Change, ImmutableArray<AffectedCo
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LastingHistory;
+    public override int GetRequiredFeatureLevel() => Level13.LastingHistory;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + Collections.Sum(each => each.CountBytes());

@@ -10,7 +10,7 @@ internal static class Level12Upgrade
     /// <summary>Converts a state that has come from a lower level, by a raise or from a backup.</summary>
     public static void Convert(PlacementDraft draft, int formerLevel)
     {
-        if (formerLevel >= FeatureLevels.DecidingFields || draft.FeatureLevel < FeatureLevels.DecidingFields)
+        if (formerLevel >= Level13.DecidingFields || draft.FeatureLevel < Level13.DecidingFields)
         {
             return;
         }

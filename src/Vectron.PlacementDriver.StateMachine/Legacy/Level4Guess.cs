@@ -46,7 +46,7 @@ internal static class Level4Guess
     private static bool HasShortLog(in Replica replica)
     {
         var hasFewWrites = replica.AppliedIndex is > 0 and < CopyEvidence.CompactionStartIndex;
-        if (replica.State.FeatureLevel < FeatureLevels.ProvenRemovals)
+        if (replica.State.FeatureLevel < Level4.ProvenRemovals)
         {
             return hasFewWrites;
         }

@@ -51,7 +51,7 @@ internal static class Level4Proof
     }
 
     // Level 4 adds that list. Earlier levels can record only a guess.
-    private static bool HasListOfProofs(IPlacementState state) => state.FeatureLevel >= FeatureLevels.ProvenRemovals;
+    private static bool HasListOfProofs(IPlacementState state) => state.FeatureLevel >= Level4.ProvenRemovals;
 
     /// <summary>
     /// Whether a move has sent the replica only full snapshots from proven leaders. Those leaders may have lost their

@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.StateMachine.Legacy;
 /// it failed a scrub.
 /// </summary>
 /// <remarks>
-/// Level 4 (<see cref="FeatureLevels.ProvenRemovals"/>) adds the list of proven copies. Level 5
-/// (<see cref="FeatureLevels.CopyReasons"/>) replaces all three lists with reasons.
+/// Level 4 (<see cref="Level4.ProvenRemovals"/>) adds the list of proven copies. Level 5
+/// (<see cref="Level5.CopyReasons"/>) replaces all three lists with reasons.
 /// </remarks>
 internal static class Level4Records
 {
@@ -31,7 +31,7 @@ internal static class Level4Records
             return shard.BootstrapMembers;
         }
 
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        if (state.FeatureLevel < Level4.ProvenRemovals)
         {
             // These levels treat every complete copy as proven.
             return completeIds;
@@ -71,7 +71,7 @@ internal static class Level4Records
         /// Whether the worker has restarted, and the driver does not know yet which writes it missed.
         /// </summary>
         public bool HasJustRestarted =>
-            replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
+            replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < Level5.CopyReasons;
 
         /// <summary>
         /// The <see cref="CopyReason"/> that best matches the lists. It is approximate, because the lists do not record
@@ -132,7 +132,7 @@ internal static class Level4Records
         this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven)
     {
         var completeIds = CopyRecords.UpdateReplicaList(shard, GetCompleteIds(shard), workerId, isListed: isComplete);
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        if (state.FeatureLevel < Level4.ProvenRemovals)
         {
             return shard with { CompleteCopies = completeIds, ProvenCopies = null };
         }

@@ -20,7 +20,7 @@ internal static class Level4Revocation
     {
         // This replica shows what the worker had reported before the heartbeat.
         var before = state.GetReplica(shard, workerBefore);
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(state, before))
+        if (state.FeatureLevel < Level4.ProvenRemovals || !WasAway(state, before))
         {
             return shard;
         }

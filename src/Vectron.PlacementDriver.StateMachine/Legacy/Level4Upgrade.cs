@@ -42,7 +42,7 @@ internal static class Level4Upgrade
     /// <summary>Converts a backup that was just installed, if it has lists and the cluster has reasons.</summary>
     public static void ConvertRestoredCopies(PlacementDraft draft, int backupLevel, int clusterLevel)
     {
-        if (backupLevel < FeatureLevels.CopyReasons && clusterLevel >= FeatureLevels.CopyReasons)
+        if (backupLevel < Level5.CopyReasons && clusterLevel >= Level5.CopyReasons)
         {
             ConvertToReasons(draft);
         }

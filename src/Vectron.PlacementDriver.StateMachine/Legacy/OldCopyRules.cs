@@ -12,8 +12,8 @@ internal static class OldCopyRules
 
     public static CopyRules Of(int featureLevel) => featureLevel switch
     {
-        >= FeatureLevels.ProvenRemovals => Level4,
-        >= FeatureLevels.CompleteCopies => Level3,
+        >= Level4.ProvenRemovals => Level4,
+        >= Level2.CompleteCopies => Level3,
         _ => Level1,
     };
 }

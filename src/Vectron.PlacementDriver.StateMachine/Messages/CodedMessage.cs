@@ -109,7 +109,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
             return this;
         }
 
-        if (featureLevel < FeatureLevels.CodedMessages)
+        if (featureLevel < Level2.CodedMessages)
         {
             return FromText(Level1Messages.Table.Render(this));
         }
@@ -133,14 +133,14 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     // unsupported too. Returns null if the level supports every code.
     private static MessageCode? FindFirstUnsupportedCode(int featureLevel) => featureLevel switch
     {
-        < FeatureLevels.MarkedCopies => FirstCodeOfLevel3,
-        < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
-        < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
-        < FeatureLevels.LostStates => FirstCodeOfLevel9,
-        < FeatureLevels.IndexedSnapshots => FirstCodeOfLevel10,
-        < FeatureLevels.RepeatedHeartbeats => FirstCodeOfLevel11,
-        < FeatureLevels.DistinctShardIds => FirstCodeOfLevel12,
-        < FeatureLevels.DecidingFields => FirstCodeOfLevel13,
+        < Level3.MarkedCopies => FirstCodeOfLevel3,
+        < Level4.ProvenRemovals => FirstCodeOfLevel4,
+        < Level5.FirstPlacement => FirstCodeOfLevel5,
+        < Level9.LostStates => FirstCodeOfLevel9,
+        < Level10.IndexedSnapshots => FirstCodeOfLevel10,
+        < Level11.RepeatedHeartbeats => FirstCodeOfLevel11,
+        < Level12.DistinctShardIds => FirstCodeOfLevel12,
+        < Level13.DecidingFields => FirstCodeOfLevel13,
         _ => null,
     };
 

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.StateMachine.Messages;
 /// <summary>
 /// Identifies a message, independently of its wording. To see what a code means, look up its text in
 /// <see cref="EnglishMessages"/>. Never rename a code or change the meaning of its arguments: from feature level
-/// <see cref="Upgrades.FeatureLevels.CodedMessages"/> onwards, codes are persisted by name.
+/// <see cref="Upgrades.Level2.CodedMessages"/> onwards, codes are persisted by name.
 /// </summary>
 /// <remarks>
 /// The oldest codes are grouped by subject, and later codes by the feature level that added them. Keep that order:

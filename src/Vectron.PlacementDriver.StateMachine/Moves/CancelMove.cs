@@ -21,7 +21,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 public sealed record CancelMove(ulong ShardId) : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.ManualMoves;
+    public override int GetRequiredFeatureLevel() => Level3.ManualMoves;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

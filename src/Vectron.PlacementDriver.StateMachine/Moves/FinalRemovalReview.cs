@@ -15,7 +15,7 @@ internal static class FinalRemovalReview
     public static MoveVerdict Evaluate(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         var isUnneededTrim = move.Kind == MoveKind.Trim && shard.Replicas.Length <= shard.ReplicationFactor;
-        if (isUnneededTrim && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
+        if (isUnneededTrim && state.FeatureLevel >= Level2.CancelUnneededRemovals)
         {
             var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
             return new MoveVerdict(MoveAction.GiveUp, reason);

@@ -41,11 +41,11 @@ internal static class FormerHostLedger
         draft.MarkWorkerListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
         var retainedHosts = shard.FormerHosts;
-        if (draft.FeatureLevel >= FeatureLevels.Rejoins)
+        if (draft.FeatureLevel >= Level12.Rejoins)
         {
             retainedHosts = Remove(shard, workerId).FormerHosts;
         }
-        else if (draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts)
+        else if (draft.FeatureLevel >= Level2.DeduplicatedFormerHosts)
         {
             // The same worker may fail to start the shard many times. Drop the entries for its earlier attempts.
             retainedHosts = retainedHosts.RemoveAll(host => host.WorkerId == workerId && !host.WasMember);

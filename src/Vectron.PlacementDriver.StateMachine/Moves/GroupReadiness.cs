@@ -38,7 +38,7 @@ internal static class GroupReadiness
     // awaited, because the larger group's majority would need the target while that is still empty.
     private static bool IsCutOffSource(in Replica replica, ShardMove move) =>
         replica.WorkerId == move.SourceId
-        && (replica.StaysOutside || replica.State.FeatureLevel < FeatureLevels.OpeningSources);
+        && (replica.StaysOutside || replica.State.FeatureLevel < Level11.OpeningSources);
 
     private static bool CountsAsLive(IPlacementState state, Shard shard, ulong workerId)
     {
@@ -54,7 +54,7 @@ internal static class GroupReadiness
 
     // Earlier feature levels ask only that the replica is live.
     private static bool CountsAsTakingPart(in Replica replica) =>
-        replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
+        replica.State.FeatureLevel >= Level5.Participation ? replica.TakesPart : replica.IsLive;
 
     /// <summary>Explains why the group cannot do without the source of a move yet; null if it can.</summary>
     public static CodedMessage? FindObstacleToRemoving(
@@ -121,7 +121,7 @@ internal static class GroupReadiness
     // members must also take part.
     private static CodedMessage? FindParticipationObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (state.FeatureLevel < FeatureLevels.Participation)
+        if (state.FeatureLevel < Level5.Participation)
         {
             return null;
         }
@@ -139,7 +139,7 @@ internal static class GroupReadiness
     // phase, that is, since the removal became due.
     private static CodedMessage? FindUnheardMembersObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        if (state.FeatureLevel < Level4.ProvenRemovals)
         {
             return null;
         }
@@ -167,7 +167,7 @@ internal static class GroupReadiness
     }
 
     // A replica that is behind does not serve. So a source that keeps up stays until a majority of the others does.
-    // No replica is behind below FeatureLevels.LaggingReplicas.
+    // No replica is behind below Level8.LaggingReplicas.
     private static CodedMessage? FindLagObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var replicas = state.GetReplicas(shard);

@@ -23,7 +23,7 @@ internal static class Learners
     /// <summary>Returns the shard with a new move's target as its learner, if the move can have one.</summary>
     public static Shard WithTargetIfSupported(IPlacementState state, Shard shard, ShardMove move)
     {
-        var isSupported = state.FeatureLevel >= FeatureLevels.Learners
+        var isSupported = state.FeatureLevel >= Level13.Learners
             && move is { HasSource: true, HasTarget: true, RemovesFirst: false }
             && shard.VoterCount >= MinVoters
             && shard.Replicas.Append(move.TargetId).All(id => state.FindWorker(id) is { SupportsLearners: true });

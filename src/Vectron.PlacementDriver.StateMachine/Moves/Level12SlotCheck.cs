@@ -73,7 +73,7 @@ internal readonly struct Level12SlotCheck(
         var setting = state.Settings.MaxMovesPerLeader;
         var leader = running.GetLeaderCounts(leaderId);
         var stalledCount = stalledToBypass?.GetLeaderCounts(leaderId).Moves ?? 0;
-        var limit = state.FeatureLevel >= FeatureLevels.ExtraLeaderSlots
+        var limit = state.FeatureLevel >= Level5.ExtraLeaderSlots
             ? GetLimitWithExtraSlots(setting, leader, stalledCount)
             : GetLimit(setting, stalledCount);
         return leader.Moves >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
 /// <summary>
-/// The limits below <see cref="FeatureLevels.CopyLimits"/>, where a move holds a slot of each limit in all its phases.
+/// The limits below <see cref="Level13.CopyLimits"/>, where a move holds a slot of each limit in all its phases.
 /// </summary>
 /// <remarks>
 /// A move holds no slots during its <see cref="RouteGrace"/>. Afterwards it claims them again, so that its removal goes
@@ -68,7 +68,7 @@ internal sealed class Level12Slots(IPlacementState state, bool reservesRepairSlo
         }
 
         Add(withSlots, shard, move);
-        if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
+        if (state.FeatureLevel >= Level4.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
             Add(stalled ??= new MoveCounts(state), shard, move);
             if (StalledMoves.WaitsForTarget(state, shard))

@@ -104,7 +104,7 @@ internal sealed class MoveCounts(IPlacementState state)
 
     // The heartbeat that ends a copy also reports the disk usage with it.
     private bool IsOnTargetsDisk(ShardMove? move) =>
-        move is not null && state.FeatureLevel >= FeatureLevels.CopyLimits && CopyLoad.Of(state, move).Total == 0;
+        move is not null && state.FeatureLevel >= Level13.CopyLimits && CopyLoad.Of(state, move).Total == 0;
 
     /// <summary>The moves to or from one worker.</summary>
     internal record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);

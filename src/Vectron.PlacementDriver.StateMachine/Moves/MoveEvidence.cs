@@ -21,7 +21,7 @@ internal static class MoveEvidence
     public static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         DiskRelief.ApplyHeartbeat(draft, worker.Id);
-        var takesStepsLast = draft.FeatureLevel >= FeatureLevels.CopyLimits;
+        var takesStepsLast = draft.FeatureLevel >= Level13.CopyLimits;
         var steps = new List<(Shard Shard, bool IsLeader)>();
         foreach (var id in worker.MovingShards)
         {

@@ -57,7 +57,7 @@ internal static class MoveObstacle
     // The callers of these two have checked that the leader and the target exist.
     private static CodedMessage? FindLimitOnAdding(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (state.FeatureLevel < FeatureLevels.CopyLimits)
+        if (state.FeatureLevel < Level13.CopyLimits)
         {
             return null;
         }
@@ -69,7 +69,7 @@ internal static class MoveObstacle
 
     private static CodedMessage? FindLimitOnRemoving(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (state.FeatureLevel < FeatureLevels.CopyLimits)
+        if (state.FeatureLevel < Level13.CopyLimits)
         {
             return Level12Slots.FindLimitAfterGrace(state, shard, move);
         }
@@ -88,7 +88,7 @@ internal static class MoveObstacle
     private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var target = state.FindWorker(move.TargetId);
-        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
+        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= Level5.Participation;
         if (target is not { IsServing: true } || isSuspect)
         {
             return MessageCode.TargetSilent.With(move.TargetId);
@@ -148,7 +148,7 @@ internal static class MoveObstacle
             return MessageCode.WorkerShowsLaterState.With(leader.Id);
         }
 
-        return state.FeatureLevel < FeatureLevels.CopyLimits ? Level12Slots.FindLimitOnChanges(state, leader) : null;
+        return state.FeatureLevel < Level13.CopyLimits ? Level12Slots.FindLimitOnChanges(state, leader) : null;
     }
 
     /// <summary>

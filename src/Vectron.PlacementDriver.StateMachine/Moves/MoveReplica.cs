@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.ManualMoves;
+    public override int GetRequiredFeatureLevel() => Level3.ManualMoves;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -18,5 +18,5 @@ public sealed record MoveStart(
 
     /// <summary>Returns the move with a cause, if the feature level knows causes.</summary>
     internal MoveStart WithCause(MoveCause? cause, int featureLevel) =>
-        featureLevel >= FeatureLevels.DecidingFields ? this with { Cause = cause } : this;
+        featureLevel >= Level13.DecidingFields ? this with { Cause = cause } : this;
 }

@@ -76,14 +76,14 @@ internal static class MoveSteps
             updated = FormerHostLedger.Remove(FormerReplica.Forget(draft, updated, move.TargetId), move.TargetId);
         }
 
-        if (shard.Replicas.Length == shard.ReplicationFactor && draft.FeatureLevel >= FeatureLevels.SurplusOfMoves)
+        if (shard.Replicas.Length == shard.ReplicationFactor && draft.FeatureLevel >= Level13.SurplusOfMoves)
         {
             updated = updated with { IsSurplusFromMove = true };
         }
 
         updated = draft.CopyRules.WithUnprovenCopy(draft, updated, move.TargetId, isNewcomer: true);
         var getsAllVectors = draft.CopyRules.WillGetAllVectors(draft, shard, move.TargetId);
-        long? addedUnixMs = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? draft.ClockUnixMs : null;
+        long? addedUnixMs = draft.FeatureLevel >= Level10.IndexedSnapshots ? draft.ClockUnixMs : null;
         updated = updated with { Move = move with { SentVectors = getsAllVectors, TargetAddedUnixMs = addedUnixMs } };
         ChangeMembership(draft, updated, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
     }
@@ -201,7 +201,7 @@ internal static class MoveSteps
         // Remember where an operator has put a replica, so that balancing does not move it away again.
         var placedByHand = shard.PlacedByHand;
         var isCompletedManualMove = isCompleted && move.IsByHand(draft);
-        if (isCompletedManualMove && draft.FeatureLevel >= FeatureLevels.PatientPlanning)
+        if (isCompletedManualMove && draft.FeatureLevel >= Level4.PatientPlanning)
         {
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
         }

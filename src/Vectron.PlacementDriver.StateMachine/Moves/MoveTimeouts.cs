@@ -96,7 +96,7 @@ public static class MoveTimeouts
             if (state.IsDead(shard, replicaId))
             {
                 // The dead replica must be replaced first, and that repair may need this move's target.
-                var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? EndWithoutBarring : EndAndBarTarget;
+                var action = state.FeatureLevel >= Level4.RepairsFirst ? EndWithoutBarring : EndAndBarTarget;
                 return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
         }

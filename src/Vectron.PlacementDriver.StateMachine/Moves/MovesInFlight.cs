@@ -19,7 +19,7 @@ internal sealed class MovesInFlight
     {
         this.state = state;
         all = new MoveCounts(state);
-        Slots = state.FeatureLevel >= FeatureLevels.CopyLimits
+        Slots = state.FeatureLevel >= Level13.CopyLimits
             ? new CopyQueue(state, reservesRepairSlots)
             : new Level12Slots(state, reservesRepairSlots);
     }

@@ -21,7 +21,7 @@ internal static class NewVoterLimit
 
     /// <summary>Replaces the default of lower levels, which the caller knows that nobody has chosen.</summary>
     public static ClusterSettings WithDefault(IPlacementState state, ClusterSettings settings) =>
-        state.FeatureLevel >= FeatureLevels.CopyLimits
+        state.FeatureLevel >= Level13.CopyLimits
         && settings.MaxMovesPerLeader == ClusterSettings.Default.MaxMovesPerLeader
             ? settings with { MaxMovesPerLeader = Default }
             : settings;

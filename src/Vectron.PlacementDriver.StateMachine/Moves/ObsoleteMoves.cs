@@ -16,7 +16,7 @@ internal static class ObsoleteMoves
     /// <returns>Null if the move is still needed, or has already changed the shard's replicas.</returns>
     public static CodedMessage? ExplainWhyObsolete(IPlacementState state, Shard shard)
     {
-        if (state.FeatureLevel < FeatureLevels.PatientPlanning)
+        if (state.FeatureLevel < Level4.PatientPlanning)
         {
             return null;
         }

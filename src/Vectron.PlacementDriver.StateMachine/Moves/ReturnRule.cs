@@ -20,7 +20,7 @@ internal static class ReturnRule
     public static bool GetsOwnNodeId(IPlacementState state, Shard shard, Worker? worker) =>
         worker is { SupportsRejoin: true, Id: <= NodeId.MaxHalf }
         && shard.Epoch <= NodeId.MaxHalf
-        && state.FeatureLevel >= FeatureLevels.Rejoins;
+        && state.FeatureLevel >= Level12.Rejoins;
 
     /// <summary>Whether the worker's plain id is used up in the shard, and the worker can get no other.</summary>
     public static bool IsBarred(IPlacementState state, Shard shard, Worker worker) =>
@@ -42,7 +42,7 @@ internal static class ReturnRule
 
     /// <summary>Whether a return would erase what may be the shard's last complete copy.</summary>
     public static bool MayEraseNeededCopy(IPlacementState state, Shard shard, ulong workerId) =>
-        state.FeatureLevel >= FeatureLevels.Rejoins
+        state.FeatureLevel >= Level12.Rejoins
         && shard.IsRemovedMember(workerId)
         && !state.GetReplicas(shard).Any(static replica => replica.IsProven && replica.IsLive);
 
@@ -55,7 +55,7 @@ internal static class ReturnRule
     {
         // A target that runs its new replica has already erased the old one.
         var isYetToStart = move.HasTarget && !move.IsReportedRunningBy(move.TargetId);
-        if (state.FeatureLevel < FeatureLevels.Rejoins || !isYetToStart)
+        if (state.FeatureLevel < Level12.Rejoins || !isYetToStart)
         {
             return null;
         }

@@ -15,7 +15,7 @@ internal static class RouteGrace
     /// <summary>The default of <c>route_grace_ms</c>. It outlasts the 30 s for which gateways keep routes.</summary>
     public const long DefaultMs = 32_000;
 
-    /// <summary>The default below <see cref="FeatureLevels.LongRouteGrace"/>.</summary>
+    /// <summary>The default below <see cref="Level12.LongRouteGrace"/>.</summary>
     public const long FormerDefaultMs = 2_000;
 
     /// <summary>
@@ -59,17 +59,17 @@ internal static class RouteGrace
 
     /// <summary>Whether a move has given up its slots for the grace period, and has not taken them again.</summary>
     public static bool HasReleasedSlots(IPlacementState state, ShardMove move) =>
-        move.UnroutedSinceUnixMs is not null && state.FeatureLevel >= FeatureLevels.LongRouteGrace;
+        move.UnroutedSinceUnixMs is not null && state.FeatureLevel >= Level12.LongRouteGrace;
 
     // Only a live source needs a grace period. Routes already avoid any other source where they can.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move)
     {
-        var isEnabled = state.FeatureLevel >= FeatureLevels.Participation && GetDurationMs(state) > 0;
+        var isEnabled = state.FeatureLevel >= Level5.Participation && GetDurationMs(state) > 0;
         return isEnabled && state.IsLive(shard, move.SourceId);
     }
 
     /// <summary>How long a source stays out of the routes before it leaves.</summary>
     public static long GetDurationMs(IPlacementState state) =>
         state.Settings.RouteGraceMs
-        ?? (state.FeatureLevel >= FeatureLevels.LongRouteGrace ? DefaultMs : FormerDefaultMs);
+        ?? (state.FeatureLevel >= Level12.LongRouteGrace ? DefaultMs : FormerDefaultMs);
 }

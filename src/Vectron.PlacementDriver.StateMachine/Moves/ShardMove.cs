@@ -39,7 +39,7 @@ public sealed record ShardMove
     public required CodedMessage Reason { get; init; }
 
     /// <summary>Why the move was started, for decisions; null if none depends on it, or the move has changed.</summary>
-    [SinceLevel(FeatureLevels.DecidingFields)]
+    [SinceLevel(Level13.DecidingFields)]
     public MoveCause? Cause { get; init; }
 
     /// <summary>
@@ -78,15 +78,15 @@ public sealed record ShardMove
     /// snapshots when it was added, and every leader since then could send all vectors. Null before the target is
     /// added, or if it was added at a feature level that did not record this.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public bool? SentVectors { get; init; }
 
     /// <summary>When the target was added, by the cluster clock; null before that, or if it was not recorded.</summary>
-    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    [SinceLevel(Level10.IndexedSnapshots)]
     public long? TargetAddedUnixMs { get; init; }
 
     /// <summary>True once the added target has reported the other members' index; see <see cref="CopyLoad"/>.</summary>
-    [SinceLevel(FeatureLevels.CopyLimits)]
+    [SinceLevel(Level13.CopyLimits)]
     public bool? HasCopied { get; init; }
 
     /// <summary>
@@ -94,7 +94,7 @@ public sealed record ShardMove
     /// takes the source out as soon as its removal is safe, so that cached routes expire before the source leaves.
     /// This is reset to null if the removal becomes unsafe again, and at the start of each phase.
     /// </summary>
-    [SinceLevel(FeatureLevels.Participation)]
+    [SinceLevel(Level5.Participation)]
     public long? UnroutedSinceUnixMs { get; init; }
 
     /// <summary>
@@ -120,7 +120,7 @@ public sealed record ShardMove
 
     /// <summary>The move's <see cref="Cause"/>, at any feature level.</summary>
     internal MoveCause? GetCause(IPlacementState state) =>
-        state.FeatureLevel >= FeatureLevels.DecidingFields ? Cause : Level12Readers.FindCause(this);
+        state.FeatureLevel >= Level13.DecidingFields ? Cause : Level12Readers.FindCause(this);
 
     /// <summary>Whether an operator chose this move.</summary>
     internal bool IsByHand(IPlacementState state) => GetCause(state) == MoveCause.Operator;

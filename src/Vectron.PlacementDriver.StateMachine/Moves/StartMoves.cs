@@ -56,21 +56,21 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     {
         if (!Moves.IsDefault && Moves.Any(start => start is { Kind: MoveKind.CopyRepair }))
         {
-            return FeatureLevels.CopyRepairs;
+            return Level13.CopyRepairs;
         }
 
         if (!Moves.IsDefault && Moves.Any(start => start is { Cause: not null }))
         {
-            return FeatureLevels.DecidingFields;
+            return Level13.DecidingFields;
         }
 
         if (EndsNewcomerWait is not null)
         {
-            return FeatureLevels.PatientPlanning;
+            return Level4.PatientPlanning;
         }
 
         var hasCodedReason = !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null });
-        return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
+        return hasCodedReason ? Level2.CodedMessages : FeatureLevels.First;
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)

@@ -45,7 +45,7 @@ internal static class TargetCatchUp
     /// <remarks>That is often long before the leader confirms the addition.</remarks>
     public static void NoteEndOfCopy(PlacementDraft draft, ulong shardId, ulong workerId)
     {
-        if (draft.FeatureLevel < FeatureLevels.CopyLimits
+        if (draft.FeatureLevel < Level13.CopyLimits
             || draft.FindShard(shardId) is not { Move: { HasCopied: null } move } shard
             || !draft.GetReplica(shard, workerId).IsCatchingUp)
         {
@@ -64,7 +64,7 @@ internal static class TargetCatchUp
 
     /// <summary>Whether the move has no target, so that its goal only shows who has caught up after a restart.</summary>
     public static bool HasGoalForMembers(IPlacementState state, ShardMove move) =>
-        move is { HasTarget: false, Phase: MovePhase.RemovalDue } && state.FeatureLevel >= FeatureLevels.RemovalGoals;
+        move is { HasTarget: false, Phase: MovePhase.RemovalDue } && state.FeatureLevel >= Level13.RemovalGoals;
 
     /// <summary>Sets the goal of a move without a target to the highest index that its members have reported.</summary>
     /// <remarks>The goal then stays, because under writes no follower ever reports the leader's newest index.</remarks>

@@ -42,7 +42,7 @@ internal static class UnwantedTargets
     public static bool CanGiveUpTarget(IPlacementState state, Shard shard, ShardMove move)
     {
         var hasBothEnds = move.HasTarget && shard.Replicas.Contains(move.SourceId);
-        if (!hasBothEnds || state.FeatureLevel < FeatureLevels.WantedTargets)
+        if (!hasBothEnds || state.FeatureLevel < Level13.WantedTargets)
         {
             return false;
         }

@@ -17,7 +17,7 @@ internal static class DrainCheck
     /// </returns>
     public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker) =>
         FindUnplaceableReplicas(draft, worker)
-        ?? (draft.FeatureLevel >= FeatureLevels.CountedLists ? DrainRoom.FindObstacle(draft, worker) : null);
+        ?? (draft.FeatureLevel >= Level13.CountedLists ? DrainRoom.FindObstacle(draft, worker) : null);
 
     /// <summary>Like <see cref="FindObstacle"/>, but judges each replica on its own.</summary>
     public static CodedMessage? FindUnplaceableReplicas(PlacementDraft draft, Worker worker)
@@ -108,7 +108,7 @@ internal static class DrainCheck
         var (state, source) = (context.State, context.State.FindWorker(move.SourceId)!);
         var isRefusedAsHost = shard.IsHost(source.Id) && context.GetRules(shard).Allows(source);
         return isRefusedAsHost
-            && state.FeatureLevel >= FeatureLevels.WantedTargets
+            && state.FeatureLevel >= Level13.WantedTargets
             && (UnwantedTargets.CanGiveUpTarget(state, shard, move) || ReturnRule.GetsOwnNodeId(state, shard, source));
     }
 

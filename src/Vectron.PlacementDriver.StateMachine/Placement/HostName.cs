@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 internal static class HostName
 {
     /// <summary>Whether hosts are failure domains at this level.</summary>
-    public static bool IsFailureDomain(int featureLevel) => featureLevel >= FeatureLevels.HostSpread;
+    public static bool IsFailureDomain(int featureLevel) => featureLevel >= Level12.HostSpread;
 
     /// <summary>Returns a name that is equal for all workers on one host.</summary>
     public static string Of(Worker worker) => Read(worker).ToString().ToLowerInvariant();

@@ -20,7 +20,7 @@ internal static class InitialWorkers
     public static ImmutableArray<Worker> Choose(
         IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
     {
-        if (state.FeatureLevel < FeatureLevels.FirstPlacement)
+        if (state.FeatureLevel < Level5.FirstPlacement)
         {
             return FrequentRestartDecider.PreferStableWorkers(state, eligible, replicationFactor);
         }
@@ -60,7 +60,7 @@ internal static class InitialWorkers
     private static ImmutableArray<Worker> FindRecovering(IPlacementState state)
     {
         var context = new PlacementContext(state);
-        var acceptsHungReplicas = state.FeatureLevel >= FeatureLevels.ImpairedFallbacks;
+        var acceptsHungReplicas = state.FeatureLevel >= Level10.ImpairedFallbacks;
         var excluded = state.AllWorkers.Where(worker => worker.IsInMaintenance || worker.HasHungReplicas);
         return [.. excluded.Where(worker => !worker.IsDown && IsEligibleAfterwards(worker))];
 

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 /// <remarks>
 /// A Vectron worker without a configured location reports names such as "default-zone". An imported worker has empty
 /// names until it registers. In both cases the location is unknown, so a default name equals an empty name from
-/// <see cref="FeatureLevels.DefaultLocations"/> on.
+/// <see cref="Level7.DefaultLocations"/> on.
 /// </remarks>
 internal sealed class LocationComparer : IComparer<WorkerLocation>
 {
@@ -53,5 +53,5 @@ internal sealed class LocationComparer : IComparer<WorkerLocation>
     }
 
     private static string OmitDefault(string name, string defaultName, int featureLevel) =>
-        featureLevel >= FeatureLevels.DefaultLocations && name == defaultName ? "" : name;
+        featureLevel >= Level7.DefaultLocations && name == defaultName ? "" : name;
 }

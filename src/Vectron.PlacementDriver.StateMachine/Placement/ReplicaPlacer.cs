@@ -53,7 +53,7 @@ internal sealed class ReplicaPlacer
 
         // The spread tells how far each worker is from its share of the collection. Earlier levels ignore shares.
         CollectionSpread? spread = null;
-        if (featureLevel >= FeatureLevels.CollectionSpread)
+        if (featureLevel >= Level4.CollectionSpread)
         {
             ImmutableArray<Worker> workersById = [.. workers.OrderBy(worker => worker.Id)];
             var shares = new FairShares(workersById, getCapacity, replicationFactor, featureLevel);

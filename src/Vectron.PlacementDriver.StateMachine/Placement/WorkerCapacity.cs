@@ -20,7 +20,7 @@ internal static class WorkerCapacity
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> ChooseCapacityFunction(
         ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
-        featureLevel >= FeatureLevels.CollectionSpread
+        featureLevel >= Level4.CollectionSpread
             ? CreateCapacityFunction(allWorkers)
             : CreateFunctionForOlderLevels(eligibleWorkers, featureLevel);
 
@@ -94,7 +94,7 @@ internal static class WorkerCapacity
     private static Func<Worker, ulong> CreateFunctionForOlderLevels(
         ImmutableArray<Worker> workers, int featureLevel)
     {
-        var minMemoryBytes = featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1;
+        var minMemoryBytes = featureLevel >= Level3.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1;
         if (workers.All(worker => worker.Resources.MemoryBytes >= minMemoryBytes))
         {
             return worker => RoundToSignificantBits((ulong)worker.Resources.MemoryBytes);

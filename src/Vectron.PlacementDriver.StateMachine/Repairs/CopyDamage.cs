@@ -34,7 +34,7 @@ public static class CopyDamage
     internal static Shard AfterScrub(IPlacementState state, Shard shard, ScrubResult result)
     {
         var hasFindings = !result.Findings.IsEmpty || !result.Differences.IsEmpty;
-        if (state.FeatureLevel < FeatureLevels.CopyRepairs || !hasFindings)
+        if (state.FeatureLevel < Level13.CopyRepairs || !hasFindings)
         {
             return shard;
         }
@@ -75,7 +75,7 @@ public static class CopyDamage
     /// </summary>
     internal static Shard WithForgottenRepair(this Shard shard, IPlacementState state)
     {
-        var mayHaveBegun = shard.Repair is null && HasSurplus(shard) && state.FeatureLevel >= FeatureLevels.CopyRepairs;
+        var mayHaveBegun = shard.Repair is null && HasSurplus(shard) && state.FeatureLevel >= Level13.CopyRepairs;
         return mayHaveBegun && shard.FindMarkedReplica() is not 0 and var id
             ? shard with { Repair = new CopyRepair(id) }
             : shard;

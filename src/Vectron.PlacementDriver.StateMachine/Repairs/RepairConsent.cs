@@ -36,9 +36,9 @@ internal static class RepairConsent
     internal static CodedMessage? FindObstacle(Replica damaged)
     {
         var shard = damaged.Shard;
-        if (damaged.State.FeatureLevel < FeatureLevels.CopyRepairs)
+        if (damaged.State.FeatureLevel < Level13.CopyRepairs)
         {
-            return MessageCode.RepairNeedsLevel.With(FeatureLevels.CopyRepairs);
+            return MessageCode.RepairNeedsLevel.With(Level13.CopyRepairs);
         }
 
         var isRequested = IsRequested(shard) && shard.Repair!.WorkerId == damaged.WorkerId;

@@ -41,7 +41,7 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.CopyRepairs;
+    public override int GetRequiredFeatureLevel() => Level13.CopyRepairs;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
@@ -54,9 +54,9 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
     internal static CodedMessage? FindRefusal(PlacementContext context, Replica copy)
     {
         var (state, shard) = (copy.State, copy.Shard);
-        if (state.FeatureLevel < FeatureLevels.CopyRepairs)
+        if (state.FeatureLevel < Level13.CopyRepairs)
         {
-            return MessageCode.RepairNeedsLevel.With(FeatureLevels.CopyRepairs);
+            return MessageCode.RepairNeedsLevel.With(Level13.CopyRepairs);
         }
 
         // A request can follow a repair that has begun unasked, and has since come to need one.

@@ -73,7 +73,7 @@ public sealed record RegisterReranker(
     private static bool IsRestoringOrImporting(PlacementDraft draft)
     {
         var isRestoring = draft.IncomingBackup is not null;
-        var isImporting = draft.FeatureLevel >= FeatureLevels.EarlyRerankers && draft.Freeze?.Import is not null;
+        var isImporting = draft.FeatureLevel >= Level7.EarlyRerankers && draft.Freeze?.Import is not null;
         return isRestoring || isImporting;
     }
 }

@@ -32,7 +32,7 @@ public sealed record BeginRestore(string Reason) : Command
             {
                 SinceUnixMs = draft.ClockUnixMs,
                 Reason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With()),
-                IsForRestore = draft.FeatureLevel >= FeatureLevels.DecidingFields ? true : null,
+                IsForRestore = draft.FeatureLevel >= Level13.DecidingFields ? true : null,
             });
         }
 

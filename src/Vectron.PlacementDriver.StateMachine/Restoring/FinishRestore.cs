@@ -134,7 +134,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
 
     private static ulong? GetTotalEpochIncrease(int clusterLevel, PlacementSnapshot backup)
     {
-        if (clusterLevel < FeatureLevels.RestoredRoutes)
+        if (clusterLevel < Level6.RestoredRoutes)
         {
             // A freeze of an earlier level does not store the increase.
             return null;

@@ -27,7 +27,7 @@ internal static class FirstShardIdRule
     /// <param name="requestedId">The id that an operator has asked for; null for none.</param>
     public static void ChooseIfNeeded(PlacementDraft draft, ulong? requestedId)
     {
-        if (draft.FeatureLevel < FeatureLevels.DistinctShardIds || LostShards.Of(draft).HasHadShard)
+        if (draft.FeatureLevel < Level12.DistinctShardIds || LostShards.Of(draft).HasHadShard)
         {
             return;
         }

@@ -32,7 +32,7 @@ public readonly record struct LostShards(ulong FirstId, ulong NextId, ImmutableA
     /// </summary>
     internal ImmutableArray<IdRange> ListForeignIds(int featureLevel)
     {
-        if (featureLevel >= FeatureLevels.DistinctShardIds && !HasHadShard)
+        if (featureLevel >= Level12.DistinctShardIds && !HasHadShard)
         {
             return SkippedIds;
         }

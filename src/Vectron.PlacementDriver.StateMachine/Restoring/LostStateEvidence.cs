@@ -53,7 +53,7 @@ internal static class LostStateEvidence
         }
 
         RecordOldWorker(draft, heartbeat);
-        if (draft.FeatureLevel >= FeatureLevels.KnownWorkersStay && MayComeFromOwnWorker(draft, heartbeat))
+        if (draft.FeatureLevel >= Level11.KnownWorkersStay && MayComeFromOwnWorker(draft, heartbeat))
         {
             // The server still answers without a list or an epoch, so the worker keeps the lost state's shards.
             return null;
@@ -128,9 +128,9 @@ internal static class LostStateEvidence
     }
 
     private static bool IsUnskipped(PlacementDraft draft) =>
-        draft.FeatureLevel >= FeatureLevels.LostStates && IsPossible(draft.NextShardId, draft.Freeze);
+        draft.FeatureLevel >= Level9.LostStates && IsPossible(draft.NextShardId, draft.Freeze);
 
-    private static bool IsRefined(PlacementDraft draft) => draft.FeatureLevel >= FeatureLevels.RefinedLostStates;
+    private static bool IsRefined(PlacementDraft draft) => draft.FeatureLevel >= Level10.RefinedLostStates;
 
     // After a day without signs, the cluster counts as established, and an unknown worker is a mere stranger.
     private static bool HasRecentSigns(PlacementDraft draft) =>

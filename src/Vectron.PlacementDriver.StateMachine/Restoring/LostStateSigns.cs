@@ -21,7 +21,7 @@ internal sealed record LostStateSigns(CodedMessage LastSign, long UpdatedUnixMs)
     /// When the ids were skipped, if that was after the first collection; otherwise null. The collections of that time
     /// may have got the lost state's shard ids.
     /// </summary>
-    [SinceLevel(FeatureLevels.RefinedLostStates)]
+    [SinceLevel(Level10.RefinedLostStates)]
     public long? LateSkipUnixMs { get; init; }
 
     /// <summary>Whether something has happened within the last day.</summary>

@@ -28,7 +28,7 @@ internal sealed record RecordNewerBackup(ulong NodeId, ulong NextWorkerId, ulong
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.DistinctShardIds;
+    public override int GetRequiredFeatureLevel() => Level12.DistinctShardIds;
 
     /// <summary>Whether the state would accept the command, and change.</summary>
     public bool IsNewsTo(PlacementSnapshot state) => Validate() is null

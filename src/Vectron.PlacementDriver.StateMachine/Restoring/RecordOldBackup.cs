@@ -18,7 +18,7 @@ internal sealed record RecordOldBackup(ulong NodeId, string RaftAddress, ulong H
     public override string? Validate() => TextRule.ValidateRequired("raft_address", RaftAddress);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.LostStates;
+    public override int GetRequiredFeatureLevel() => Level9.LostStates;
 
     /// <inheritdoc/>
     public override int EstimateBytes()

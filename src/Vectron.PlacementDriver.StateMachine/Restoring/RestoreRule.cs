@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.StateMachine.Restoring;
 /// Only a <em>new</em> cluster accepts a restore or an import. A cluster is new if both conditions hold:
 /// <list type="bullet">
 /// <item>It is <em>unused</em>: it has never had a worker or shard, which a restore would overwrite.</item>
-/// <item>No reranker <em>blocks</em> it. Below <see cref="FeatureLevels.EarlyRerankers"/>, any reranker that has ever
+/// <item>No reranker <em>blocks</em> it. Below <see cref="Level7.EarlyRerankers"/>, any reranker that has ever
 /// registered does.</item>
 /// </list>
 /// </remarks>
@@ -96,7 +96,7 @@ public static class RestoreRule
         public bool IsUnused => Worker == FirstId && Shard == FirstId;
 
         public bool HasBlockingRerankers(int featureLevel) =>
-            featureLevel < FeatureLevels.EarlyRerankers && Reranker != FirstId;
+            featureLevel < Level7.EarlyRerankers && Reranker != FirstId;
 
         public bool IsNew(int featureLevel) => IsUnused && !HasBlockingRerankers(featureLevel);
 

@@ -13,12 +13,12 @@ namespace Vectron.PlacementDriver.StateMachine.Restoring;
 public sealed record SkipIdsAfterRestart(ulong NextShardId) : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.RestartIdSkips;
+    public override int GetRequiredFeatureLevel() => Level13.RestartIdSkips;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // The choice of a cluster's first shard id depends on the clock anyway.
-        if (draft.FeatureLevel >= FeatureLevels.RestartIdSkips && LostShards.Of(draft).HasHadShard)
+        if (draft.FeatureLevel >= Level13.RestartIdSkips && LostShards.Of(draft).HasHadShard)
         {
             draft.ShardIdAtRestart = NextShardId;
         }

@@ -14,7 +14,7 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() =>
-        Kind == SchedulingKind.CopyRepair ? FeatureLevels.CopyRepairs : FeatureLevels.First;
+        Kind == SchedulingKind.CopyRepair ? Level13.CopyRepairs : FeatureLevels.First;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -12,7 +12,7 @@ public sealed record ResumeScheduling(SchedulingKind Kind) : Command
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() =>
-        Kind == SchedulingKind.CopyRepair ? FeatureLevels.CopyRepairs : FeatureLevels.First;
+        Kind == SchedulingKind.CopyRepair ? Level13.CopyRepairs : FeatureLevels.First;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

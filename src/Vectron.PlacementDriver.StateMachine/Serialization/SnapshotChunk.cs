@@ -32,7 +32,7 @@ public sealed class SnapshotChunk
     /// <summary>Creates an empty chunk.</summary>
     /// <param name="omitsInitialValues">
     /// Whether the snapshot omits properties that still have their initial value. See
-    /// <see cref="FeatureLevels.CompactSnapshots"/>.
+    /// <see cref="Level2.CompactSnapshots"/>.
     /// </param>
     internal SnapshotChunk(bool omitsInitialValues) => this.omitsInitialValues = omitsInitialValues;
 

@@ -17,15 +17,15 @@ internal sealed record SnapshotCollection(
     ImmutableArray<ulong> ShardIds)
 {
     /// <summary>The shard count that an operator chose; null to use the cluster's setting.</summary>
-    [SinceLevel(FeatureLevels.CollectionOptions)]
+    [SinceLevel(Level3.CollectionOptions)]
     public int? ChosenShards { get; init; }
 
-    [SinceLevel(FeatureLevels.CollectionOptions)]
+    [SinceLevel(Level3.CollectionOptions)]
     public bool? DeleteProtected { get; init; }
 
-    [SinceLevel(FeatureLevels.GuardedSplits)]
+    [SinceLevel(Level13.GuardedSplits)]
     public SplitRequest? Split { get; init; }
 
-    [SinceLevel(FeatureLevels.GuardedSplits)]
+    [SinceLevel(Level13.GuardedSplits)]
     public CodedMessage? SplitFailure { get; init; }
 }

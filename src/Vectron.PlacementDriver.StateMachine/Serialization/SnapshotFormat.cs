@@ -39,7 +39,7 @@ internal static class SnapshotFormat
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
         IJsonTypeInfoResolver resolver = DomainJson.Default;
-        if (level >= FeatureLevels.CompactSnapshots)
+        if (level >= Level2.CompactSnapshots)
         {
             resolver = resolver.WithAddedModifier(InitialValues.Omit);
         }

@@ -14,7 +14,7 @@ internal sealed record SnapshotGlobals
     public required long AppliedIndex { get; init; }
 
     /// <summary>The cluster's feature level; null means level 1.</summary>
-    [SinceLevel(FeatureLevels.CodedMessages)]
+    [SinceLevel(Level2.CodedMessages)]
     public int? FeatureLevel { get; init; }
 
     public required long Revision { get; init; }
@@ -40,22 +40,22 @@ internal sealed record SnapshotGlobals
     public required ImmutableArray<IdRange> SkippedShardIds { get; init; }
 
     /// <summary>The ids in use by unregistered workers; null for none. These ids must not be assigned.</summary>
-    [SinceLevel(FeatureLevels.ConfirmedFreezes)]
+    [SinceLevel(Level2.ConfirmedFreezes)]
     public ImmutableArray<ulong>? StrangerIds { get; init; }
 
-    [SinceLevel(FeatureLevels.LostStates)]
+    [SinceLevel(Level9.LostStates)]
     public LostStateSigns? LostStateSigns { get; init; }
 
-    [SinceLevel(FeatureLevels.RefinedLostStates)]
+    [SinceLevel(Level10.RefinedLostStates)]
     public FirstDay? FirstDay { get; init; }
 
-    [SinceLevel(FeatureLevels.DistinctShardIds)]
+    [SinceLevel(Level12.DistinctShardIds)]
     public ulong? FirstShardId { get; init; }
 
-    [SinceLevel(FeatureLevels.DistinctShardIds)]
+    [SinceLevel(Level12.DistinctShardIds)]
     public NewerBackupIds? NewerBackupIds { get; init; }
 
-    [SinceLevel(FeatureLevels.Revocations)]
+    [SinceLevel(Level12.Revocations)]
     public ImmutableArray<Revocation>? Revocations { get; init; }
 
     /// <summary>The backup that is being uploaded for a restore; null for none.</summary>

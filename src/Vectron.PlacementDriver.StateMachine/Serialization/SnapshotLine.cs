@@ -20,7 +20,7 @@ internal sealed record SnapshotLine
     public SnapshotGlobals? Totals { get; init; }
 
     /// <summary>Level 12 keeps these in the totals, which would be too long for today's limit.</summary>
-    [SinceLevel(FeatureLevels.LastingRevocations)]
+    [SinceLevel(Level13.LastingRevocations)]
     public Revocation? Revocation { get; init; }
 
     public SettingsRevision? SettingsRevision { get; init; }
@@ -43,10 +43,10 @@ internal sealed record SnapshotLine
 
     public HistoryEntry? History { get; init; }
 
-    [SinceLevel(FeatureLevels.LastingHistory)]
+    [SinceLevel(Level13.LastingHistory)]
     public HistoryEntry? LastingHistory { get; init; }
 
-    [SinceLevel(FeatureLevels.LastingHistory)]
+    [SinceLevel(Level13.LastingHistory)]
     public CollectionOutage? OpenOutage { get; init; }
 
     public SnapshotRestorePart? RestorePart { get; init; }

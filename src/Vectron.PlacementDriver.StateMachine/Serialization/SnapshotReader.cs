@@ -31,7 +31,7 @@ internal sealed class SnapshotReader(
     public PlacementSnapshot Read()
     {
         ReadHeader();
-        var omitsInitialValues = headerLevel >= FeatureLevels.CompactSnapshots;
+        var omitsInitialValues = headerLevel >= Level2.CompactSnapshots;
         var chunkReader = new SnapshotChunkReader(lineReader, omitsInitialValues);
         foreach (var chunk in parseChunks(chunkReader.ReadChunks()))
         {

@@ -93,7 +93,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         FirstDay = snapshot.FirstDay,
         FirstShardId = snapshot.FirstShardId,
         NewerBackupIds = snapshot.NewerBackupIds,
-        Revocations = level < FeatureLevels.LastingRevocations ? snapshot.Revocations : null,
+        Revocations = level < Level13.LastingRevocations ? snapshot.Revocations : null,
         Incoming = snapshot.IncomingBackup,
     };
 
@@ -101,10 +101,10 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
     {
         var settingsHistory = includeMessages ? snapshot.SettingsHistory.AsEnumerable() : [];
         var history = includeMessages ? snapshot.History.Entries.AsEnumerable() : [];
-        var knowsOutages = level >= FeatureLevels.LastingHistory;
+        var knowsOutages = level >= Level13.LastingHistory;
         var lastingHistory = includeMessages && knowsOutages ? snapshot.LastingHistory.Entries.AsEnumerable() : [];
         var openOutages = knowsOutages ? snapshot.OpenOutages.Values : [];
-        var revocations = level < FeatureLevels.LastingRevocations ? [] : snapshot.Revocations ?? [];
+        var revocations = level < Level13.LastingRevocations ? [] : snapshot.Revocations ?? [];
         var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
         var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
         IEnumerable<SnapshotLine>[] sections =

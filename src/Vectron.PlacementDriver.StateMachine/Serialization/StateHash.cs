@@ -32,7 +32,7 @@ public readonly record struct StateHash(int Version, string Hash)
     public const int WithoutMessagesVersion = 2;
 
     /// <summary>Hashes a state with the hash version that all nodes of its cluster use.</summary>
-    public static StateHash Of(PlacementSnapshot state) => state.FeatureLevel < FeatureLevels.CodedMessages
+    public static StateHash Of(PlacementSnapshot state) => state.FeatureLevel < Level2.CodedMessages
         ? new StateHash(WholeSnapshotVersion, SnapshotCodec.ComputeHash(state))
         : new StateHash(WithoutMessagesVersion, SnapshotCodec.ComputeHashWithoutMessages(state));
 }

@@ -82,7 +82,7 @@ public sealed record ClusterSettings
 
     /// <summary>
     /// Maximum number of new voters in one answer to a leader, 1 to 16; see <see cref="Moves.NewVoterLimit"/>. The
-    /// raise to <see cref="FeatureLevels.CopyLimits"/> stores another default.
+    /// raise to <see cref="Level13.CopyLimits"/> stores another default.
     /// </summary>
     public int MaxMovesPerLeader { get; init; } = 2;
 
@@ -150,36 +150,36 @@ public sealed record ClusterSettings
     /// <summary>
     /// 1 if an operator has declared that all current and future replicas are complete; null means 0.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public long? TrustReplicas { get; init; }
 
     /// <summary>1 if an operator has declared that every gateway searches all shards; null means 0.</summary>
-    [SinceLevel(FeatureLevels.GuardedSplits)]
+    [SinceLevel(Level13.GuardedSplits)]
     public long? GatewaysFanOut { get; init; }
 
     /// <summary>1 if balancing must leave each shard a spare worker for repairs; null means 0.</summary>
-    [SinceLevel(FeatureLevels.LastSpareWorker)]
+    [SinceLevel(Level3.LastSpareWorker)]
     public long? ReserveSpareWorker { get; init; }
 
     /// <summary>
     /// How long a worker must have been in the cluster before automatic balancing uses it as a shard's last spare worker,
     /// in milliseconds, 0 to 2,592,000,000; null means <see cref="Scheduling.NewWorkerWait.DefaultMs"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.PatientPlanning)]
+    [SinceLevel(Level4.PatientPlanning)]
     public long? NewcomerWaitMs { get; init; }
 
     /// <summary>
     /// How long a worker must be silent before it is suspect, in milliseconds; 1,000 to 86,400,000. Null means
     /// <see cref="DefaultSuspectAfterMs"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    [SinceLevel(Level4.SuspectWorkers)]
     public long? SuspectAfterMs { get; init; }
 
     /// <summary>
     /// How long a move's source is out of the routes before it leaves its group, in milliseconds; 0 to 600,000. Null means
     /// <see cref="Moves.RouteGrace.DefaultMs"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.Participation)]
+    [SinceLevel(Level5.Participation)]
     public long? RouteGraceMs { get; init; }
 
     /// <summary>

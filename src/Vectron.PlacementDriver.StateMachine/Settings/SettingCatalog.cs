@@ -122,30 +122,30 @@ public static class SettingCatalog
             "If 1, even new replicas are assumed to be complete; an incomplete replica then causes data loss",
             settings => settings.TrustReplicas ?? 0,
             (settings, value) => settings with { TrustReplicas = NullIfDefault(value, 0) })
-        { SinceFeatureLevel = FeatureLevels.CompleteCopies },
+        { SinceFeatureLevel = Level2.CompleteCopies },
         new("reserve_spare_worker", SettingUnit.Count, 0, 1,
             "If 1, balancing keeps one spare worker available for repairing each shard",
             settings => settings.ReserveSpareWorker ?? 0,
             (settings, value) => settings with { ReserveSpareWorker = NullIfDefault(value, 0) })
-        { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
+        { SinceFeatureLevel = Level3.LastSpareWorker },
         new("newcomer_wait_ms", SettingUnit.Milliseconds, 0, 2_592_000_000,
             "How long automatic balancing waits before it uses a new worker that is a shard's last spare worker",
             settings => settings.NewcomerWaitMs ?? NewWorkerWait.DefaultMs,
             (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewWorkerWait.DefaultMs) })
-        { SinceFeatureLevel = FeatureLevels.PatientPlanning },
+        { SinceFeatureLevel = Level4.PatientPlanning },
         // This default depends on another setting, so only ResetToDerivedDefault is stored as null.
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),
             (settings, value) =>
                 settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.ResetToDerivedDefault) })
-        { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
+        { SinceFeatureLevel = Level4.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
         DefineRouteGrace(RouteGrace.DefaultMs),
         new("gateways_fan_out", SettingUnit.Count, 0, 1,
             "If 1, every gateway is known to search all shards, so a collection's only shard may be split",
             settings => settings.GatewaysFanOut ?? 0,
             (settings, value) => settings with { GatewaysFanOut = NullIfDefault(value, 0) })
-        { SinceFeatureLevel = FeatureLevels.GuardedSplits },
+        { SinceFeatureLevel = Level13.GuardedSplits },
     ];
 
     private static readonly ImmutableArray<SettingDefinition> WithFirstDefaults =
@@ -166,8 +166,8 @@ public static class SettingCatalog
     /// <summary>Like <see cref="All"/>, but with the defaults that apply at a feature level.</summary>
     public static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) => featureLevel switch
     {
-        >= FeatureLevels.CopyLimits => All,
-        >= FeatureLevels.LongRouteGrace => WithFirstDefaults,
+        >= Level13.CopyLimits => All,
+        >= Level12.LongRouteGrace => WithFirstDefaults,
         _ => WithShortRouteGrace,
     };
 
@@ -176,7 +176,7 @@ public static class SettingCatalog
             "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",
             settings => settings.RouteGraceMs ?? defaultMs,
             (settings, value) => settings with { RouteGraceMs = NullIfDefault(value, defaultMs) })
-        { SinceFeatureLevel = FeatureLevels.Participation };
+        { SinceFeatureLevel = Level5.Participation };
 
     private static long? NullIfDefault(long value, long defaultValue) => value == defaultValue ? null : value;
 }

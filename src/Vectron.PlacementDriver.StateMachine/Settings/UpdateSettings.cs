@@ -67,7 +67,7 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     private static bool IsChange(SettingDefinition setting, ClusterSettings settings, long value, int featureLevel)
     {
         // The value that is shown can be set again without fixing a setting that follows its derived default.
-        var isShownValue = featureLevel >= FeatureLevels.QuietRepeats && setting.Read(settings) == value;
+        var isShownValue = featureLevel >= Level12.QuietRepeats && setting.Read(settings) == value;
         return !isShownValue && setting.IsChangedBy(settings, value);
     }
 

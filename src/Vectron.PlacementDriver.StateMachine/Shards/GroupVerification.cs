@@ -14,7 +14,7 @@ internal static class GroupVerification
 {
     /// <summary>Returns the shard with its group unverified, if the feature level knows that.</summary>
     public static Shard Require(IPlacementState state, Shard shard) =>
-        state.FeatureLevel >= FeatureLevels.VerifiedGroups && !shard.Retiring
+        state.FeatureLevel >= Level13.VerifiedGroups && !shard.Retiring
             ? shard with { IsGroupUnverified = true }
             : shard;
 
@@ -22,7 +22,7 @@ internal static class GroupVerification
     public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         // A frozen state has its own record of the members, which the end of the freeze compares.
-        if (draft.FeatureLevel < FeatureLevels.VerifiedGroups || draft.Freeze is not null)
+        if (draft.FeatureLevel < Level13.VerifiedGroups || draft.Freeze is not null)
         {
             return;
         }

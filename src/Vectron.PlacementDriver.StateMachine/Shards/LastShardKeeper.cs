@@ -14,7 +14,7 @@ internal static class LastShardKeeper
     /// <summary>Keeps a shard that is leaving a worker's list, if the list has no other shard.</summary>
     public static void KeepIfLast(PlacementDraft draft, Shard shard, ulong workerId)
     {
-        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
+        if (draft.FeatureLevel < Level2.NonEmptyAssignmentLists)
         {
             return;
         }
@@ -44,7 +44,7 @@ internal static class LastShardKeeper
     /// </summary>
     public static void KeepIfLastInCluster(PlacementDraft draft, Shard shard)
     {
-        if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
+        if (draft.ShardCount == 1 && draft.FeatureLevel >= Level2.NonEmptyAssignmentLists)
         {
             foreach (var id in draft.SearchOnlyWorkerIds)
             {
@@ -57,7 +57,7 @@ internal static class LastShardKeeper
     public static void ForgetIfReplaced(PlacementDraft draft, Worker worker)
     {
         // At earlier levels, HostIndex forgets it as soon as the worker hosts another shard.
-        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
+        if (draft.FeatureLevel < Level5.PromptDeletion)
         {
             return;
         }

@@ -30,7 +30,7 @@ internal static class LeaderAbsence
     /// <summary>Updates the shard after a member's report of its leader, or of no leader, was recorded.</summary>
     public static void ApplyReport(PlacementDraft draft, Shard shard, ulong reporterId)
     {
-        if (draft.FeatureLevel < FeatureLevels.Participation || !shard.Bootstrapped)
+        if (draft.FeatureLevel < Level5.Participation || !shard.Bootstrapped)
         {
             return;
         }

@@ -8,6 +8,6 @@ namespace Vectron.PlacementDriver.StateMachine.Shards;
 public sealed record Outsider(ulong WorkerId, long SinceUnixMs)
 {
     /// <summary>True if the shard's leader last reported a group without this member; otherwise null.</summary>
-    [SinceLevel(FeatureLevels.RemovedReplicas)]
+    [SinceLevel(Level8.RemovedReplicas)]
     public bool? IsRemoved { get; init; }
 }

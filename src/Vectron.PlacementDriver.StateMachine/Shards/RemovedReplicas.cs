@@ -39,7 +39,7 @@ internal static class RemovedReplicas
     public static void ApplyHeartbeat(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         // A frozen state is expected to be outdated, and has its own record of the members.
-        if (draft.FeatureLevel < FeatureLevels.RemovedReplicas || draft.Freeze is not null)
+        if (draft.FeatureLevel < Level8.RemovedReplicas || draft.Freeze is not null)
         {
             return;
         }
@@ -48,7 +48,7 @@ internal static class RemovedReplicas
         {
             // A restored move may wait for a source that the group has long removed. Lower levels skip every move.
             if (draft.FindShard(report.ShardId) is { Outsiders: not null } shard
-                && (shard.Move is null || draft.FeatureLevel >= FeatureLevels.VerifiedGroups))
+                && (shard.Move is null || draft.FeatureLevel >= Level13.VerifiedGroups))
             {
                 ApplyReport(draft, shard, heartbeat, report);
             }
@@ -82,7 +82,7 @@ internal static class RemovedReplicas
 
     private static bool IsListed(PlacementDraft draft, Shard shard, ShardMembershipReport report, ulong workerId)
     {
-        var hasNodeIds = draft.FeatureLevel >= FeatureLevels.VerifiedGroups;
+        var hasNodeIds = draft.FeatureLevel >= Level13.VerifiedGroups;
         return report.Members.Contains(hasNodeIds ? shard.GetNodeId(workerId) : workerId);
     }
 

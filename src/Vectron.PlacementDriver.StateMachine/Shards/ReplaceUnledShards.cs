@@ -105,7 +105,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
     private static ImmutableArray<Worker> PreferWorkersAllowedByRules(
         PlacementDraft draft, Collection collection, EligibleWorkers eligible)
     {
-        var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
+        var allowedWorkers = draft.FeatureLevel >= Level3.CollectionOptions
             ? collection.Placement.Filter(eligible.Workers)
             : eligible.Workers;
         return allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;

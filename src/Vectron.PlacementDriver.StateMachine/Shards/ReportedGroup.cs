@@ -11,11 +11,11 @@ namespace Vectron.PlacementDriver.StateMachine.Shards;
 public sealed record ReportedGroup(ulong LeaderId, ImmutableArray<ulong> Members)
 {
     /// <summary>The members' node ids, in the same order; null if they are all plain.</summary>
-    [SinceLevel(FeatureLevels.Rejoins)]
+    [SinceLevel(Level12.Rejoins)]
     public ImmutableArray<ulong>? NodeIds { get; init; }
 
     /// <summary>The worker id of the member without a vote; null for none.</summary>
-    [SinceLevel(FeatureLevels.Learners)]
+    [SinceLevel(Level13.Learners)]
     public ulong? LearnerId { get; init; }
 
     /// <summary>The node id of one of the <see cref="Members"/>.</summary>

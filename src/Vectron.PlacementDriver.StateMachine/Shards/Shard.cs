@@ -74,11 +74,11 @@ public sealed partial record Shard
     public ImmutableArray<ulong> LeaderViews { get; init; } = [];
 
     /// <summary>The members whose last report named no leader, although the shard has had one; null for none.</summary>
-    [SinceLevel(FeatureLevels.Participation)]
+    [SinceLevel(Level5.Participation)]
     public ImmutableArray<Outsider>? Outsiders { get; init; }
 
     /// <summary>True if no member has named a leader for <see cref="LeaderAbsence.LeaderlessAfterMs"/>; otherwise null.</summary>
-    [SinceLevel(FeatureLevels.Participation)]
+    [SinceLevel(Level5.Participation)]
     public bool? Leaderless { get => Rare.Leaderless; init => Rare = Rare with { Leaderless = value }; }
 
     /// <summary>
@@ -137,7 +137,7 @@ public sealed partial record Shard
     public ImmutableArray<FormerHost> FormerHosts { get; init; } = [];
 
     /// <summary>The workers to which an operator moved a replica; null for none. Balancing leaves these replicas alone.</summary>
-    [SinceLevel(FeatureLevels.PatientPlanning)]
+    [SinceLevel(Level4.PatientPlanning)]
     public ImmutableArray<ulong>? PlacedByHand
     {
         get => Rare.PlacedByHand;
@@ -155,20 +155,20 @@ public sealed partial record Shard
     /// <summary>
     /// The copies that may not hold all vectors, each with the reason why, in order of worker id; null for none.
     /// </summary>
-    [SinceLevel(FeatureLevels.CopyReasons)]
+    [SinceLevel(Level5.CopyReasons)]
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
     /// The conditions for removing a surplus replica: how recent a scrub must be, and whether an operator has waived
     /// that scrub. If null, nothing is waived, and scrubs from any revision count.
     /// </summary>
-    [SinceLevel(FeatureLevels.CopyReasons)]
+    [SinceLevel(Level5.CopyReasons)]
     public Copies.Surplus? Surplus { get => Rare.Surplus; init => Rare = Rare with { Surplus = value }; }
 
     /// <summary>
     /// Legacy: the replicas that probably hold all vectors, ascending. If null, these are the initial members.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies
     {
         get => Rare.CompleteCopies;
@@ -179,7 +179,7 @@ public sealed partial record Shard
     /// Legacy: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the initial members are
     /// proven.
     /// </summary>
-    [SinceLevel(FeatureLevels.ProvenRemovals)]
+    [SinceLevel(Level4.ProvenRemovals)]
     public ImmutableArray<ulong>? ProvenCopies
     {
         get => Rare.ProvenCopies;
@@ -187,11 +187,11 @@ public sealed partial record Shard
     }
 
     /// <summary>The replicas that a move has added and that were never proven, ascending; null for none.</summary>
-    [SinceLevel(FeatureLevels.ProvenRemovals)]
+    [SinceLevel(Level4.ProvenRemovals)]
     public ImmutableArray<ulong>? Newcomers { get => Rare.Newcomers; init => Rare = Rare with { Newcomers = value }; }
 
     /// <summary>Legacy: the workers whose copies a scrub has marked, ascending; null for none.</summary>
-    [SinceLevel(FeatureLevels.MarkedCopies)]
+    [SinceLevel(Level3.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies
     {
         get => Rare.MarkedCopies;
@@ -199,7 +199,7 @@ public sealed partial record Shard
     }
 
     /// <summary>At most one example of a missing vector for each copy that a scrub has marked; null for none.</summary>
-    [SinceLevel(FeatureLevels.MarkedCopies)]
+    [SinceLevel(Level3.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors
     {
         get => Rare.MissingVectors;
@@ -207,7 +207,7 @@ public sealed partial record Shard
     }
 
     /// <summary>The replicas whose searches miss many stored vectors according to a scrub, ascending; null for none.</summary>
-    [SinceLevel(FeatureLevels.ScrubRecords)]
+    [SinceLevel(Level4.ScrubRecords)]
     public ImmutableArray<ulong>? PoorIndexes
     {
         get => Rare.PoorIndexes;
@@ -215,7 +215,7 @@ public sealed partial record Shard
     }
 
     /// <summary>At most one vector that each of the <see cref="PoorIndexes"/> has missed; null for none.</summary>
-    [SinceLevel(FeatureLevels.MissedIds)]
+    [SinceLevel(Level13.MissedIds)]
     public ImmutableArray<Copies.MissedVector>? MissedVectors
     {
         get => Rare.MissedVectors;
@@ -226,18 +226,18 @@ public sealed partial record Shard
     /// The shard's epoch at the last scrub that followed a restore, an import or the end of a freeze; null for none.
     /// Routine scrubs leave it unchanged.
     /// </summary>
-    [SinceLevel(FeatureLevels.ScrubRecords)]
+    [SinceLevel(Level4.ScrubRecords)]
     public ulong? ScrubbedEpoch { get; init; }
 
     /// <summary>What the shard remembers of its scrubs; null before the first one.</summary>
-    [SinceLevel(FeatureLevels.ContinuousScrubs)]
+    [SinceLevel(Level5.ContinuousScrubs)]
     public Copies.ScrubRecord? Scrub { get; init; }
 
     /// <summary>
     /// The search-only workers whose copies count as complete, ascending; empty for none. Null means that the default
     /// rule applies: a copy counts if its worker has run since the shard's creation, and so has received every write.
     /// </summary>
-    [SinceLevel(FeatureLevels.SearchCopies)]
+    [SinceLevel(Level4.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies
     {
         get => Rare.SearchCopies;
@@ -249,7 +249,7 @@ public sealed partial record Shard
     /// The time is by the cluster clock. While it is set, plans assume that vector counts cannot prove the next new
     /// replica either. Null if that never happened, or if a move or a vector count has proven a replica since.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public long? CopyFailedUnixMs
     {
         get => Rare.CopyFailedUnixMs;
@@ -260,7 +260,7 @@ public sealed partial record Shard
     /// The members that lacked writes while the leader reported no applied index, until their own heartbeats show
     /// whether they have taken part; null for none. See <see cref="Copies.IgnoredSnapshots"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    [SinceLevel(Level10.IndexedSnapshots)]
     public ImmutableArray<ulong>? MembersLackingWrites
     {
         get => Rare.MembersLackingWrites;
@@ -268,14 +268,14 @@ public sealed partial record Shard
     }
 
     /// <summary>The index that the <see cref="MembersLackingWrites"/> had not reached; null for none.</summary>
-    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    [SinceLevel(Level10.IndexedSnapshots)]
     public ulong? LastWriteIndex { get => Rare.LastWriteIndex; init => Rare = Rare with { LastWriteIndex = value }; }
 
     /// <summary>
     /// The last time before the first write at which a replica reported none, by the cluster clock. A worker that has
     /// run since then has lost no index. Null if no member needs this, or once it has excused a leader's 0.
     /// </summary>
-    [SinceLevel(FeatureLevels.RepeatedHeartbeats)]
+    [SinceLevel(Level11.RepeatedHeartbeats)]
     public long? UnwrittenAtUnixMs
     {
         get => Rare.UnwrittenAtUnixMs;
@@ -290,20 +290,20 @@ public sealed partial record Shard
     /// <summary>
     /// During a freeze: the leader that a replica reported, if that leader is not a known replica; otherwise null.
     /// </summary>
-    [SinceLevel(FeatureLevels.ConfirmedFreezes)]
+    [SinceLevel(Level2.ConfirmedFreezes)]
     public ulong? NamedLeaderId { get => Rare.NamedLeaderId; init => Rare = Rare with { NamedLeaderId = value }; }
 
     /// <summary>
     /// During a freeze: a worker that claims to lead the shard without confirmation from a replica; null for none.
     /// </summary>
-    [SinceLevel(FeatureLevels.ConfirmedFreezes)]
+    [SinceLevel(Level2.ConfirmedFreezes)]
     public ulong? ClaimedById { get => Rare.ClaimedById; init => Rare = Rare with { ClaimedById = value }; }
 
     /// <summary>
     /// During the freeze after a restore: the epoch at which each of the <see cref="Replicas"/> runs the shard, or 0 if
     /// it has reported none. Null before the first report.
     /// </summary>
-    [SinceLevel(FeatureLevels.RestoredRoutes)]
+    [SinceLevel(Level6.RestoredRoutes)]
     public ImmutableArray<ulong>? ReportedEpochs
     {
         get => Rare.ReportedEpochs;
@@ -314,14 +314,14 @@ public sealed partial record Shard
     /// The node ids of the hosts and former hosts that have ids of their own, in order of worker id; null for none.
     /// All other members of this record hold worker ids.
     /// </summary>
-    [SinceLevel(FeatureLevels.Rejoins)]
+    [SinceLevel(Level12.Rejoins)]
     public ImmutableArray<ReplicaNode>? Nodes { get => Rare.Nodes; init => Rare = Rare with { Nodes = value }; }
 
     /// <summary>
     /// True while the group may have members that the state does not know; otherwise null. See
     /// <see cref="GroupVerification"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.VerifiedGroups)]
+    [SinceLevel(Level13.VerifiedGroups)]
     public bool? IsGroupUnverified
     {
         get => Rare.IsGroupUnverified;
@@ -332,7 +332,7 @@ public sealed partial record Shard
     /// True if the shard has more replicas than its factor only because a move has added one; otherwise null. A new
     /// factor and the end of a freeze clear it.
     /// </summary>
-    [SinceLevel(FeatureLevels.SurplusOfMoves)]
+    [SinceLevel(Level13.SurplusOfMoves)]
     public bool? IsSurplusFromMove
     {
         get => Rare.IsSurplusFromMove;
@@ -340,19 +340,19 @@ public sealed partial record Shard
     }
 
     /// <summary>The repair of a damaged copy that was requested or has begun; null for none.</summary>
-    [SinceLevel(FeatureLevels.CopyRepairs)]
+    [SinceLevel(Level13.CopyRepairs)]
     public Repairs.CopyRepair? Repair { get => Rare.Repair; init => Rare = Rare with { Repair = value }; }
 
     /// <summary>
     /// When a repair last removed a damaged copy, or made another damaged one, by the cluster clock; null for never.
     /// </summary>
-    [SinceLevel(FeatureLevels.CopyRepairs)]
+    [SinceLevel(Level13.CopyRepairs)]
     public long? RepairedUnixMs { get => Rare.RepairedUnixMs; init => Rare = Rare with { RepairedUnixMs = value }; }
 
     /// <summary>
     /// The replicas that a scrub has seen hold something that may be on no sound copy, ascending; null for none.
     /// </summary>
-    [SinceLevel(FeatureLevels.CopyRepairs)]
+    [SinceLevel(Level13.CopyRepairs)]
     public ImmutableArray<ulong>? DisputedCopies
     {
         get => Rare.DisputedCopies;
@@ -360,7 +360,7 @@ public sealed partial record Shard
     }
 
     /// <summary>Two replicas whose vector counts have differed at the same log index; null for none.</summary>
-    [SinceLevel(FeatureLevels.ComparedCounts)]
+    [SinceLevel(Level13.ComparedCounts)]
     public Copies.CountDifference? CountDifference
     {
         get => Rare.CountDifference;
@@ -368,11 +368,11 @@ public sealed partial record Shard
     }
 
     /// <summary>The host whose replica has no vote; null for none. See <see cref="Moves.Learners"/>.</summary>
-    [SinceLevel(FeatureLevels.Learners)]
+    [SinceLevel(Level13.Learners)]
     public ulong? LearnerId { get => Rare.LearnerId; init => Rare = Rare with { LearnerId = value }; }
 
     /// <summary>The hosts whose replicas began without a vote, ascending; null for none.</summary>
-    [SinceLevel(FeatureLevels.Learners)]
+    [SinceLevel(Level13.Learners)]
     public ImmutableArray<ulong>? StartedAsLearners
     {
         get => Rare.StartedAsLearners;

@@ -81,7 +81,7 @@ public static class ShardBootstrap
     /// <summary>Whether a worker has run out of time to start a shard.</summary>
     internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker)
     {
-        if (state.FeatureLevel < FeatureLevels.InitialMemberStartDeadline)
+        if (state.FeatureLevel < Level2.InitialMemberStartDeadline)
         {
             return false;
         }

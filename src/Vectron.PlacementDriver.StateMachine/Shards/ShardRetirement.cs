@@ -48,7 +48,7 @@ internal static class ShardRetirement
         }
 
         // At earlier levels, even a released shard stays listed until it leaves the state.
-        if (state.FeatureLevel < FeatureLevels.PromptDeletion)
+        if (state.FeatureLevel < Level5.PromptDeletion)
         {
             return true;
         }
@@ -101,7 +101,7 @@ internal static class ShardRetirement
     }
 
     /// <summary>
-    /// Runs when the cluster reaches <see cref="FeatureLevels.PromptDeletion"/>. Takes the shards that workers have
+    /// Runs when the cluster reaches <see cref="Level5.PromptDeletion"/>. Takes the shards that workers have
     /// already released out of their assignment lists.
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft)

@@ -14,7 +14,7 @@ public sealed record CancelSplit(string Name) : Command
     public override string? Validate() => CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.GuardedSplits;
+    public override int GetRequiredFeatureLevel() => Level13.GuardedSplits;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -21,7 +21,7 @@ internal static class CompletedReshapes
     /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
     public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze)
     {
-        if (state.FeatureLevel < FeatureLevels.CompletedReshapes)
+        if (state.FeatureLevel < Level2.CompletedReshapes)
         {
             return [];
         }
@@ -35,7 +35,7 @@ internal static class CompletedReshapes
     /// still hold it.
     /// </summary>
     public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) =>
-        state.FeatureLevel >= FeatureLevels.CompletedReshapes
+        state.FeatureLevel >= Level2.CompletedReshapes
         && shard.IsForming
         && shard.Origins.All(id => HasLeaderReportedSinceFreeze(state, id))
         && !(state.Reshapes.TryGetValue(shard.ReshapeId, out var reshape) && MayHaveTakenWrites(reshape));
@@ -72,7 +72,7 @@ internal static class CompletedReshapes
         }
 
         var droppedCount = state.GetReplicas(origin).Count(replica => WasDropped(replica, freeze));
-        return state.FeatureLevel >= FeatureLevels.GuardedSplits
+        return state.FeatureLevel >= Level13.GuardedSplits
             ? droppedCount > origin.Replicas.Length / 2
             : droppedCount == origin.Replicas.Length;
     }

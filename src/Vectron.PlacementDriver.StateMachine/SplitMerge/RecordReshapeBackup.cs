@@ -13,7 +13,7 @@ public sealed record RecordReshapeBackup(ulong NextShardId) : Command
             .Max(reshape => (ulong?)reshape.Successors[^1] + 1);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.GuardedSplits;
+    public override int GetRequiredFeatureLevel() => Level13.GuardedSplits;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

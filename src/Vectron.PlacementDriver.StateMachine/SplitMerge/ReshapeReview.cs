@@ -64,7 +64,7 @@ public static class ReshapeReview
     /// <summary>Explains which condition for its start a split or merge no longer meets; null for none.</summary>
     internal static CodedMessage? FindLostCondition(IPlacementState state, ShardReshape reshape)
     {
-        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
+        if (state.FeatureLevel < Level13.GuardedSplits)
         {
             return null;
         }

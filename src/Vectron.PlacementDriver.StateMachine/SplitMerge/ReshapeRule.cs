@@ -52,7 +52,7 @@ internal static class ReshapeRule
         // The remaining checks rely on the loop above: every origin exists, and so does each of its workers.
         return FindRangeObstacle(state, start)
             ?? FindHostObstacle(context, start)
-            ?? (state.FeatureLevel >= FeatureLevels.GuardedSplits ? SplitGuards.FindObstacle(state, start) : null);
+            ?? (state.FeatureLevel >= Level13.GuardedSplits ? SplitGuards.FindObstacle(state, start) : null);
     }
 
     /// <summary>How many shards a split or merge creates.</summary>

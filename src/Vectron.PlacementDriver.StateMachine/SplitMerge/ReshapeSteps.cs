@@ -30,7 +30,7 @@ internal static class ReshapeSteps
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + draft.Settings.ReshapePatienceMs,
             AwaitsBackup = awaitsBackup ? true : null,
-            Traces = draft.FeatureLevel >= FeatureLevels.GuardedSplits
+            Traces = draft.FeatureLevel >= Level13.GuardedSplits
                 ? ReshapeTraces.Of(origins[0], draft.FindShard(successorIds[0])!)
                 : null,
         };

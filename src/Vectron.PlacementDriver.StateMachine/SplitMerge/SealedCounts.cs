@@ -21,7 +21,7 @@ internal static class SealedCounts
     /// <summary>Explains what does not add up; null if everything does, or the feature level does not ask.</summary>
     public static CodedMessage? FindMismatch(IPlacementState state, ShardReshape reshape)
     {
-        if (state.FeatureLevel < FeatureLevels.GuardedSplits)
+        if (state.FeatureLevel < Level13.GuardedSplits)
         {
             return null;
         }

@@ -52,10 +52,10 @@ public sealed record ShardReshape
     public ImmutableArray<ulong> Ready { get; init; } = [];
 
     /// <summary>True until a backup has the successors; otherwise null. Until then, the origins stay open.</summary>
-    [SinceLevel(FeatureLevels.GuardedSplits)]
+    [SinceLevel(Level13.GuardedSplits)]
     public bool? AwaitsBackup { get; init; }
 
     /// <summary>What a freeze needs to tell whether the workers have gone on; null below its feature level.</summary>
-    [SinceLevel(FeatureLevels.GuardedSplits)]
+    [SinceLevel(Level13.GuardedSplits)]
     public ReshapeTraces? Traces { get; init; }
 }

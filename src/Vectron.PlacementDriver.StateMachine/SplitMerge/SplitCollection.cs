@@ -23,7 +23,7 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
         : CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.GuardedSplits;
+    public override int GetRequiredFeatureLevel() => Level13.GuardedSplits;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

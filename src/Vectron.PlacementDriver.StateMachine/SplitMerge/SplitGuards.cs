@@ -12,7 +12,7 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
 /// <summary>
-/// What a split or merge needs from <see cref="Upgrades.FeatureLevels.GuardedSplits"/> on. Each successor copies from
+/// What a split or merge needs from <see cref="Upgrades.Level13.GuardedSplits"/> on. Each successor copies from
 /// one replica, and the origin is then deleted. So a loss that nobody has noticed would become final.
 /// </summary>
 internal static class SplitGuards

@@ -48,11 +48,11 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     {
         if (TakesBackups is not null)
         {
-            return FeatureLevels.GuardedSplits;
+            return Level13.GuardedSplits;
         }
 
         var hasCodedReason = !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null });
-        return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
+        return hasCodedReason ? Level2.CodedMessages : FeatureLevels.First;
     }
 
     /// <inheritdoc/>

@@ -10,7 +10,7 @@ internal static class CopyRulesByLevel
     extension(IPlacementState state)
     {
         /// <summary>The rules that apply to this state. Do not keep them, because a draft's level can rise.</summary>
-        public CopyRules CopyRules => state.FeatureLevel >= FeatureLevels.CopyReasons
+        public CopyRules CopyRules => state.FeatureLevel >= Level5.CopyReasons
             ? CopyRules.Current
             : OldCopyRules.Of(state.FeatureLevel);
     }

@@ -156,7 +156,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     // it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the worker runs
     // the deleted shard until it receives the new list.
     private Shard? GetLastShardAfterAdding(Worker worker) =>
-        draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard;
+        draft.FeatureLevel < Level5.PromptDeletion ? null : worker.LastShard;
 
     private static ImmutableSortedSet<ulong> AddOrRemove(ImmutableSortedSet<ulong> set, ulong id, bool belongsInSet) =>
         belongsInSet ? set.Add(id) : set.Remove(id);

@@ -30,7 +30,7 @@ internal sealed partial class PlacementDraft
         string collection = "",
         bool isHarmless = false)
     {
-        if (workerId != 0 && !isHarmless && FeatureLevel >= FeatureLevels.DecidingFields)
+        if (workerId != 0 && !isHarmless && FeatureLevel >= Level13.DecidingFields)
         {
             workersWithEvents = workersWithEvents.Add(workerId);
         }
@@ -77,7 +77,7 @@ internal sealed partial class PlacementDraft
     public void NoteIfDrained(ulong workerId)
     {
         if (FindWorker(workerId) is { IsDraining: true, IsRetired: false, Shards.IsEmpty: true }
-            && FeatureLevel >= FeatureLevels.LastingHistory)
+            && FeatureLevel >= Level13.LastingHistory)
         {
             drainedWorkerIds = drainedWorkerIds.Add(workerId);
         }
@@ -111,7 +111,7 @@ internal sealed partial class PlacementDraft
 
     private void AddLastingEntry(HistoryEntry entry)
     {
-        if (FeatureLevel >= FeatureLevels.LastingHistory)
+        if (FeatureLevel >= Level13.LastingHistory)
         {
             LastingHistory = LastingHistory.Add(entry, Settings.HistoryKept);
         }

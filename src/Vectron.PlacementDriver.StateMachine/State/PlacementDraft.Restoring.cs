@@ -121,7 +121,7 @@ internal sealed partial class PlacementDraft
     private bool ExistsOnlyForRestore(ClusterFreeze freeze)
     {
         var hasSeenNoLaterState = freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 };
-        var isForRestore = FeatureLevel >= FeatureLevels.DecidingFields
+        var isForRestore = FeatureLevel >= Level13.DecidingFields
             ? freeze.IsForRestore == true
             : Level12Readers.IsForRestore(freeze);
         return hasSeenNoLaterState && isForRestore;

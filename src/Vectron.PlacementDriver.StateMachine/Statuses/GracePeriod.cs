@@ -26,7 +26,7 @@ internal static class GracePeriod
     /// </returns>
     public static long FindEndUnixMs(IPlacementState state, Shard shard, ulong deadWorkerId)
     {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
+        if (state.FeatureLevel < Level3.ReturningWorkers)
         {
             return LongAgo;
         }

@@ -41,7 +41,7 @@ public readonly partial struct Replica
 
     private bool HasStoppedTooLong(Worker worker)
     {
-        var isRetained = worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance;
+        var isRetained = worker.IsInMaintenance && State.FeatureLevel >= Level2.RetainReplicasInMaintenance;
         return !isRetained && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
     }
 

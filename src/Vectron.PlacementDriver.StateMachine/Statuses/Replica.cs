@@ -73,7 +73,7 @@ public readonly partial struct Replica
 
     /// <summary>
     /// Whether the replica's last heartbeat had an applied index. False if that is unknown: before the first heartbeat
-    /// of the worker's process, and below <see cref="FeatureLevels.IndexedSnapshots"/>.
+    /// of the worker's process, and below <see cref="Level10.IndexedSnapshots"/>.
     /// </summary>
     internal bool ReportsIndex =>
         Worker?.UnreportedIndexes is { } unreported
@@ -88,10 +88,10 @@ public readonly partial struct Replica
     /// because protocol buffers send a missing count as 0.
     /// </summary>
     /// <remarks>
-    /// From <see cref="FeatureLevels.ComparedCounts"/> on, no count serves as a proof. The clone of a leader that has
+    /// From <see cref="Level13.ComparedCounts"/> on, no count serves as a proof. The clone of a leader that has
     /// missed only updates has the right count too.
     /// </remarks>
-    public long? VectorCount => Worker is null || State.FeatureLevel >= FeatureLevels.ComparedCounts
+    public long? VectorCount => Worker is null || State.FeatureLevel >= Level13.ComparedCounts
         ? null
         : State.CopyRules.GetVectorCount(Worker, Shard);
 

@@ -64,7 +64,7 @@ public sealed record ImportCluster(
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() =>
-        AllowsExtraReplicas is null ? base.GetRequiredFeatureLevel() : FeatureLevels.ImportedExtras;
+        AllowsExtraReplicas is null ? base.GetRequiredFeatureLevel() : Level8.ImportedExtras;
 
     /// <inheritdoc/>
     public override string? Validate() => ImportRule.Validate(this);

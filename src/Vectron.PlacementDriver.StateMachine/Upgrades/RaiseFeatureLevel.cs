@@ -31,7 +31,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
             var formerLevel = draft.FeatureLevel;
             RaiseLevelAndConvertState(draft);
             Level12Upgrade.Convert(draft, formerLevel);
-            if (formerLevel < FeatureLevels.CheckedSearchCopies)
+            if (formerLevel < Level12.CheckedSearchCopies)
             {
                 SearchOnlyChecks.ForgetAll(draft);
             }
@@ -46,8 +46,8 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     // rules of the draft's level, so it matters whether it comes before or after a raise.
     private void RaiseLevelAndConvertState(PlacementDraft draft)
     {
-        const int Level4 = FeatureLevels.ProvenRemovals;
-        const int Level5 = FeatureLevels.CopyReasons;
+        const int Level4 = Level4.ProvenRemovals;
+        const int Level5 = Level5.CopyReasons;
 
         if (draft.FeatureLevel < Level4 && Level >= Level4)
         {

@@ -21,7 +21,7 @@ internal static class BasicWorkers
     /// </summary>
     public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat)
     {
-        if (state.FeatureLevel < FeatureLevels.BasicWorkers)
+        if (state.FeatureLevel < Level3.BasicWorkers)
         {
             return null;
         }

@@ -19,7 +19,7 @@ public sealed record DiskRelief(int Replicas, long ExpectedMilliPercent, int Pea
     /// <summary>Call this just before a move takes its shard from the source's assignment list.</summary>
     internal static void RecordRelease(PlacementDraft draft, ShardMove move)
     {
-        if (draft.FeatureLevel < FeatureLevels.DiskReliefs || move.Cause != MoveCause.FullDisk)
+        if (draft.FeatureLevel < Level13.DiskReliefs || move.Cause != MoveCause.FullDisk)
         {
             return;
         }

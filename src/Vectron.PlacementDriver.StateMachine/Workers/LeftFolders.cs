@@ -25,7 +25,7 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     /// </summary>
     internal static void Record(PlacementDraft draft, Shard shard, IEnumerable<ulong> hostIds)
     {
-        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
+        if (draft.FeatureLevel < Level5.PromptDeletion)
         {
             return;
         }

@@ -111,21 +111,21 @@ public sealed partial record Worker
     /// The log indexes that the worker's replicas have applied, ascending by shard. Unknown indexes are omitted. Null
     /// before the first heartbeat.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public ImmutableArray<ReplicaIndex>? Indexes { get; init; }
 
     /// <summary>
     /// The applied log indexes from before the worker's last restart. They are kept until the driver knows whether the
-    /// replicas can catch up from their groups' logs. Used only below <see cref="FeatureLevels.CopyReasons"/>.
+    /// replicas can catch up from their groups' logs. Used only below <see cref="Level5.CopyReasons"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.CompleteCopies)]
+    [SinceLevel(Level2.CompleteCopies)]
     public ImmutableArray<ReplicaIndex>? EarlierIndexes { get; init; }
 
     /// <summary>
     /// A deleted shard that stays in the worker's assignment list so that the list is not empty; null for none. This is
     /// needed because a worker ignores an empty list, and would keep all the shards of its previous list.
     /// </summary>
-    [SinceLevel(FeatureLevels.NonEmptyAssignmentLists)]
+    [SinceLevel(Level2.NonEmptyAssignmentLists)]
     public Shard? LastShard { get; init; }
 
     /// <summary>The shards for which the worker must host a replica, ascending.</summary>
@@ -164,14 +164,14 @@ public sealed partial record Worker
     /// True if the worker's last heartbeat showed a state newer than the driver's; otherwise null. The worker then gets
     /// an empty assignment list. If a second worker also reports a newer state, the cluster is frozen.
     /// </summary>
-    [SinceLevel(FeatureLevels.ConfirmedFreezes)]
+    [SinceLevel(Level2.ConfirmedFreezes)]
     public bool? ShowsLaterState { get; init; }
 
     /// <summary>
     /// The shards whose replicas on this worker do not respond, even though the worker still sends heartbeats; null for
     /// none. See <see cref="MarkHungReplicas"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.HungReplicas)]
+    [SinceLevel(Level2.HungReplicas)]
     public ImmutableSortedSet<ulong>? HungShards { get; init; }
 
     /// <summary>
@@ -181,73 +181,73 @@ public sealed partial record Worker
     public long AssignmentsRevision { get; init; }
 
     /// <summary>Which fields of the protocol the worker uses; null until this is known from its heartbeats.</summary>
-    [SinceLevel(FeatureLevels.BasicWorkers)]
+    [SinceLevel(Level3.BasicWorkers)]
     public WorkerProtocol? Protocol { get; init; }
 
     /// <summary>
     /// True from the end of the worker's maintenance until its next heartbeat, otherwise null. The worker may still be
     /// offline during that time, because the driver does not notice a short silence.
     /// </summary>
-    [SinceLevel(FeatureLevels.ReturnFromMaintenance)]
+    [SinceLevel(Level3.ReturnFromMaintenance)]
     public bool? UnheardSinceMaintenance { get; init; }
 
     /// <summary>The worker's recent restarts and periods of silence; null if it has had none.</summary>
-    [SinceLevel(FeatureLevels.ReturningWorkers)]
+    [SinceLevel(Level3.ReturningWorkers)]
     public WorkerRestartHistory? LastReturn { get; init; }
 
     /// <summary>
     /// True from when the disk usage reaches the high-water mark until it falls below half of it; otherwise null.
     /// Meanwhile, balancing gives the worker at most one replica at a time.
     /// </summary>
-    [SinceLevel(FeatureLevels.PlacementFixes)]
+    [SinceLevel(Level3.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
     /// <summary>The replicas that have left the worker's full disk without freeing space yet; null for none.</summary>
-    [SinceLevel(FeatureLevels.DiskReliefs)]
+    [SinceLevel(Level13.DiskReliefs)]
     public DiskRelief? DiskRelief { get; init; }
 
     /// <summary>
     /// When the worker first registered. For a while after that, some balancing moves to the worker must wait (see
     /// <see cref="Scheduling.NewWorkerWait"/>). Null if the time was not recorded, or if the wait was ended early.
     /// </summary>
-    [SinceLevel(FeatureLevels.PatientPlanning)]
+    [SinceLevel(Level4.PatientPlanning)]
     public long? JoinedUnixMs { get; init; }
 
     /// <summary>The last change of the worker's location or size; null for none.</summary>
-    [SinceLevel(FeatureLevels.PatientPlanning)]
+    [SinceLevel(Level4.PatientPlanning)]
     public WorkerChange? LastChange { get; init; }
 
     /// <summary>
     /// True from <see cref="MarkWorkersSuspect"/> until the worker's next heartbeat, otherwise null. It stays true if
     /// the worker goes silent, so decisions ask <see cref="IsSuspect"/> instead.
     /// </summary>
-    [SinceLevel(FeatureLevels.SuspectWorkers)]
+    [SinceLevel(Level4.SuspectWorkers)]
     public bool? Suspected { get; init; }
 
     /// <summary>
     /// True if a scrub has found a sample complete on this search-only worker since it last started; otherwise null.
-    /// Below <see cref="FeatureLevels.CheckedSearchCopies"/>, the result of the scrub does not matter.
+    /// Below <see cref="Level12.CheckedSearchCopies"/>, the result of the scrub does not matter.
     /// </summary>
-    [SinceLevel(FeatureLevels.ScrubRecords)]
+    [SinceLevel(Level4.ScrubRecords)]
     public bool? WasScrubbed { get; init; }
 
     /// <summary>
     /// The worker's own timestamp of its last heartbeat, if that showed a replica with an index but without a leader;
     /// otherwise null.
     /// </summary>
-    [SinceLevel(FeatureLevels.CutOffFollowers)]
+    [SinceLevel(Level12.CutOffFollowers)]
     public long? LeaderlessReportUnixSeconds { get; init; }
 
     /// <summary>The folders that deleted shards may have left on the worker's disk; null for none.</summary>
-    [SinceLevel(FeatureLevels.PromptDeletion)]
+    [SinceLevel(Level5.PromptDeletion)]
     public LeftFolders? LeftFolders { get; init; }
 
     /// <summary>The replicas that were far behind at the last heartbeat, ascending by shard; null for none.</summary>
-    [SinceLevel(FeatureLevels.LaggingReplicas)]
+    [SinceLevel(Level8.LaggingReplicas)]
     public ImmutableArray<LagRecord>? Lags { get; init; }
 
     /// <summary>A shard that the worker runs at a lower epoch than its assignment list has; null for none.</summary>
-    [SinceLevel(FeatureLevels.IgnoredLists)]
+    [SinceLevel(Level8.IgnoredLists)]
     public OutdatedEpoch? OutdatedEpoch { get; init; }
 
     /// <summary>
@@ -255,37 +255,37 @@ public sealed partial record Worker
     /// refused with another disk, until one of its replicas names a leader; otherwise null.
     /// See <see cref="MissingData"/>.
     /// </summary>
-    [SinceLevel(FeatureLevels.MissingData)]
+    [SinceLevel(Level10.MissingData)]
     public bool? ReturnedWithoutData { get; init; }
 
     /// <summary>True if a new <c>data_incarnation</c> last set <see cref="ReturnedWithoutData"/>; else null.</summary>
-    [SinceLevel(FeatureLevels.GuardedIncarnations)]
+    [SinceLevel(Level13.GuardedIncarnations)]
     public bool? ReturnedWithOtherDisk { get; init; }
 
     /// <summary>
     /// The shards in <see cref="Indexes"/> for which the last heartbeat had no index, ascending. Null while that is
     /// unknown: before the first heartbeat of the worker's process.
     /// </summary>
-    [SinceLevel(FeatureLevels.IndexedSnapshots)]
+    [SinceLevel(Level10.IndexedSnapshots)]
     public ImmutableArray<ulong>? UnreportedIndexes { get; init; }
 
     /// <summary>
     /// True once the worker has hosted a shard that has <see cref="Shard.Nodes"/>; otherwise null. It spares the
     /// heartbeats of all other workers the search for such shards.
     /// </summary>
-    [SinceLevel(FeatureLevels.Rejoins)]
+    [SinceLevel(Level12.Rejoins)]
     public bool? SeesNodeIds { get; init; }
 
     /// <summary>The revision of the last event that may have affected the worker's copies; null for none.</summary>
-    [SinceLevel(FeatureLevels.DecidingFields)]
+    [SinceLevel(Level13.DecidingFields)]
     public long? EventRevision { get; init; }
 
     /// <summary>The revision at which an operator last confirmed the worker's copies; null for never.</summary>
-    [SinceLevel(FeatureLevels.DecidingFields)]
+    [SinceLevel(Level13.DecidingFields)]
     public long? ConfirmedRevision { get; init; }
 
     /// <summary>True while the worker drains, if its id is to be retired once it is empty; otherwise null.</summary>
-    [SinceLevel(FeatureLevels.Decommissions)]
+    [SinceLevel(Level13.Decommissions)]
     public bool? IsDecommissioning { get; init; }
 
     /// <summary>
@@ -363,7 +363,7 @@ public sealed partial record Worker
 
     /// <summary>
     /// Whether the worker has restarted, and the driver does not know yet which writes it missed. Only feature levels
-    /// below <see cref="FeatureLevels.CopyReasons"/> record this.
+    /// below <see cref="Level5.CopyReasons"/> record this.
     /// </summary>
     [JsonIgnore]
     public bool HasJustRestarted => EarlierIndexes is not null;

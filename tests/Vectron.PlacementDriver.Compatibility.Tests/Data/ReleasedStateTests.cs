@@ -49,7 +49,7 @@ public sealed class ReleasedStateTests
         // One answer names a page of the manual, which has moved.
         var releasedResponses = JsonNode.Parse(GoldenFiles.ReadText(goldenPath)
             .Replace("/vectron-workers.md", "/appendices/vectron-workers.md", StringComparison.Ordinal));
-        if (state.FeatureLevel >= FeatureLevels.CodedMessages)
+        if (state.FeatureLevel >= Level2.CodedMessages)
         {
             // Ignore the message texts: the state stores only codes, and the wording for a code may change.
             JsonSubset.RemoveProperty(releasedResponses, "text");

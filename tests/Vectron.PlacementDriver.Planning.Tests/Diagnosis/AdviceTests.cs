@@ -92,8 +92,8 @@ public sealed partial class AdviceTests
         Stop(new Fleet("a a a").CreateCollection(), 3).State.GetFindingsText("replication-factor").Should().EndWith("bring the missing workers back, or start more");
 
     [Theory]
-    [InlineData(FeatureLevels.ImportedWorkers, false)]
-    [InlineData(FeatureLevels.ImportedWorkers - 1, true)]
+    [InlineData(Level5.ImportedWorkers, false)]
+    [InlineData(Level5.ImportedWorkers - 1, true)]
     public void ImportedWorker_ChangesItsLocationOnlyAfterItHasReportedOne(int featureLevel, bool reportsFirstLocation)
     {
         var cluster = new TestCluster(featureLevel);

@@ -59,7 +59,7 @@ public sealed class EmptiedDiskTests
     [Fact]
     public void DiskLost_OfAnotherWorkerAtLevel12_DoesNotCountOnTheRefusedOnesVote()
     {
-        var older = MissingDataTests.StartWithData(new Fleet("a a a", FeatureLevels.GuardedDisks)).Cluster;
+        var older = MissingDataTests.StartWithData(new Fleet("a a a", Level12.GuardedDisks)).Cluster;
         older.Register(1, "a");
 
         older.Apply(new DeclareDiskLost(2)).Message.Should().Be(MessageCode.DiskLostCostsMajority.With(2, 8, 1));
@@ -68,7 +68,7 @@ public sealed class EmptiedDiskTests
     [Fact]
     public void DiskLost_OfAnotherWorkerAtLevel12_DoesNotCountOnTheRefusedOnesCopy()
     {
-        var older = MissingDataTests.StartWithData(new Fleet("a a a", FeatureLevels.GuardedDisks)).Cluster;
+        var older = MissingDataTests.StartWithData(new Fleet("a a a", Level12.GuardedDisks)).Cluster;
         older.Apply(new MarkCopies(3, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
         older.Register(1, "a");
 
@@ -146,10 +146,10 @@ public sealed class EmptiedDiskTests
     [Fact]
     public void WorkerThatWasOnlyReportedBeforeTheUpgrade_IsRefusedAfterIt()
     {
-        var older = MissingDataTests.StartWithData(new Fleet("a a a", FeatureLevels.GuardedDisks - 1)).Cluster;
+        var older = MissingDataTests.StartWithData(new Fleet("a a a", Level12.GuardedDisks - 1)).Cluster;
         older.Register(1, "a").IsAccepted.Should().BeTrue();
 
-        older.Apply(new RaiseFeatureLevel(FeatureLevels.GuardedDisks));
+        older.Apply(new RaiseFeatureLevel(Level12.GuardedDisks));
 
         older.Register(1, "a").Message.Code.Should().Be(MessageCode.RegistrationWithoutData);
     }

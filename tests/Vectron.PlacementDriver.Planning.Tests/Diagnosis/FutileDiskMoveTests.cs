@@ -88,7 +88,7 @@ public sealed class FutileDiskMoveTests
     [Fact]
     public void LevelBelow_RecordsNothing()
     {
-        var fleet = CreateFleet(_ => 86_000, FeatureLevels.DiskReliefs - 1);
+        var fleet = CreateFleet(_ => 86_000, Level13.DiskReliefs - 1);
 
         fleet.Workers.RunUntil(() => CountReplicas(fleet) < 8);
 

@@ -40,7 +40,7 @@ public sealed class IgnoredListTests
 
     [Fact]
     public void EarlierLevel_RecordsNothing() =>
-        ShouldRecordNothing(CreateFixture(FeatureLevels.IgnoredLists - 1), AtEpoch(1));
+        ShouldRecordNothing(CreateFixture(Level8.IgnoredLists - 1), AtEpoch(1));
 
     [Fact]
     public void Freeze_EndsTheFinding()

@@ -108,9 +108,9 @@ public sealed class LaggingReplicaTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LaggingReplicas, 3UL)]
-    [InlineData(FeatureLevels.LaggingReplicas - 1, 3UL)]
-    [InlineData(FeatureLevels.LaggingReplicas, 2UL)]
+    [InlineData(Level8.LaggingReplicas, 3UL)]
+    [InlineData(Level8.LaggingReplicas - 1, 3UL)]
+    [InlineData(Level8.LaggingReplicas, 2UL)]
     public void Advice_ForAHungWorker_AsksForTheSetting_AndLetsAnInstallFinish(int featureLevel, ulong hungId)
     {
         var installing = LagFixture.WithThirdBehind(featureLevel);

@@ -7,12 +7,12 @@ namespace Vectron.PlacementDriver.Planning.Tests.Diagnosis;
 /// <summary>A worker announces has_data whenever its data directory is not empty at its start.</summary>
 public sealed class MissingDataTests
 {
-    private const int LastLevelThatOnlyReports = FeatureLevels.GuardedDisks - 1;
+    private const int LastLevelThatOnlyReports = Level12.GuardedDisks - 1;
 
     [Theory]
     [InlineData(LastLevelThatOnlyReports, true)]
-    [InlineData(FeatureLevels.MissingData, true)]
-    [InlineData(FeatureLevels.MissingData - 1, null)]
+    [InlineData(Level10.MissingData, true)]
+    [InlineData(Level10.MissingData - 1, null)]
     public void Registration_WithoutHasData_IsAcceptedAndRecorded(int featureLevel, bool? isRecorded)
     {
         var cluster = StartWithData(new Fleet("a a a", featureLevel)).Cluster;

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Planning.Tests.Restoring;
 /// <content>What a late skip means for the cluster's own workers.</content>
 public sealed partial class LostStateEvidenceTests
 {
-    private const int Narrowed = FeatureLevels.KnownWorkersStay;
+    private const int Narrowed = Level11.KnownWorkersStay;
     private const ulong OwnShard = 1;
     private const ulong LostShard = 2;
 

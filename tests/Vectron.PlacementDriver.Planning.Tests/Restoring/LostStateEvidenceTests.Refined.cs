@@ -9,10 +9,10 @@ using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Restoring;
 
-/// <content>The rules of <see cref="FeatureLevels.RefinedLostStates"/>.</content>
+/// <content>The rules of <see cref="Level10.RefinedLostStates"/>.</content>
 public sealed partial class LostStateEvidenceTests
 {
-    private const int Refined = FeatureLevels.RefinedLostStates;
+    private const int Refined = Level10.RefinedLostStates;
 
     [Theory]
     [InlineData("write")]

@@ -117,7 +117,7 @@ public sealed partial class LostStateEvidenceTests
     [Fact]
     public void OldWorker_WhoseIdWasGivenToAnother_IsAHintAndKeepsItsShardsAtTheEarlierLevel()
     {
-        cluster = RestoreSteps.CreateCluster(FeatureLevels.LostStates);
+        cluster = RestoreSteps.CreateCluster(Level9.LostStates);
         StartWorker(1);
         StartWorker(2);
         cluster.Apply(OldHeartbeat with { WorkerId = 1 });
@@ -152,7 +152,7 @@ public sealed partial class LostStateEvidenceTests
     [Fact]
     public void EarlierLevel_DecidesAsReleased()
     {
-        var released = RestoreSteps.CreateCluster(FeatureLevels.LostStates - 1);
+        var released = RestoreSteps.CreateCluster(Level9.LostStates - 1);
 
         released.Apply(OldHeartbeat);
 
@@ -243,7 +243,7 @@ public sealed partial class LostStateEvidenceTests
     // The cluster counts from 1, as older ones do, so that only the signs keep its ids apart from the old ones.
     private ulong CreateFirstShard()
     {
-        var firstId = cluster.Current.FeatureLevel >= FeatureLevels.DistinctShardIds ? 1UL : (ulong?)null;
+        var firstId = cluster.Current.FeatureLevel >= Level12.DistinctShardIds ? 1UL : (ulong?)null;
         var creation = new CreateCollection("docs", 4, Distance.Cosine);
         cluster.Apply(creation with { FirstShardId = firstId }).IsAccepted.Should().BeTrue();
         return cluster.Current.Shards.Keys.Min();

@@ -33,7 +33,7 @@ public sealed class FullestCopyRouteTests
     [InlineData(1, 1, new ulong[] { 1, 2, 3 })]
     public void Route_AtLevel12_FollowsALeadOfOnePoint(int heldByMarked, int heldByLate, ulong[] routedIds)
     {
-        fixture = new(featureLevel: FeatureLevels.ClearShares - 1);
+        fixture = new(featureLevel: Level13.ClearShares - 1);
         fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
 
         Scrub(heldByMarked, heldByLate);
@@ -43,8 +43,8 @@ public sealed class FullestCopyRouteTests
 
     // Worker 1 holds 3,040 vectors, the others hold 1,040, and 40 are common. Each sample has 200 vectors.
     [Theory]
-    [InlineData(FeatureLevels.ClearShares, false)]
-    [InlineData(FeatureLevels.ClearShares - 1, true)]
+    [InlineData(Level13.ClearShares, false)]
+    [InlineData(Level13.ClearShares - 1, true)]
     public void SamplingNoise_TakesTheFullestCopyOutOfTheRoute_OnlyAtLevel12(int level, bool isEverLeftOut)
     {
         const int ScrubCount = 12_000, CommonCount = 40, SampleSize = 200;
@@ -175,10 +175,10 @@ public sealed class FullestCopyRouteTests
     }
 
     [Theory]
-    [InlineData(null, null, FeatureLevels.ContinuousScrubs)]
-    [InlineData(100, null, FeatureLevels.DifferenceShares)]
-    [InlineData(101, "held_percent must be from 0 to 100", FeatureLevels.DifferenceShares)]
-    [InlineData(-1, "held_percent must be from 0 to 100", FeatureLevels.DifferenceShares)]
+    [InlineData(null, null, Level5.ContinuousScrubs)]
+    [InlineData(100, null, Level12.DifferenceShares)]
+    [InlineData(101, "held_percent must be from 0 to 100", Level12.DifferenceShares)]
+    [InlineData(-1, "held_percent must be from 0 to 100", Level12.DifferenceShares)]
     public void Share_MustBeAPercentage_AndNeedsItsLevel(int? share, string? error, int level)
     {
         var command = new RecordScrub([new ScrubbedShard(1, 1, [1, 2], [], new(1, 0, [], [Lacks(1, 2, share)]))]);

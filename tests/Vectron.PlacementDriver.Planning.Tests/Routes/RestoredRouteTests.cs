@@ -190,8 +190,8 @@ public sealed class RestoredRouteTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.RestoredRoutes, true)]
-    [InlineData(FeatureLevels.RestoredRoutes - 1, false)]
+    [InlineData(Level6.RestoredRoutes, true)]
+    [InlineData(Level6.RestoredRoutes - 1, false)]
     public void Snapshot_KeepsTheRouteFromItsLevelOn(int format, bool isKept)
     {
         ReportGroup(1, [1, 2, 3]);
@@ -209,7 +209,7 @@ public sealed class RestoredRouteTests
     [Fact]
     public void EarlierLevel_KeepsTheRaisedEpoch()
     {
-        cluster = Restore(TestCluster.WithOneShard(3, FeatureLevels.RestoredRoutes - 1).Current);
+        cluster = Restore(TestCluster.WithOneShard(3, Level6.RestoredRoutes - 1).Current);
 
         ReportGroup(1, [1, 2, 3]);
 

@@ -27,8 +27,8 @@ public sealed class CollectionSpreadTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.CollectionSpread, 5, 6)]
-    [InlineData(FeatureLevels.CollectionSpread - 1, 0, 16)]
+    [InlineData(Level4.CollectionSpread, 5, 6)]
+    [InlineData(Level4.CollectionSpread - 1, 0, 16)]
     public void Create_AfterThreeWorkersJoinedSix_UsesAllWorkersFromTheLevelOn(int featureLevel, int fewest, int most)
     {
         var cluster = CreateCollectionAfterScaleOut(featureLevel);
@@ -42,10 +42,10 @@ public sealed class CollectionSpreadTests
     [Trait("Category", "Long")]
     public void LopsidedCollection_IsReportedAndThenSpread()
     {
-        var cluster = CreateCollectionAfterScaleOut(FeatureLevels.CollectionSpread - 1);
+        var cluster = CreateCollectionAfterScaleOut(Level4.CollectionSpread - 1);
         cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
         var workers = new SimulatedWorkers(cluster).Bootstrap();
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CollectionSpread)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new RaiseFeatureLevel(Level4.CollectionSpread)).IsAccepted.Should().BeTrue();
         cluster.Current.GetFindingsText("collection-spread").Should().Contain("collection 'fresh' is lopsided: worker 7 holds 16 of its replicas although its share is 5");
 
         cluster.Apply(new ResumeScheduling(SchedulingKind.Rebalance));

@@ -30,10 +30,10 @@ public sealed class PlanReasonTests
     [Fact]
     public void Plan_AtTheCodedMessagesFeatureLevel_UsesAMessageCode()
     {
-        var command = PlanDrain(FeatureLevels.CodedMessages);
+        var command = PlanDrain(Level2.CodedMessages);
 
         command.Moves.Single().Reason.Should().Be(MessageCode.PlanTarget.With(MessageCode.DeciderDraining.With(1), 4, 0, 3));
-        command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.CodedMessages, "nodes of the first release cannot read a coded reason");
+        command.GetRequiredFeatureLevel().Should().Be(Level2.CodedMessages, "nodes of the first release cannot read a coded reason");
     }
 
     [Fact]

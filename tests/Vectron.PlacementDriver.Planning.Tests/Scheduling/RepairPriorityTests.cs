@@ -51,8 +51,8 @@ public sealed class RepairPriorityTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.ExtraLeaderSlots - 1, 1)]
-    [InlineData(FeatureLevels.ExtraLeaderSlots, 2)]
+    [InlineData(Level5.ExtraLeaderSlots - 1, 1)]
+    [InlineData(Level5.ExtraLeaderSlots, 2)]
     public void Balancing_OneWorkerLeadsAllShards_LeavesOneSlotForADrain(int featureLevel, int expectedMoves)
     {
         var cluster = CreateClusterWithOneLeader(featureLevel);
@@ -66,7 +66,7 @@ public sealed class RepairPriorityTests
     [Fact]
     public void Balancing_MovesHaveAddedTheirTargets_AsManyAgainStartAtLevel12()
     {
-        var cluster = CreateClusterWithOneLeader(FeatureLevels.CopyLimits - 1);
+        var cluster = CreateClusterWithOneLeader(Level13.CopyLimits - 1);
         for (var round = 0; round < 3; round++)
         {
             StartPlannedMoves(cluster);

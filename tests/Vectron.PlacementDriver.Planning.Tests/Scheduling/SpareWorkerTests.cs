@@ -62,7 +62,7 @@ public sealed class SpareWorkerTests
     [Fact]
     public void FourthWorker_InAClusterBelowTheRequiredFeatureLevel_GetsNoReplicas()
     {
-        var cluster = TestCluster.WithWorkers(3, MoveTestCluster.Settings, FeatureLevels.LastSpareWorker - 1);
+        var cluster = TestCluster.WithWorkers(3, MoveTestCluster.Settings, Level3.LastSpareWorker - 1);
         cluster.CreateCollection("docs");
         cluster.ReportLeaders();
         cluster.Register(4);

@@ -55,7 +55,7 @@ public sealed class RestartGuardTests : IAsyncLifetime
     public async Task OlderLevel_SkipsNothing_AndNoCreationOvertakesTheRaise()
     {
         var options = CreateSingleNode().Options;
-        var older = new HostNode(options with { MaxFeatureLevel = FeatureLevels.RestartIdSkips - 1 });
+        var older = new HostNode(options with { MaxFeatureLevel = Level13.RestartIdSkips - 1 });
         var firstId = await FoundAsync([older]);
         await RestartAllAsync();
         (await CreateAsync(nodes[0], "old")).Should().Be(firstId + 1);

@@ -23,7 +23,7 @@ namespace Vectron.PlacementDriver.Server.Tests.Histories;
 /// <summary>What the history's second list holds, and how it is read together with the first.</summary>
 public sealed class LastingHistoryTests
 {
-    private const int Level12 = FeatureLevels.LastingHistory - 1;
+    private const int Level12 = Level13.LastingHistory - 1;
 
     [Fact]
     public void SecondList_BeginsWithLevel13_AndEachEventIsShownOnce()
@@ -34,7 +34,7 @@ public sealed class LastingHistoryTests
         Ask(cluster, new CreateCollection("docs", 4, Distance.Cosine));
         cluster.Current.LastingHistory.Count.Should().Be(0);
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.LastingHistory));
+        cluster.Apply(new RaiseFeatureLevel(Level13.LastingHistory));
         Ask(cluster, new UpdateSettings([new SettingValue("max_workers", 9)]));
         Ask(cluster, new DeleteCollection("docs"));
 
@@ -74,7 +74,7 @@ public sealed class LastingHistoryTests
 
     [Theory]
     [InlineData(Level12, 0)]
-    [InlineData(FeatureLevels.LastingHistory, 1)]
+    [InlineData(Level13.LastingHistory, 1)]
     public void EndOfADrain_IsLoggedOnce_AndRecordedFromLevel13On(int level, int entryCount)
     {
         var cluster = TestCluster.WithWorkers(4, MoveTestCluster.Settings, level);

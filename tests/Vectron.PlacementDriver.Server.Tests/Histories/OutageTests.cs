@@ -137,7 +137,7 @@ public sealed class OutageTests
         var cluster = TestCluster.WithOneShard();
         Fail(cluster, 1, 2);
 
-        var older = Reload(cluster.Current, FeatureLevels.LastingHistory - 1);
+        var older = Reload(cluster.Current, Level13.LastingHistory - 1);
 
         older.OpenOutages.Should().BeEmpty();
         older.LastingHistory.Count.Should().Be(0);

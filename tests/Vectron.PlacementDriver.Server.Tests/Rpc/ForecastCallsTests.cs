@@ -74,7 +74,7 @@ public sealed class ForecastCallsTests : ServiceFixture
     public async Task DryRun_OfAChangeThatNeedsAHigherFeatureLevel_IsRefused()
     {
         await AddWorkersAsync(3);
-        Replication.Restore(Replication.Current with { FeatureLevel = FeatureLevels.CollectionOptions - 1 });
+        Replication.Restore(Replication.Current with { FeatureLevel = Level3.CollectionOptions - 1 });
         var creation = new CreateCustomCollectionRequest { Name = "docs", Dimension = 4, Shards = 2 };
 
         var status = await GetFailureStatusAsync(new DryRunService.DryRunServiceClient(Server.Channel).DryRunAsync(new DryRunRequest { CreateCustomCollection = creation }));

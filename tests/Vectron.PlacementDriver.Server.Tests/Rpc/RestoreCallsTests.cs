@@ -92,7 +92,7 @@ public sealed class RestoreCallsTests : ServiceFixture
 
     [Theory]
     [InlineData(FeatureLevels.First)]
-    [InlineData(FeatureLevels.RestoredRoutes - 1)]
+    [InlineData(Level6.RestoredRoutes - 1)]
     [InlineData(FeatureLevels.OldestServed)]
     public async Task RestoreBackup_OfAnEarlierLevel_KeepsTheClustersLevel(int version)
     {

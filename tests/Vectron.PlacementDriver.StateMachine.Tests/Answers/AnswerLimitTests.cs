@@ -34,7 +34,7 @@ public sealed class AnswerLimitTests
     [InlineData("reranker")]
     [InlineData("collection")]
     public void NewEntry_InAnOldLog_IsAccepted(string kind) =>
-        CreateCluster(Full, FeatureLevels.AnswerLimits - 1).Apply(CreateEntry(kind)).IsAccepted.Should().BeTrue();
+        CreateCluster(Full, Level12.AnswerLimits - 1).Apply(CreateEntry(kind)).IsAccepted.Should().BeTrue();
 
     [Theory]
     [InlineData("worker", "max_workers", 60_000)]

@@ -50,8 +50,8 @@ public sealed class AssignmentListSizeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.AnswerLimits - 1, true)]
-    [InlineData(FeatureLevels.AnswerLimits, false)]
+    [InlineData(Level12.AnswerLimits - 1, true)]
+    [InlineData(Level12.AnswerLimits, false)]
     public void CreateCollection_ThatWouldOverfillAShortListOfLongNames_IsRefused(int featureLevel, bool isAccepted)
     {
         var cluster = TestCluster.WithWorkers(
@@ -130,8 +130,8 @@ public sealed class AssignmentListSizeTests
 
     [Theory]
     [Trait("Category", "Long")]
-    [InlineData(FeatureLevels.AnswerLimits - 1, true)]
-    [InlineData(FeatureLevels.AnswerLimits, false)]
+    [InlineData(Level12.AnswerLimits - 1, true)]
+    [InlineData(Level12.AnswerLimits, false)]
     public void Register_NewSearchOnlyWorkerWhoseListWouldBeTooLong_IsRefused(int featureLevel, bool isAccepted)
     {
         var cluster = TestCluster.WithWorkers(9, LargeCollectionSettings, featureLevel);

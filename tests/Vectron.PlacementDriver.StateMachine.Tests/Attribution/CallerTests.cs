@@ -55,8 +55,8 @@ public sealed class CallerTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.HistoryActors - 1, null)]
-    [InlineData(FeatureLevels.HistoryActors, Tom)]
+    [InlineData(Level12.HistoryActors - 1, null)]
+    [InlineData(Level12.HistoryActors, Tom)]
     public void Snapshot_HasTheCaller_OnlyFromItsLevelOn(int level, string? expected)
     {
         var cluster = new TestCluster(level);
@@ -73,7 +73,7 @@ public sealed class CallerTests
     {
         var bytes = new ArrayBufferWriter<byte>();
 
-        CommandBatchCodec.Write(new CommandBatch(1, [Ask(Pause)]), FeatureLevels.HistoryActors - 1, bytes);
+        CommandBatchCodec.Write(new CommandBatch(1, [Ask(Pause)]), Level12.HistoryActors - 1, bytes);
 
         Encoding.UTF8.GetString(bytes.WrittenSpan).Should().StartWith("{\"version\":12,");
         CommandBatchCodec.Read(new ReadOnlySequence<byte>(bytes.WrittenMemory)).Proposals.Single().By.Should().Be(Tom);

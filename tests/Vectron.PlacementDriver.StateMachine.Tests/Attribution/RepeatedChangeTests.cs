@@ -52,8 +52,8 @@ public sealed class RepeatedChangeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.QuietRepeats - 1, 2)]
-    [InlineData(FeatureLevels.QuietRepeats, 1)]
+    [InlineData(Level12.QuietRepeats - 1, 2)]
+    [InlineData(Level12.QuietRepeats, 1)]
     public void SecondConfirmation_IsRecorded_OnlyAtEarlierLevels(int level, int entries)
     {
         var cluster = TestCluster.WithOneShard(featureLevel: level);
@@ -67,8 +67,8 @@ public sealed class RepeatedChangeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.QuietRepeats - 1, "suspect_after_ms")]
-    [InlineData(FeatureLevels.QuietRepeats, "")]
+    [InlineData(Level12.QuietRepeats - 1, "suspect_after_ms")]
+    [InlineData(Level12.QuietRepeats, "")]
     public void ShownSettings_ChangeNothing_ExceptAtEarlierLevels(int level, string changed)
     {
         var cluster = new TestCluster(level);

@@ -79,7 +79,7 @@ public sealed class AbsentWorkerTests
     public void Create_WithFullSnapshotsButNoMajority_IsRefusedFromItsLevelOn(string workers, int absentId)
     {
         var cluster = CreateCluster(workers, capability: WorkerCapability.FullSnapshots);
-        var older = CreateCluster(workers, FeatureLevels.MajorityAtCreation - 1, WorkerCapability.FullSnapshots);
+        var older = CreateCluster(workers, Level13.MajorityAtCreation - 1, WorkerCapability.FullSnapshots);
 
         var outcome = cluster.CreateCollection("docs");
 
@@ -143,7 +143,7 @@ public sealed class AbsentWorkerTests
 
     [Fact]
     public void Create_AtTheLevelBefore_IsAccepted() =>
-        CountReplicasOfNewShard(CreateCluster("uxx", FeatureLevels.FullFirstPlacement - 1)).Should().Be(1);
+        CountReplicasOfNewShard(CreateCluster("uxx", Level12.FullFirstPlacement - 1)).Should().Be(1);
 
     private static int CountReplicasOfNewShard(TestCluster cluster)
     {

@@ -64,7 +64,7 @@ public sealed class CollectionOptionsTests
     [Fact]
     public void Create_WithOptions_RequiresTheCollectionOptionsFeatureLevel() =>
         new CreateCollection("docs", 4, Distance.Cosine) { Options = NoOptions }
-            .CheckFeatureLevel(new TestCluster(FeatureLevels.CollectionOptions - 1).Current).Should().NotBeNull();
+            .CheckFeatureLevel(new TestCluster(Level3.CollectionOptions - 1).Current).Should().NotBeNull();
 
     [Fact]
     public void ShardThatNeverGetsALeader_IsReplacedUnderThePlacementRules()

@@ -71,10 +71,10 @@ public sealed class DotCollectionTests
     [Fact]
     public void CollectionOfTheLevelBefore_StaysAsItIs()
     {
-        var cluster = CreateCluster("www", FeatureLevels.AnnouncedDot - 1);
+        var cluster = CreateCluster("www", Level12.AnnouncedDot - 1);
         cluster.Apply(Creation).IsAccepted.Should().BeTrue();
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.AnnouncedDot)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new RaiseFeatureLevel(Level12.AnnouncedDot)).IsAccepted.Should().BeTrue();
 
         cluster.Current.Collections["docs"].Placement.Should().Be(CollectionPlacement.Anywhere);
         cluster.Apply(Creation).Reason.Should().Be(RejectionReason.AlreadyExists);

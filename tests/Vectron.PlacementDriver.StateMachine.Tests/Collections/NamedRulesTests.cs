@@ -50,7 +50,7 @@ public sealed class NamedRulesTests
 
     [Fact]
     public void NamedRules_AtTheLevelBefore_AreRefused() =>
-        Changes[0].CheckFeatureLevel(new TestCluster(FeatureLevels.PartialRuleChanges - 1).Current)
+        Changes[0].CheckFeatureLevel(new TestCluster(Level12.PartialRuleChanges - 1).Current)
             .Should().NotBeNull();
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class NamedRulesTests
         var batch = new CommandBatch(1, [.. Changes.Select(change => new Proposal(Guid.Empty, change))]);
         var output = new ArrayBufferWriter<byte>();
 
-        CommandBatchCodec.Write(batch, FeatureLevels.PartialRuleChanges, output);
+        CommandBatchCodec.Write(batch, Level12.PartialRuleChanges, output);
 
         CommandBatchCodec.Read(new ReadOnlySequence<byte>(output.WrittenMemory)).Proposals
             .Should().Equal(batch.Proposals);

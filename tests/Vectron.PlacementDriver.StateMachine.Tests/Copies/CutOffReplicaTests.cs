@@ -34,7 +34,7 @@ public sealed class CutOffReplicaTests
     [Fact]
     public void SecondHeartbeat_AtLevel11_GivesOnlyADoubtAndStoresNoTimestamp()
     {
-        fixture = new(featureLevel: FeatureLevels.CutOffFollowers - 1);
+        fixture = new(featureLevel: Level12.CutOffFollowers - 1);
         Cluster.Apply(CreateHeartbeat(hasTimestamps: false)).IsAccepted.Should().BeTrue();
         LetOthersWrite();
 
@@ -45,8 +45,8 @@ public sealed class CutOffReplicaTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MajorityGaps, Doubt, new ulong[] { 3 })]
-    [InlineData(FeatureLevels.MajorityGaps - 1, Gap, new ulong[] { 1, 2, 3 })]
+    [InlineData(Level13.MajorityGaps, Doubt, new ulong[] { 3 })]
+    [InlineData(Level13.MajorityGaps - 1, Gap, new ulong[] { 1, 2, 3 })]
     public void OnlyCompleteCopy_KeepsTheRouteFromLateOnes(int level, CopyReason expected, ulong[] routedIds)
     {
         fixture = new(featureLevel: level);
@@ -59,8 +59,8 @@ public sealed class CutOffReplicaTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MajorityGaps, Doubt, 3)]
-    [InlineData(FeatureLevels.MajorityGaps - 1, Gap, 2)]
+    [InlineData(Level13.MajorityGaps, Doubt, 3)]
+    [InlineData(Level13.MajorityGaps - 1, Gap, 2)]
     public void SecondCutOffCopy_TakesTheRouteOfADeadOne(int level, CopyReason expected, ulong routedId)
     {
         fixture = new(featureLevel: level);

@@ -12,8 +12,8 @@ public sealed class EmptyShardTests
     private Finding? Finding => fixture.State.GetFinding("shards-empty");
 
     [Theory]
-    [InlineData(FeatureLevels.MissedIds, true)]
-    [InlineData(FeatureLevels.MissedIds - 1, false)]
+    [InlineData(Level13.MissedIds, true)]
+    [InlineData(Level13.MissedIds - 1, false)]
     public void EmptyScrub_IsShownUntilAScrubFindsVectors(int level, bool isShown)
     {
         fixture = new(featureLevel: level);

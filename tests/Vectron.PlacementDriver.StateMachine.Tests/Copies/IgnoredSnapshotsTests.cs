@@ -136,7 +136,7 @@ public sealed class IgnoredSnapshotsTests
 
     [Theory]
     [InlineData(true, FeatureLevels.Newest)]
-    [InlineData(false, FeatureLevels.IndexedSnapshots - 1)]
+    [InlineData(false, Level10.IndexedSnapshots - 1)]
     public void Member_UnderALeaderWithItsIndexOrAtAnEarlierLevel_IsTrusted(bool keepsIndex, int featureLevel)
     {
         var fixture = MissWrites(200, featureLevel);

@@ -10,7 +10,7 @@ public sealed class Level3CopyRuleTests
     private const ulong SourceId = 1;
     private const ulong TargetId = 3;
 
-    private readonly TestCluster cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.ProvenRemovals - 1);
+    private readonly TestCluster cluster = TestCluster.WithOneShard(featureLevel: Level4.ProvenRemovals - 1);
 
     [Theory]
     [InlineData(false)]

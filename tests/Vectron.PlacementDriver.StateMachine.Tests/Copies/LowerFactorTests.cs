@@ -218,13 +218,13 @@ public sealed class LowerFactorTests
         var command = new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false);
 
         command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.First);
-        (command with { AcceptsLoss = true }).GetRequiredFeatureLevel().Should().Be(FeatureLevels.CopyReasons);
+        (command with { AcceptsLoss = true }).GetRequiredFeatureLevel().Should().Be(Level5.CopyReasons);
     }
 
     [Theory]
     [InlineData(true, false, FeatureLevels.Newest)]
-    [InlineData(false, true, FeatureLevels.ScrubbedSurplus - 1)]
-    [InlineData(false, false, FeatureLevels.ProvenRemovals)]
+    [InlineData(false, true, Level12.ScrubbedSurplus - 1)]
+    [InlineData(false, false, Level4.ProvenRemovals)]
     public void TrustOrOlderLevels_NeedNoScrub(bool trustsReplicas, bool hasFullSnapshots, int featureLevel)
     {
         fixture = new(trustsReplicas, hasFullSnapshots, featureLevel);
@@ -274,8 +274,8 @@ public sealed class LowerFactorTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.MissedIds, 1)]
-    [InlineData(FeatureLevels.MissedIds - 1, 3)]
+    [InlineData(Level13.MissedIds, 1)]
+    [InlineData(Level13.MissedIds - 1, 3)]
     public void EmptiedShard_ReachesItsFactorOnceItIsConfirmedAsEmpty(int level, int remainingCount)
     {
         fixture = new(hasFullSnapshots: true, featureLevel: level);

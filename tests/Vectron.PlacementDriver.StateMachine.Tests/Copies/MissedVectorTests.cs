@@ -67,7 +67,7 @@ public sealed class MissedVectorTests
         var result = new ScrubResult(fixture.State.Revision, 150, [], []) { IsEmpty = true };
         var scrubbed = new ScrubbedShard(1, fixture.Shard.Epoch, [], [], result);
 
-        fixture.Cluster.Apply(new RecordScrub([scrubbed.WithMisses([new(3, "a")], [Old], FeatureLevels.MissedIds)]));
+        fixture.Cluster.Apply(new RecordScrub([scrubbed.WithMisses([new(3, "a")], [Old], Level13.MissedIds)]));
 
         fixture.Shard.GetPoorIndexWorkerIds().Should().Equal(3);
     }
@@ -119,7 +119,7 @@ public sealed class MissedVectorTests
     [Fact]
     public void Finding_AtLevel12_HasNoVector()
     {
-        fixture = new(featureLevel: FeatureLevels.MissedIds - 1);
+        fixture = new(featureLevel: Level13.MissedIds - 1);
         Record(poorIds: [2], missed: [Old]);
         Index.Should().Be((true, null));
 
@@ -127,7 +127,7 @@ public sealed class MissedVectorTests
 
         Index.Should().Be((false, null));
         new RecordScrub([new ScrubbedShard(1, 1, [], []) { MissedVectors = [Old] }])
-            .GetRequiredFeatureLevel().Should().Be(FeatureLevels.MissedIds);
+            .GetRequiredFeatureLevel().Should().Be(Level13.MissedIds);
     }
 
     private void Record(ulong[]? poorIds = null, MissedVector[]? missed = null, MissedVector[]? settled = null)

@@ -88,8 +88,8 @@ public sealed class MissingFactsTests
     [Fact]
     public void GetProvenIds_WithoutListOfProofs_DependsOnLevelAndRestores()
     {
-        var level3 = cluster.Current with { FeatureLevel = FeatureLevels.ProvenRemovals - 1 };
-        var level4 = cluster.Current with { FeatureLevel = FeatureLevels.ProvenRemovals };
+        var level3 = cluster.Current with { FeatureLevel = Level4.ProvenRemovals - 1 };
+        var level4 = cluster.Current with { FeatureLevel = Level4.ProvenRemovals };
         var shard = cluster.Shard(1) with { BootstrapMembers = [1, 2], CompleteCopies = [2, 3] };
 
         shard.GetProvenIds(level3).Should().Equal(2UL, 3UL);
@@ -105,7 +105,7 @@ public sealed class MissingFactsTests
     public void UpgradeToLevel4_WithoutHistory_ProvesOnlyWorkersOlderThanTheShard(
         ulong workerId, string collection, bool isProven)
     {
-        var old = TestCluster.WithOneShard(1, FeatureLevels.ProvenRemovals);
+        var old = TestCluster.WithOneShard(1, Level4.ProvenRemovals);
         var shard = old.Shard(1) with { Epoch = 2, Collection = collection };
         old.SetShard(shard with { Replicas = [workerId], CompleteCopies = [workerId] });
         var worker = old.Worker(1) with { Capabilities = [WorkerCapability.FullSnapshots], RegisteredUnixMs = 1 };

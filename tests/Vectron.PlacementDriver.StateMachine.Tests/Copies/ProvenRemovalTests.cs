@@ -29,7 +29,7 @@ public sealed class ProvenRemovalTests
     [InlineData(127, false)]
     public void NewReplica_OfAShortLog_IsNeverProven(ulong configChangeId, bool isProbablyComplete)
     {
-        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
+        cluster = CreateCluster(Level4.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
 
         AddReplica(sourceId: 0, targetId: 4, index: 70, configChangeId);
@@ -75,7 +75,7 @@ public sealed class ProvenRemovalTests
     [InlineData(71, false)]
     public void RestartedReplica_KeepsItsProofOnlyIfItMissedNoWrite(ulong index, bool isProven)
     {
-        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
+        cluster = CreateCluster(Level4.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
 
         Restart(3, index);
@@ -87,7 +87,7 @@ public sealed class ProvenRemovalTests
     [Fact]
     public void Trim_RemovesUnprovenReplicasFirst()
     {
-        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
+        cluster = CreateCluster(Level4.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
         Restart(2, index: 71);
 
@@ -99,7 +99,7 @@ public sealed class ProvenRemovalTests
     [Fact]
     public void Trim_WithoutEnoughProvenReplicas_WaitsForAConfirmation()
     {
-        cluster = CreateCluster(FeatureLevels.ProvenRemovals);
+        cluster = CreateCluster(Level4.ProvenRemovals);
         Report(index: 70, 1, 2, 3);
         Restart(1, index: 71);
         Restart(2, index: 72);
@@ -133,7 +133,7 @@ public sealed class ProvenRemovalTests
     [InlineData(90, 1_400, false)]
     public void VectorCount_AtLevel12_ProvesOnlyIfItIsEqualAtTheSameIndex(ulong index, long vectorCount, bool isProven)
     {
-        cluster = CreateCluster(FeatureLevels.ComparedCounts - 1);
+        cluster = CreateCluster(Level13.ComparedCounts - 1);
         AddReplica(sourceId: 0, targetId: 4, index: 70);
         ReportVectorCount(2, index: 70, 1_400);
 
@@ -173,14 +173,14 @@ public sealed class ProvenRemovalTests
     [InlineData(true, false, true)]
     public void Upgrade_KeepsOnlyProofsThatCannotRestOnAShortLog(bool hadFullSnapshots, bool getsFullSnapshots, bool isProven)
     {
-        cluster = CreateCluster(FeatureLevels.MarkedCopies, hadFullSnapshots ? [WorkerCapability.FullSnapshots] : []);
+        cluster = CreateCluster(Level3.MarkedCopies, hadFullSnapshots ? [WorkerCapability.FullSnapshots] : []);
         AddReplica(sourceId: 0, targetId: 4, index: 70);
         for (var number = 1; number <= 4 && getsFullSnapshots; number++)
         {
             Restart(number, index: 70, WorkerCapability.FullSnapshots);
         }
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.ProvenRemovals));
+        cluster.Apply(new RaiseFeatureLevel(Level4.ProvenRemovals));
 
         (Replica(1).IsProven, Replica(4).IsComplete, Replica(4).IsProven).Should().Be((true, true, isProven));
         FindingNames().Contains("copies-unproven").Should().Be(!isProven);
@@ -191,12 +191,12 @@ public sealed class ProvenRemovalTests
     [InlineData(false)]
     public void Upgrade_DuringAMoveWithFullSnapshots_ProvesTheTargetOnlyIfItsSenderIsProven(bool isLeaderInitialMember)
     {
-        cluster = CreateCluster(FeatureLevels.MarkedCopies, WorkerCapability.FullSnapshots);
+        cluster = CreateCluster(Level3.MarkedCopies, WorkerCapability.FullSnapshots);
         Restart(3, index: 70, WorkerCapability.FullSnapshots);
         AddReplica(sourceId: 1, targetId: 4, index: 70);
         cluster.SetShard(Shard with { BootstrapMembers = isLeaderInitialMember ? [1, 2, 3] : [1, 3, 5] });
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.ProvenRemovals));
+        cluster.Apply(new RaiseFeatureLevel(Level4.ProvenRemovals));
 
         (Replica(4).IsProven, Shard.Move!.SentVectors).Should().Be((isLeaderInitialMember, isLeaderInitialMember));
     }

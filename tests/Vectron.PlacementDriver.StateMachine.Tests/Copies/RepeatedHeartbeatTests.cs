@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Copies;
 /// <summary>The leader, worker 2, reports index 0 after a follower has reported the shard's first writes.</summary>
 public sealed class RepeatedHeartbeatTests
 {
-    private const int Level10 = FeatureLevels.RepeatedHeartbeats - 1;
+    private const int Level10 = Level11.RepeatedHeartbeats - 1;
 
     [Theory]
     [InlineData(FeatureLevels.Newest, false)]

@@ -55,7 +55,7 @@ public sealed class ScrubValidationTests
     {
         var scrub = new RecordScrub([null!, Shard with { Result = null }, Shard]);
 
-        scrub.GetRequiredFeatureLevel().Should().Be(FeatureLevels.ContinuousScrubs);
+        scrub.GetRequiredFeatureLevel().Should().Be(Level5.ContinuousScrubs);
     }
 
     private static string? Validate(ScrubbedShard shard) => new RecordScrub([shard]).Validate();

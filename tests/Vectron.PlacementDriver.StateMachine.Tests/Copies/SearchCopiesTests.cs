@@ -100,7 +100,7 @@ public sealed class SearchCopiesTests
     [InlineData(true)]
     public void Upgrade_KeepsTheWorkerInTheRoute_UnlessAReplicaHasRestarted(bool hasRestarted)
     {
-        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.SearchCopies - 1);
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, Level4.SearchCopies - 1);
         StartBeforeFirstWrite();
         if (hasRestarted)
         {
@@ -109,7 +109,7 @@ public sealed class SearchCopiesTests
 
         IsRouted.Should().BeTrue();
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.SearchCopies));
+        cluster.Apply(new RaiseFeatureLevel(Level4.SearchCopies));
 
         IsRouted.Should().Be(!hasRestarted);
     }
@@ -206,7 +206,7 @@ public sealed class SearchCopiesTests
     [Fact]
     public void Upgrade_ForgetsAScrubThatMayHaveFailed()
     {
-        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.CheckedSearchCopies - 1);
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, Level12.CheckedSearchCopies - 1);
         StartBeforeFirstWrite();
         cluster.CreateCollection("unwritten");
         SendSearchOnlyHeartbeat();
@@ -214,7 +214,7 @@ public sealed class SearchCopiesTests
         Scrub(new CopyFinding(4, CopyVerdict.Lacking, HeldPercent: 0));
         cluster.Worker(4).WasScrubbed.Should().BeTrue();
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CheckedSearchCopies));
+        cluster.Apply(new RaiseFeatureLevel(Level12.CheckedSearchCopies));
 
         RoutedShardIds.Should().BeEmpty();
     }

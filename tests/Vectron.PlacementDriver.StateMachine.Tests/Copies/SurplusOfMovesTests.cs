@@ -32,11 +32,11 @@ public sealed class SurplusOfMovesTests
     [Fact]
     public void SurplusFromLevel12_StillNeedsAScrub()
     {
-        Cluster.Machine.Restore(Cluster.Current with { FeatureLevel = FeatureLevels.SurplusOfMoves - 1 });
+        Cluster.Machine.Restore(Cluster.Current with { FeatureLevel = Level13.SurplusOfMoves - 1 });
         CancelBesideADeath();
         RunAndCountReplicas().Should().Be(4);
 
-        Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.SurplusOfMoves));
+        Cluster.Apply(new RaiseFeatureLevel(Level13.SurplusOfMoves));
 
         RunAndCountReplicas().Should().Be(4);
     }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 /// <content>Explores shards whose last write is in a snapshot, so a restart can cost a replica its index.</content>
 public sealed partial class ExhaustiveTests
 {
-    private const int Level9 = FeatureLevels.IndexedSnapshots - 1;
+    private const int Level9 = Level10.IndexedSnapshots - 1;
 
     private static readonly string[] EventsOfIdleShards =
         ["is drained", "stops", "starts", "restarts", "loses its disk", "misses 20 writes and 100 elections"];

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 /// <summary>Checks <see cref="SafetyRules"/> for every short sequence of events that can happen to one shard.</summary>
 public sealed partial class ExhaustiveTests(ITestOutputHelper output)
 {
-    private const int Level3 = FeatureLevels.ProvenRemovals - 1;
-    private const int Level4 = FeatureLevels.Participation - 1;
+    private const int Level3 = Level4.ProvenRemovals - 1;
+    private const int Level4 = Level5.Participation - 1;
 
     private static readonly int ExtraDepth = int.Parse(Environment.GetEnvironmentVariable("VECTRON_EXTRA_DEPTH") ?? "0", CultureInfo.InvariantCulture);
 

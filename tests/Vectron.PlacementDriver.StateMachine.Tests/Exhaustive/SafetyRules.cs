@@ -50,7 +50,7 @@ internal sealed partial record SafetyRules
         var leftOutIds = shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart)
             .Except(Findings.Select(finding => finding.WorkerId))
             .Except(routedIds);
-        var doDoubtsCount = world.State.FeatureLevel >= FeatureLevels.CutOffFollowers
+        var doDoubtsCount = world.State.FeatureLevel >= Level12.CutOffFollowers
             && 2 * shard.Replicas.Count(id => GetReason(id) == CopyReason.None) > shard.Replicas.Length;
         if (leftOutIds.Any(id => !doDoubtsCount || GetReason(id) != CopyReason.Doubt))
         {

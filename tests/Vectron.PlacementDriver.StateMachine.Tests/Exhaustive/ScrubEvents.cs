@@ -47,7 +47,7 @@ internal static class ScrubEvents
     {
         var (state, shard, rules) = (world.State, world.Shard, world.Rules);
         ModelWorker[] copies = [.. shard.Replicas.Select(world.Group.Find).OfType<ModelWorker>()];
-        if (state.FeatureLevel < FeatureLevels.ScrubRecords || world.Group.LeaderId == 0 || !copies.All(copy => copy.IsActive && world.Group.Members.Contains(copy.Id)))
+        if (state.FeatureLevel < Level4.ScrubRecords || world.Group.LeaderId == 0 || !copies.All(copy => copy.IsActive && world.Group.Members.Contains(copy.Id)))
         {
             meanwhile?.Invoke();
             return;
@@ -64,7 +64,7 @@ internal static class ScrubEvents
             world.Apply(new MarkCopies(id, [shard.Id]));
         }
 
-        var result = state.FeatureLevel < FeatureLevels.ContinuousScrubs ? null : new ScrubResult(state.Revision, ScrubSchedule.GetAppliedIndex(state, shard), [], found);
+        var result = state.FeatureLevel < Level5.ContinuousScrubs ? null : new ScrubResult(state.Revision, ScrubSchedule.GetAppliedIndex(state, shard), [], found);
         world.Apply(new RecordScrub([new ScrubbedShard(shard.Id, shard.Epoch, [.. copies.Select(copy => copy.Id)], [], result)]));
     }
 

@@ -142,12 +142,12 @@ public sealed class GroupVerificationTests
     }
 
     [Theory]
-    [InlineData(true, 0, 0UL, FeatureLevels.VerifiedGroups, false)]
-    [InlineData(false, 0, 0UL, FeatureLevels.VerifiedGroups, true)]
-    [InlineData(true, 2, 0UL, FeatureLevels.VerifiedGroups, true)]
-    [InlineData(true, 0, Index, FeatureLevels.VerifiedGroups, true)]
-    [InlineData(true, 0, null, FeatureLevels.VerifiedGroups, false)]
-    [InlineData(true, 0, 0UL, FeatureLevels.VerifiedGroups - 1, true)]
+    [InlineData(true, 0, 0UL, Level13.VerifiedGroups, false)]
+    [InlineData(false, 0, 0UL, Level13.VerifiedGroups, true)]
+    [InlineData(true, 2, 0UL, Level13.VerifiedGroups, true)]
+    [InlineData(true, 0, Index, Level13.VerifiedGroups, true)]
+    [InlineData(true, 0, null, Level13.VerifiedGroups, false)]
+    [InlineData(true, 0, 0UL, Level13.VerifiedGroups - 1, true)]
     public void TargetOfAForgottenMove_GetsItsList_OnlyIfItIsEmptyAndNoMember(
         bool isGroupReported, ulong leaderId, ulong? index, int level, bool isWithheld)
     {
@@ -168,13 +168,13 @@ public sealed class GroupVerificationTests
     [Fact]
     public void Level12_DoesNotWait_UntilItsLevelIsRaised()
     {
-        RestoreByForce(scenario.BeforeLeaving, FeatureLevels.VerifiedGroups - 1);
+        RestoreByForce(scenario.BeforeLeaving, Level13.VerifiedGroups - 1);
         Report(members: null, 1, 2, 3);
         var atLevel12 = Cluster.Current;
         scenario.Start(from: 1, to: 4).Message.Should().BeEmpty();
 
         Cluster.Machine.Restore(atLevel12);
-        Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.VerifiedGroups));
+        Cluster.Apply(new RaiseFeatureLevel(Level13.VerifiedGroups));
 
         scenario.Start(from: 1, to: 4).Message.Should().Contain("has not reported the members");
     }

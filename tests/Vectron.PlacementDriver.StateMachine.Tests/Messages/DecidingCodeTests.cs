@@ -15,7 +15,7 @@ public sealed class DecidingCodeTests
 
     private readonly TestCluster cluster = MoveScenario.CreateInStartingPhase();
 
-    private PlacementSnapshot State => cluster.Current with { FeatureLevel = FeatureLevels.DecidingFields - 1 };
+    private PlacementSnapshot State => cluster.Current with { FeatureLevel = Level13.DecidingFields - 1 };
 
     private ShardMove Move => cluster.Shard(1).Move!;
 

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Messages;
 /// </summary>
 public sealed class DecidingFieldTests
 {
-    private const int Level13 = FeatureLevels.DecidingFields;
+    private const int Level13 = Level13.DecidingFields;
 
     public static TheoryData<int> Levels => [Level13 - 1, Level13];
 

@@ -124,20 +124,20 @@ public sealed class CopyLimitTests
     [InlineData(new long[] { 3, 2 }, 2)]
     public void Raise_ChangesTheLimitOfLeaders_OnlyIfNobodyHasSetIt(long[] earlierValues, int expected)
     {
-        var old = new TestCluster(FeatureLevels.CopyLimits - 1);
+        var old = new TestCluster(Level13.CopyLimits - 1);
         foreach (var value in earlierValues)
         {
             old.Apply(new UpdateSettings([new SettingValue("max_moves_per_leader", value)]));
         }
 
-        old.Apply(new RaiseFeatureLevel(FeatureLevels.CopyLimits));
+        old.Apply(new RaiseFeatureLevel(Level13.CopyLimits));
 
         old.Current.Settings.MaxMovesPerLeader.Should().Be(expected);
     }
 
     [Theory]
-    [InlineData(FeatureLevels.CopyLimits - 1, 2)]
-    [InlineData(FeatureLevels.CopyLimits, 4)]
+    [InlineData(Level13.CopyLimits - 1, 2)]
+    [InlineData(Level13.CopyLimits, 4)]
     public void NewCluster_GetsTheDefaultOfItsLevel(int featureLevel, int expected)
     {
         var settings = RestoreSteps.CreateCluster(featureLevel).Current.Settings;

@@ -42,7 +42,7 @@ public sealed class LeaderIndexRuleTests
     [Theory]
     [InlineData(LastWrite, false, FeatureLevels.Newest)]
     [InlineData(0, true, FeatureLevels.Newest)]
-    [InlineData(0, false, FeatureLevels.IndexedSnapshots - 1)]
+    [InlineData(0, false, Level10.IndexedSnapshots - 1)]
     public void Drain_WithKeptIndexesOrTrustOrAnEarlierLevel_NeedsNoWrite(ulong index, bool trusts, int featureLevel)
     {
         var fixture = new IdleShardFixture(trusts, featureLevel);
@@ -79,8 +79,8 @@ public sealed class LeaderIndexRuleTests
     [Fact]
     public void Upgrade_DelaysMovesUntilTheLeaderHasReported()
     {
-        var fixture = new IdleShardFixture(featureLevel: FeatureLevels.IndexedSnapshots - 1);
-        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.IndexedSnapshots)).IsAccepted.Should().BeTrue();
+        var fixture = new IdleShardFixture(featureLevel: Level10.IndexedSnapshots - 1);
+        fixture.Cluster.Apply(new RaiseFeatureLevel(Level10.IndexedSnapshots)).IsAccepted.Should().BeTrue();
 
         fixture.Drain();
 
@@ -99,8 +99,8 @@ public sealed class LeaderIndexRuleTests
     [InlineData(true)]
     public void Drain_WarnsOfAMissingIndex_ButNotOfAnUnknownOne(bool isKnown)
     {
-        var fixture = new IdleShardFixture(featureLevel: FeatureLevels.IndexedSnapshots - 1);
-        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.IndexedSnapshots));
+        var fixture = new IdleShardFixture(featureLevel: Level10.IndexedSnapshots - 1);
+        fixture.Cluster.Apply(new RaiseFeatureLevel(Level10.IndexedSnapshots));
         if (isKnown)
         {
             fixture.RestartAll(index: 0);
@@ -184,7 +184,7 @@ public sealed class LeaderIndexRuleTests
     [Theory]
     [InlineData(FeatureLevels.Newest, 5_000, MovePhase.Starting)]
     [InlineData(FeatureLevels.Newest, 10_000, MovePhase.Adding)]
-    [InlineData(FeatureLevels.OpeningSources - 1, 5_000, MovePhase.Adding)]
+    [InlineData(Level11.OpeningSources - 1, 5_000, MovePhase.Adding)]
     public void StartingMove_WhoseSourceNamesNoLeader_WaitsUntilItSeemsCutOff(int level, int outsideMs, MovePhase phase)
     {
         var fixture = new IdleShardFixture(featureLevel: level);

@@ -49,10 +49,10 @@ public sealed class LearnerTests
     }
 
     [Theory]
-    [InlineData(1, 3, FeatureLevels.Learners)]
-    [InlineData(4, 3, FeatureLevels.Learners)]
-    [InlineData(0, 1, FeatureLevels.Learners)]
-    [InlineData(0, 3, FeatureLevels.Learners - 1)]
+    [InlineData(1, 3, Level13.Learners)]
+    [InlineData(4, 3, Level13.Learners)]
+    [InlineData(0, 1, Level13.Learners)]
+    [InlineData(0, 3, Level13.Learners - 1)]
     public void Target_IsAVoter_WithoutTheCapabilityThreeVotersOrTheLevel(int lackingId, int factor, int level)
     {
         Create(lackingId, factor, level);

@@ -38,7 +38,7 @@ public sealed class RemovalDuringLagTests
     [Fact]
     public void EarlierLevel_IgnoresTheLag()
     {
-        var fixture = CreateWithLowerFactor(FeatureLevels.LaggingReplicas - 1);
+        var fixture = CreateWithLowerFactor(Level8.LaggingReplicas - 1);
         RunRounds(fixture, firstIndex: 500);
 
         fixture.Cluster.Apply(new StartMoves(MovePlanner.Plan(fixture.State)));

@@ -268,9 +268,9 @@ public sealed class ReturnTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.Rejoins - 1, 3UL, false)]
-    [InlineData(FeatureLevels.Rejoins, uint.MaxValue, true)]
-    [InlineData(FeatureLevels.Rejoins, uint.MaxValue + 1UL, false)]
+    [InlineData(Level12.Rejoins - 1, 3UL, false)]
+    [InlineData(Level12.Rejoins, uint.MaxValue, true)]
+    [InlineData(Level12.Rejoins, uint.MaxValue + 1UL, false)]
     public void Return_NeedsTheLevelAndAnEpochOf32Bits(int level, ulong epoch, bool isAllowed)
     {
         Cluster.SetShard(Shard with { Epoch = epoch });

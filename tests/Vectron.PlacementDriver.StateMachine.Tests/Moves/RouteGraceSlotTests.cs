@@ -35,8 +35,8 @@ public sealed class RouteGraceSlotTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LongRouteGrace, 2)]
-    [InlineData(FeatureLevels.LongRouteGrace - 1, 1)]
+    [InlineData(Level12.LongRouteGrace, 2)]
+    [InlineData(Level12.LongRouteGrace - 1, 1)]
     public void WaitingMove_LetsTheNextOneStart_FromItsLevelOn(int featureLevel, int moveCount)
     {
         var fleet = StartDrain("max_moves", featureLevel);
@@ -86,7 +86,7 @@ public sealed class RouteGraceSlotTests
         StalledMoves.IsStalled(fleet.State, fleet.Cluster.Shard(shardId).Move!).Should().BeFalse();
     }
 
-    private static Fleet StartDrain(string limit, int featureLevel = FeatureLevels.LongRouteGrace)
+    private static Fleet StartDrain(string limit, int featureLevel = Level12.LongRouteGrace)
     {
         var fleet = new Fleet("a a a a a", featureLevel).CreateCollection();
         Set(fleet, limit, 1);

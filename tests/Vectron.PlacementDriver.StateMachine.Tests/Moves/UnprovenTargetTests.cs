@@ -17,7 +17,7 @@ public sealed class UnprovenTargetTests
 
     [Theory]
     [InlineData(FeatureLevels.Newest, true)]
-    [InlineData(FeatureLevels.DeadSources - 1, false)]
+    [InlineData(Level11.DeadSources - 1, false)]
     public void CleanScrubOfTheOthers_WhenTheSourceIsDown_EndsTheMove(int featureLevel, bool ends)
     {
         var fixture = StartWithDeadSource(featureLevel);

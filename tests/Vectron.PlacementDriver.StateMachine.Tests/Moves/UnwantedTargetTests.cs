@@ -107,15 +107,15 @@ public sealed class UnwantedTargetTests
     public void AtLevel12_TheDrainOfATargetIsStillRefused()
     {
         MoveUntil(MovePhase.CatchingUp);
-        cluster.Machine.Restore(cluster.Current with { FeatureLevel = FeatureLevels.WantedTargets - 1 });
+        cluster.Machine.Restore(cluster.Current with { FeatureLevel = Level13.WantedTargets - 1 });
 
         cluster.Apply(new DrainWorker(TargetId)).IsAccepted.Should().BeFalse();
     }
 
     [Theory]
-    [InlineData(FeatureLevels.SilentDrains, false, true)]
-    [InlineData(FeatureLevels.SilentDrains, true, false)]
-    [InlineData(FeatureLevels.SilentDrains - 1, false, false)]
+    [InlineData(Level13.SilentDrains, false, true)]
+    [InlineData(Level13.SilentDrains, true, false)]
+    [InlineData(Level13.SilentDrains - 1, false, false)]
     public void SilentDrainingWorker_IsDownAfterAMinute_OutsideMaintenance(int level, bool isInMaintenance, bool isDown)
     {
         cluster.Machine.Restore(cluster.Current with { FeatureLevel = level });

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Placement;
 public sealed class HostPlacementTests
 {
     private const string ThreeOnEachOfThreeHosts = "a@x a@x a@x a@y a@y a@y a@z a@z a@z";
-    private const int LevelBefore = FeatureLevels.HostSpread - 1;
+    private const int LevelBefore = Level12.HostSpread - 1;
 
     [Theory]
     [InlineData(ThreeOnEachOfThreeHosts, 3, "1 1 1")]
@@ -72,8 +72,8 @@ public sealed class HostPlacementTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.HostSpread, 2, Verdict.Yes)]
-    [InlineData(FeatureLevels.HostSpread, 1, Verdict.No)]
+    [InlineData(Level12.HostSpread, 2, Verdict.Yes)]
+    [InlineData(Level12.HostSpread, 1, Verdict.No)]
     [InlineData(LevelBefore, 1, Verdict.Yes)]
     public void BalancingMove_ToTheHostOfAnotherReplica_IsRefused(int featureLevel, ulong sourceId, Verdict expected)
     {
@@ -144,7 +144,7 @@ public sealed class HostPlacementTests
     public void ExistingShards_AfterTheUpgrade_MoveApartAndComeToRest()
     {
         var fleet = Create(new Fleet(ThreeOnEachOfThreeHosts, LevelBefore), shards: 9);
-        fleet.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.HostSpread));
+        fleet.Cluster.Apply(new RaiseFeatureLevel(Level12.HostSpread));
         fleet.State.GetFinding("host-spread").Should().NotBeNull();
         MovePlanner.Plan(fleet.State).Select(move => move.Reason.ToString())
             .Should().ContainMatch("shard * has 3 replicas on host *");

@@ -9,10 +9,10 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Placement;
 public sealed class ImpairedFallbackTests
 {
     [Theory]
-    [InlineData(FeatureLevels.ImpairedFallbacks, 2, 3)]
-    [InlineData(FeatureLevels.ImpairedFallbacks, 3, 3)]
-    [InlineData(FeatureLevels.ImpairedFallbacks - 1, 2, 1)]
-    [InlineData(FeatureLevels.ImpairedFallbacks - 1, 3, 0)]
+    [InlineData(Level10.ImpairedFallbacks, 2, 3)]
+    [InlineData(Level10.ImpairedFallbacks, 3, 3)]
+    [InlineData(Level10.ImpairedFallbacks - 1, 2, 1)]
+    [InlineData(Level10.ImpairedFallbacks - 1, 3, 0)]
     public void Collection_ThatIsCreatedAgain_GetsAllReplicas(int featureLevel, int hungCount, int replicaCount)
     {
         var fleet = new Fleet("a a a", featureLevel).CreateCollection().CreateCollection("other");

@@ -93,7 +93,7 @@ public sealed class LateInitialMemberTests
 
     private static TestCluster CreateShardAfterWorkersStarted(int workers = 3)
     {
-        var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, FeatureLevels.ProvenRemovals);
+        var cluster = TestCluster.WithWorkers(workers, new() { ShardsPerCollection = 1, DownAfterMs = 60_000 }, Level4.ProvenRemovals);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.UnixMs += 1_000;
         cluster.CreateCollection("docs");

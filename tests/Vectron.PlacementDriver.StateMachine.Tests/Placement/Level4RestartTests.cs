@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Placement;
 /// <summary>How feature level 4 judges a replica that restarts or hangs. The cluster is that of <see cref="CopyRuleTests"/>.</summary>
 public sealed class Level4RestartTests
 {
-    private readonly TestCluster cluster = CopyRuleTests.CreateCluster(FeatureLevels.ProvenRemovals);
+    private readonly TestCluster cluster = CopyRuleTests.CreateCluster(Level4.ProvenRemovals);
 
     private Shard Shard => cluster.Shard(1);
 

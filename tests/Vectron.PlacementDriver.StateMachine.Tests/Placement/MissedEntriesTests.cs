@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Placement;
 /// </summary>
 public sealed class MissedEntriesTests
 {
-    private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.ProvenRemovals);
+    private TestCluster cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, Level4.ProvenRemovals);
 
     public MissedEntriesTests() => CreateShard(index: 150);
 
@@ -35,7 +35,7 @@ public sealed class MissedEntriesTests
     [InlineData(false)]
     public void Member_ThatMissesAllWrites_CountsAsIncomplete(bool isSilent)
     {
-        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, FeatureLevels.ProvenRemovals);
+        cluster = TestCluster.WithWorkers(3, new() { ShardsPerCollection = 1 }, Level4.ProvenRemovals);
         cluster.UnixMs += 1_000;
         CreateShard(index: 0);
         if (isSilent)

@@ -87,10 +87,10 @@ public sealed class ReplicaPlacerTests
     }
 
     [Theory]
-    [InlineData(13L << 20, FeatureLevels.IgnoreImplausibleMemory, 30)]
-    [InlineData((256L << 20) - 1, FeatureLevels.IgnoreImplausibleMemory, 30)]
-    [InlineData(256L << 20, FeatureLevels.IgnoreImplausibleMemory, 20)]
-    [InlineData(13L << 20, FeatureLevels.IgnoreImplausibleMemory - 1, 20)]
+    [InlineData(13L << 20, Level3.IgnoreImplausibleMemory, 30)]
+    [InlineData((256L << 20) - 1, Level3.IgnoreImplausibleMemory, 30)]
+    [InlineData(256L << 20, Level3.IgnoreImplausibleMemory, 20)]
+    [InlineData(13L << 20, Level3.IgnoreImplausibleMemory - 1, 20)]
     public void Place_ImplausiblySmallMemory_CountsAsNotReported(long memoryBytes, int featureLevel, int expectedReplicasOnWorker1)
     {
         var replicaSets = ReplicaPlacer.Place([CreateWorker(1, memoryBytes: memoryBytes), CreateWorker(2, memoryBytes: 2 * memoryBytes)], 60, 1, _ => null, _ => 0, featureLevel);

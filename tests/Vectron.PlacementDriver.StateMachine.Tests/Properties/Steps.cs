@@ -130,8 +130,8 @@ internal static class Steps
     public static Gen<Step> AnyWithMoves { get; } = Gen.Frequency((96, Any), (32, MoveCommand), (1, UpgradeFeatureLevel), (6, Scrub));
 
     private static Gen<Step> Scrub => Gen.Select(AnyWorker, AnyShard.Array[1, 4], Gen.Bool, (id, shards, shouldMark) => (Step)(state =>
-        state.FeatureLevel < FeatureLevels.MarkedCopies ? BuildHeartbeat(state, id, 0)
-        : state.FeatureLevel >= FeatureLevels.ScrubRecords && shards.Length == 1 ? new RecordScrub([new ScrubbedShard(shards[0], 1, [id], shouldMark ? [id] : [])])
+        state.FeatureLevel < Level3.MarkedCopies ? BuildHeartbeat(state, id, 0)
+        : state.FeatureLevel >= Level4.ScrubRecords && shards.Length == 1 ? new RecordScrub([new ScrubbedShard(shards[0], 1, [id], shouldMark ? [id] : [])])
         : shouldMark ? new MarkCopies(id, [.. shards])
         : new ConfirmCopies(id, state.Revision, [.. state.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))])));
 

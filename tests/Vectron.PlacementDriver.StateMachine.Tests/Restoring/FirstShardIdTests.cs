@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Restoring;
 /// <summary>Two clusters, and two histories of one cluster, never give out the same shard ids.</summary>
 public sealed class FirstShardIdTests
 {
-    private const int FormerLevel = FeatureLevels.DistinctShardIds - 1;
+    private const int FormerLevel = Level12.DistinctShardIds - 1;
 
     private static readonly RecordHeartbeat ForeignHeartbeat = TestCluster.Heartbeat(1) with { RunningShards = [7] };
 
@@ -56,7 +56,7 @@ public sealed class FirstShardIdTests
     {
         var cluster = StartCluster(featureLevel: FormerLevel);
         Create(cluster, "docs").Should().Be(1);
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.DistinctShardIds));
+        cluster.Apply(new RaiseFeatureLevel(Level12.DistinctShardIds));
 
         Create(cluster, "more").Should().Be(2);
     }

@@ -106,7 +106,7 @@ public sealed class RestartSkipTests
     [Fact]
     public void BelowItsLevel_NothingIsSkipped()
     {
-        var cluster = StartCluster(featureLevel: FeatureLevels.RestartIdSkips - 1);
+        var cluster = StartCluster(featureLevel: Level13.RestartIdSkips - 1);
 
         new SkipIdsAfterRestart(FirstId + 1).CheckFeatureLevel(cluster.Current).Should().NotBeNull();
         CreateAfterRestart(cluster, "next").Should().Be(FirstId + 1);

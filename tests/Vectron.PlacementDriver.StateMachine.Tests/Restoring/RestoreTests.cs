@@ -48,7 +48,7 @@ public sealed class RestoreTests
         restored.Shards.Values.Should().NotContain(
             shard => shard.Scrub != null && shard.Scrub.ComparedRevision != 0, "workers may have restarted since");
         var oldLimit = restored.Settings with { MaxMovesPerLeader = backup.Settings.MaxMovesPerLeader };
-        var comparable = backup.FeatureLevel < FeatureLevels.DecidingFields
+        var comparable = backup.FeatureLevel < Level13.DecidingFields
             ? WithoutFilledFields(restored) with { Settings = oldLimit }
             : restored;
         DescribeContent(comparable, CounterIncrease).Should().Equal(DescribeContent(backup, 0));

@@ -12,7 +12,7 @@ public sealed class SecondRestoreTests
     private const long MinuteMs = 60_000;
     private const ulong Margin = 1 << 20;
     private const ulong MaxOffset = (1 << 22) - 1;
-    private const int FormerLevel = FeatureLevels.RepeatedRestores - 1;
+    private const int FormerLevel = Level8.RepeatedRestores - 1;
 
     // The first four bytes of the SHA-256 of "88888888888888888888888888888888 1800000000000", modulo 2^22.
     private const ulong OffsetNow = 746_085;
@@ -23,8 +23,8 @@ public sealed class SecondRestoreTests
     [Theory]
     [InlineData(FormerLevel, 0)]
     [InlineData(FormerLevel, 20)]
-    [InlineData(FeatureLevels.RepeatedRestores, 0)]
-    [InlineData(FeatureLevels.RepeatedRestores, 20)]
+    [InlineData(Level8.RepeatedRestores, 0)]
+    [InlineData(Level8.RepeatedRestores, 20)]
     public void SecondRestore_ExceedsEveryAssignmentsEpochOfTheFirst(int firstLevel, int furtherFreezes)
     {
         var first = RestoreAndLeaveFreeze('a', NowUnixMs, firstLevel);
@@ -59,8 +59,8 @@ public sealed class SecondRestoreTests
     // The new assignment lists add 1 to each epoch.
     [Theory]
     [InlineData(FormerLevel, 5, (1UL << 40) + 6, Margin)]
-    [InlineData(FeatureLevels.RepeatedRestores, 5, (NowUnixMs * 1000) + 1, Margin + OffsetNow)]
-    [InlineData(FeatureLevels.RepeatedRestores, 1UL << 60, (1UL << 60) + Margin + 1, Margin + OffsetNow)]
+    [InlineData(Level8.RepeatedRestores, 5, (NowUnixMs * 1000) + 1, Margin + OffsetNow)]
+    [InlineData(Level8.RepeatedRestores, 1UL << 60, (1UL << 60) + Margin + 1, Margin + OffsetNow)]
     public void LeaveFreeze_UsesTheMarginsOfItsLevel(int level, ulong epoch, ulong raisedEpoch, ulong idMargin)
     {
         var cluster = CreateFrozenCluster(level);
@@ -88,7 +88,7 @@ public sealed class SecondRestoreTests
 
         CommandOutcome LeaveAt(ulong nextId)
         {
-            var cluster = CreateFrozenCluster(FeatureLevels.RepeatedRestores);
+            var cluster = CreateFrozenCluster(Level8.RepeatedRestores);
             cluster.Machine.Restore(counter == "worker"
                 ? cluster.Current with { NextWorkerId = nextId }
                 : cluster.Current with { NextShardId = nextId });
@@ -99,7 +99,7 @@ public sealed class SecondRestoreTests
     [Fact]
     public void IdMargins_OfManyFreezes_SpreadOverTheirWholeRange()
     {
-        var cluster = CreateFrozenCluster(FeatureLevels.RepeatedRestores);
+        var cluster = CreateFrozenCluster(Level8.RepeatedRestores);
         List<ulong> offsets = [];
         for (var count = 0; count < 400; count++)
         {
@@ -130,7 +130,7 @@ public sealed class SecondRestoreTests
         return cluster;
     }
 
-    private TestCluster RestoreAndLeaveFreeze(char uidDigit, long unixMs, int level = FeatureLevels.RepeatedRestores)
+    private TestCluster RestoreAndLeaveFreeze(char uidDigit, long unixMs, int level = Level8.RepeatedRestores)
     {
         var cluster = new TestCluster(level) { UnixMs = unixMs };
         cluster.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uidDigit, 32)), ClusterSettings.Default));

@@ -68,7 +68,7 @@ public sealed class StoredNameTests
         var message = new CodedMessage(code, [.. Enumerable.Repeat<MessageArgument>("", argumentCount)]);
         var name = JsonSerializer.SerializeToElement(message, DomainJson.Default.CodedMessage)[0].GetString();
         var firstLevel = Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest)
-            .First(level => level >= FeatureLevels.CodedMessages && message.ToFeatureLevel(level).Code == code);
+            .First(level => level >= Level2.CodedMessages && message.ToFeatureLevel(level).Code == code);
         return $"message {name}, arguments: {argumentCount}, since level {firstLevel}";
     }
 }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Settings;
 
 public sealed class RouteGraceSettingTests
 {
-    private const int Newer = FeatureLevels.LongRouteGrace;
+    private const int Newer = Level12.LongRouteGrace;
     private const int Older = Newer - 1;
 
     [Theory]

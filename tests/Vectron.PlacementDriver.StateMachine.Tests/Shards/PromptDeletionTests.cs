@@ -99,13 +99,13 @@ public sealed class PromptDeletionTests
     [Fact]
     public void Upgrade_TakesReleasedShardsOutOfTheListButKeepsOne()
     {
-        Start(FeatureLevels.PromptDeletion - 1);
+        Start(Level5.PromptDeletion - 1);
         cluster.DeleteCollection("docs");
         Beat(1, 1);
         GetRunning(1).Should().Equal(1, 2);
         var revision = cluster.Worker(1).AssignmentsRevision;
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.PromptDeletion));
+        cluster.Apply(new RaiseFeatureLevel(Level5.PromptDeletion));
         Beat(1);
 
         GetRunning(1).Should().Equal(2UL);

@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Statuses;
 public sealed class GracePeriodTests
 {
     [Theory]
-    [InlineData(FeatureLevels.ReturningWorkers, false)]
-    [InlineData(FeatureLevels.ReturningWorkers - 1, true)]
+    [InlineData(Level3.ReturningWorkers, false)]
+    [InlineData(Level3.ReturningWorkers - 1, true)]
     public void WorkersThatStartSlightlyLateAfterAnOutage_KeepTheirReplicasIfTheFeatureLevelAllows(int featureLevel, bool losesReplicas)
     {
         var fleet = new Fleet("a a a a a a", featureLevel).CreateCollection();

@@ -121,8 +121,8 @@ public sealed class ExtraReplicaTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.LackingCopiesFirst, 2)]
-    [InlineData(FeatureLevels.LackingCopiesFirst - 1, 3)]
+    [InlineData(Level8.LackingCopiesFirst, 2)]
+    [InlineData(Level8.LackingCopiesFirst - 1, 3)]
     public void AcceptedLoss_CoversOnlyTheWorstCopy(int featureLevel, ulong worstId)
     {
         var group = new ImportedGroup(epoch: 2, [1, 2, 3], featureLevel);

@@ -57,7 +57,7 @@ public sealed class ImportedReplicasTests
     [Fact]
     public void Import_EveryReplicaMayBeEmpty_KeepsAllReplicasUntilOneIsProvenComplete()
     {
-        cluster = new(FeatureLevels.ProvenRemovals);
+        cluster = new(Level4.ProvenRemovals);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 9, 1, 2, 7)) with { Workers = [Worker(1), Worker(2), Worker(7), Worker(8)] });
         cluster.Apply(new DrainWorker(1)).Message.ToString().Should().Contain("might be empty");

@@ -96,10 +96,10 @@ public sealed class ReplicaRemovedAfterImportTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.RemovedReplicas, 1, 0, true)]
-    [InlineData(FeatureLevels.RemovedReplicas, 2, 0, false)]
-    [InlineData(FeatureLevels.RemovedReplicas, 1, 1, false)]
-    [InlineData(FeatureLevels.RemovedReplicas - 1, 1, 0, false)]
+    [InlineData(Level8.RemovedReplicas, 1, 0, true)]
+    [InlineData(Level8.RemovedReplicas, 2, 0, false)]
+    [InlineData(Level8.RemovedReplicas, 1, 1, false)]
+    [InlineData(Level8.RemovedReplicas - 1, 1, 0, false)]
     public void Report_CountsOnlyFromALeaderWithTheCurrentList(int level, ulong senderId, ulong epochLag, bool counts)
     {
         var group = new ImportedGroup(epoch: 1, [1, 2, 3], level);

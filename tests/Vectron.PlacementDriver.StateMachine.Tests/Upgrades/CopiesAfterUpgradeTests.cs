@@ -25,7 +25,7 @@ public sealed class CopiesAfterUpgradeTests
         cluster.Shard(1).Replicas.Should().Contain(4);
         cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeTrue("the first feature level does not track whether copies are complete");
 
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CompleteCopies)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new RaiseFeatureLevel(Level2.CompleteCopies)).IsAccepted.Should().BeTrue();
         SendHeartbeats(epoch: 2, 1, 2, 3, 4);
 
         cluster.Shard(1).Replicas.Where(id => cluster.Current.IsComplete(cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
@@ -43,7 +43,7 @@ public sealed class CopiesAfterUpgradeTests
     public void IsComplete_NoInitialMemberLeft_IsTrueAtLevel12OnceAllReplicasReportTheSameVectorCount()
     {
         var settings = new ClusterSettings { ShardsPerCollection = 1 };
-        var cluster = TestCluster.WithWorkers(5, settings, FeatureLevels.ComparedCounts - 1);
+        var cluster = TestCluster.WithWorkers(5, settings, Level13.ComparedCounts - 1);
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.CreateCollection("docs");
         cluster.SetReasons(1, CopyReason.Late, 1, 2, 3);

@@ -14,8 +14,8 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Upgrades;
 public sealed class CopyReasonUpgradeTests
 {
     [Theory]
-    [InlineData(FeatureLevels.MarkedCopies)]
-    [InlineData(FeatureLevels.ProvenRemovals)]
+    [InlineData(Level3.MarkedCopies)]
+    [InlineData(Level4.ProvenRemovals)]
     public void Upgrade_KeepsMarksAndRoutes(int featureLevel)
     {
         var fixture = new SingleShardFixture(featureLevel: featureLevel);
@@ -24,7 +24,7 @@ public sealed class CopyReasonUpgradeTests
         fixture.MarkIncomplete(2, 6);
         fixture.RouteTargets.Should().Equal(1);
 
-        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CopyReasons));
+        fixture.Cluster.Apply(new RaiseFeatureLevel(Level5.CopyReasons));
 
         fixture.RouteTargets.Should().Equal(1);
         fixture.Reasons.Should().Equal(None, Lacking, Gap);
@@ -39,11 +39,11 @@ public sealed class CopyReasonUpgradeTests
     [InlineData(300, Gap)]
     public void Upgrade_RightAfterARestart_FinishesTheCheckOfLevel4(ulong index, CopyReason reason)
     {
-        var fixture = new SingleShardFixture(featureLevel: FeatureLevels.ProvenRemovals);
+        var fixture = new SingleShardFixture(featureLevel: Level4.ProvenRemovals);
         fixture.Cluster.Register(3);
         fixture.ReportAppliedIndex(index, 1, 2, 3);
 
-        fixture.Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.CopyReasons));
+        fixture.Cluster.Apply(new RaiseFeatureLevel(Level5.CopyReasons));
 
         fixture.Reasons.Should().Equal(None, None, reason);
         fixture.Cluster.Worker(3).HasJustRestarted.Should().BeFalse();
@@ -66,10 +66,10 @@ public sealed class CopyReasonUpgradeTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.ProvenRemovals, true, false, Doubt)]
-    [InlineData(FeatureLevels.ProvenRemovals, false, false, Gap)]
-    [InlineData(FeatureLevels.ProvenRemovals, false, true, Lacking)]
-    [InlineData(FeatureLevels.MarkedCopies, false, false, Gap)]
+    [InlineData(Level4.ProvenRemovals, true, false, Doubt)]
+    [InlineData(Level4.ProvenRemovals, false, false, Gap)]
+    [InlineData(Level4.ProvenRemovals, false, true, Lacking)]
+    [InlineData(Level3.MarkedCopies, false, false, Gap)]
     public void Backup_WithLists_KeepsCopiesOutOfTheRoutes(
         int format, bool isComplete, bool isMarked, CopyReason restored)
     {
@@ -90,7 +90,7 @@ public sealed class CopyReasonUpgradeTests
         var fixture = new SingleShardFixture();
         fixture.Cluster.SetReasons(1, Stale, 3);
 
-        AssertRestoredReason(fixture, FeatureLevels.CopyReasons, Stale);
+        AssertRestoredReason(fixture, Level5.CopyReasons, Stale);
     }
 
     private static void AssertRestoredReason(SingleShardFixture fixture, int format, CopyReason restored)

@@ -47,11 +47,11 @@ public sealed class BasicWorkersTests
     [Fact]
     public void Replicas_ClusterBelowTheRequiredFeatureLevel_CountAsStoppedUntilTheLevelIsRaised()
     {
-        var olderCluster = CreateCluster(FeatureLevels.BasicWorkers - 1);
+        var olderCluster = CreateCluster(Level3.BasicWorkers - 1);
         SendHeartbeatsFor(olderCluster, 600_000);
         olderCluster.Current.IsDead(olderCluster.Shard(1), 1).Should().BeTrue();
 
-        olderCluster.Apply(new RaiseFeatureLevel(FeatureLevels.BasicWorkers));
+        olderCluster.Apply(new RaiseFeatureLevel(Level3.BasicWorkers));
         SendHeartbeatsFor(olderCluster, 5_000);
 
         MoveScenario.InitialMembers.Should().OnlyContain(id => olderCluster.Current.IsLive(olderCluster.Shard(1), id));

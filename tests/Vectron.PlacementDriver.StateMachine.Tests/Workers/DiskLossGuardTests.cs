@@ -12,8 +12,8 @@ public sealed class DiskLossGuardTests
     private static readonly DeclareDiskLost Loss = new(2);
 
     [Theory]
-    [InlineData(FeatureLevels.WorkingDisks, nameof(MessageCode.DiskStillWorks))]
-    [InlineData(FeatureLevels.WorkingDisks - 1, nameof(MessageCode.DiskLostCostsMajority))]
+    [InlineData(Level13.WorkingDisks, nameof(MessageCode.DiskStillWorks))]
+    [InlineData(Level13.WorkingDisks - 1, nameof(MessageCode.DiskLostCostsMajority))]
     public void RunningWorker_BesideASuspectOne_NeedsForce(int featureLevel, string objection)
     {
         var fleet = StopThirdWorker(featureLevel);
@@ -29,9 +29,9 @@ public sealed class DiskLossGuardTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.WorkingDisks)]
-    [InlineData(FeatureLevels.GuardedDisks)]
-    [InlineData(FeatureLevels.GuardedDisks - 1)]
+    [InlineData(Level13.WorkingDisks)]
+    [InlineData(Level12.GuardedDisks)]
+    [InlineData(Level12.GuardedDisks - 1)]
     public void Force_RetiresTheWorkerAtEveryLevel(int featureLevel)
     {
         var fleet = StopThirdWorker(featureLevel: featureLevel);
@@ -43,19 +43,19 @@ public sealed class DiskLossGuardTests
 
     [Fact]
     public void BelowItsLevel_TheGuardIsOff() =>
-        StopThirdWorker(featureLevel: FeatureLevels.GuardedDisks - 1).Cluster.Apply(Loss).IsAccepted.Should().BeTrue();
+        StopThirdWorker(featureLevel: Level12.GuardedDisks - 1).Cluster.Apply(Loss).IsAccepted.Should().BeTrue();
 
     [Theory]
-    [InlineData(FeatureLevels.WorkingDisks, false)]
-    [InlineData(FeatureLevels.WorkingDisks - 1, true)]
+    [InlineData(Level13.WorkingDisks, false)]
+    [InlineData(Level13.WorkingDisks - 1, true)]
     public void RunningWorker_ThatEveryShardCanSpare_IsRetiredOnlyAtTheOlderLevel(int featureLevel, bool isRetired) =>
         Start(featureLevel).Cluster.Apply(Loss).IsAccepted.Should().Be(isRetired);
 
     [Theory]
-    [InlineData(FeatureLevels.WorkingDisks, 10, 0, false)]
-    [InlineData(FeatureLevels.WorkingDisks, 0, 1, false)]
-    [InlineData(FeatureLevels.WorkingDisks, 0, 0, true)]
-    [InlineData(FeatureLevels.WorkingDisks - 1, 10, 0, true)]
+    [InlineData(Level13.WorkingDisks, 10, 0, false)]
+    [InlineData(Level13.WorkingDisks, 0, 1, false)]
+    [InlineData(Level13.WorkingDisks, 0, 0, true)]
+    [InlineData(Level13.WorkingDisks - 1, 10, 0, true)]
     public void RunningWorker_BesideANetworkFault_NeedsForceForALeaderOrAnIndex(
         int featureLevel, ulong index, ulong leader, bool isRetired)
     {
@@ -93,7 +93,7 @@ public sealed class DiskLossGuardTests
     [Fact]
     public void RunningWorker_WithTheLastCompleteCopy_IsNeededAtTheOlderLevel()
     {
-        var fleet = Start(FeatureLevels.WorkingDisks - 1);
+        var fleet = Start(Level13.WorkingDisks - 1);
         fleet.Cluster.Apply(new MarkCopies(1, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
         fleet.Cluster.Apply(new MarkCopies(3, [5], VectorIds: null)).IsAccepted.Should().BeTrue();
 
@@ -101,9 +101,9 @@ public sealed class DiskLossGuardTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.WorkingDisks, 10, false)]
-    [InlineData(FeatureLevels.WorkingDisks - 1, 10, false)]
-    [InlineData(FeatureLevels.WorkingDisks - 1, 0, true)]
+    [InlineData(Level13.WorkingDisks, 10, false)]
+    [InlineData(Level13.WorkingDisks - 1, 10, false)]
+    [InlineData(Level13.WorkingDisks - 1, 0, true)]
     public void SurvivorOfALostMajority_NeedsForceIfItReportsAnIndex(int featureLevel, ulong index, bool isRetired)
     {
         var cluster = MoveScenario.CreateWithLeader(featureLevel: featureLevel);

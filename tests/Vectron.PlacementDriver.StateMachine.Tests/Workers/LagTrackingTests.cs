@@ -236,7 +236,7 @@ public sealed class LagTrackingTests
     [Fact]
     public void EarlierLevel_RecordsNothingAndKeepsItsRoutes()
     {
-        var fixture = LagFixture.WithThirdBehind(FeatureLevels.LaggingReplicas - 1);
+        var fixture = LagFixture.WithThirdBehind(Level8.LaggingReplicas - 1);
 
         fixture.Cluster.Worker(3).Lags.Should().BeNull();
         fixture.RouteTargets.Should().Equal(1, 2, 3);

@@ -30,8 +30,8 @@ public sealed class OtherDiskTests
     }
 
     [Theory]
-    [InlineData(FeatureLevels.GuardedIncarnations - 1, Full)]
-    [InlineData(FeatureLevels.GuardedIncarnations, "write")]
+    [InlineData(Level13.GuardedIncarnations - 1, Full)]
+    [InlineData(Level13.GuardedIncarnations, "write")]
     public void AtTheOlderLevel_OrWithoutFullSnapshots_GetsANewIdAtOnce(int featureLevel, string capability)
     {
         var fleet = Start(capability, featureLevel);

@@ -23,7 +23,7 @@ public sealed class SteadyHeartbeatTests
         ["the worker registered again"] = cluster => cluster.Register((int)SenderId),
         ["another worker of the shard registered again at level 4"] = cluster =>
         {
-            cluster.Machine.Restore(cluster.Current with { FeatureLevel = FeatureLevels.ProvenRemovals });
+            cluster.Machine.Restore(cluster.Current with { FeatureLevel = Level4.ProvenRemovals });
             cluster.Apply(CreateHeartbeat() with { WorkerId = 1, Progress = [new ShardProgressReport(1, 7, 1)] });
             cluster.Register(1);
         },

@@ -35,7 +35,7 @@ public sealed class SuspectWorkerTests
     [Fact]
     public void Mark_BelowItsFeatureLevel_IsRefused()
     {
-        var cluster = TestCluster.WithWorkers(1, featureLevel: FeatureLevels.SuspectWorkers - 1);
+        var cluster = TestCluster.WithWorkers(1, featureLevel: Level4.SuspectWorkers - 1);
 
         new MarkWorkersSuspect([new SilentWorker(1, cluster.UnixMs)]).CheckFeatureLevel(cluster.Current)!.Reason.Should().Be(RejectionReason.FailedPrecondition);
     }

@@ -48,7 +48,7 @@ internal static class SampleSnapshot
 
     private static PlacementSnapshot BuildWithLevel3Features()
     {
-        var cluster = TestCluster.WithOneShard(featureLevel: FeatureLevels.MarkedCopies);
+        var cluster = TestCluster.WithOneShard(featureLevel: Level3.MarkedCopies);
         cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
         cluster.Apply(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Anywhere, DeleteProtected: true, Forced: false) });
         cluster.ReportLeaders();

@@ -31,7 +31,7 @@ internal sealed class TestCluster
     {
         FeatureLevel = featureLevel,
         // By default, every replica counts as complete. Tests of incomplete replicas turn this setting off.
-        Settings = ClusterSettings.Default with { TrustReplicas = featureLevel >= FeatureLevels.CompleteCopies ? 1 : null },
+        Settings = ClusterSettings.Default with { TrustReplicas = featureLevel >= Level2.CompleteCopies ? 1 : null },
     });
 
     public PlacementStateMachine Machine { get; } = new();

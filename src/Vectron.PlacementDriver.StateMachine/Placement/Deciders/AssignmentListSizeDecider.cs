@@ -33,7 +33,7 @@ internal sealed class AssignmentListSizeDecider : IDecider
         request.Context.HasRoomInAssignmentList(request.Worker, request.Shard!);
 
     private static ulong? FindFullMember(in PlacementRequest request) =>
-        request.Context.State.FeatureLevel >= FeatureLevels.CountedLists
+        request.Context.State.FeatureLevel >= Level13.CountedLists
             ? ListRoom.FindFullMember(request.Context.State, request.Shard!, request.SourceId)
             : null;
 }

@@ -13,7 +13,7 @@ internal sealed partial class DiskSpaceDecider
     /// </summary>
     public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent)
     {
-        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        if (state.FeatureLevel < Level3.PlacementFixes)
         {
             return false;
         }
@@ -27,7 +27,7 @@ internal sealed partial class DiskSpaceDecider
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
     {
         var state = context.State;
-        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        if (state.FeatureLevel < Level3.PlacementFixes)
         {
             return false;
         }

@@ -27,7 +27,7 @@ internal sealed partial class DiskSpaceDecider : IDecider
     public Verdict Evaluate(in PlacementRequest request)
     {
         var context = request.Context;
-        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes)
+        if (context.State.FeatureLevel < Level3.PlacementFixes)
         {
             return Verdict.Yes;
         }

@@ -62,7 +62,7 @@ internal sealed class FailedStartDecider : IDecider
         var sameShardMinutes = AbortedMoveCooldownMs / 60_000;
 
         // Earlier feature levels have only one message for both kinds of rejection.
-        var hasMessageForAbortedMove = state.FeatureLevel >= FeatureLevels.ManualMoves;
+        var hasMessageForAbortedMove = state.FeatureLevel >= Level3.ManualMoves;
         if (hasMessageForAbortedMove && !HasRecentFailedStart(worker, state.ClockUnixMs))
         {
             return MessageCode.DeciderMoveEndedLately.With(worker.Id, shardId, sameShardMinutes);
@@ -74,7 +74,7 @@ internal sealed class FailedStartDecider : IDecider
 
     /// <summary>Whether other workers should be preferred, because this one recently failed to start a shard.</summary>
     public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailedStart(worker, state.ClockUnixMs);
+        state.FeatureLevel >= Level3.ReturningWorkers && HasRecentFailedStart(worker, state.ClockUnixMs);
 
     // StartFailedUnixMs is reset to 0 when a move to the worker completes.
     private static bool HasRecentFailedStart(Worker worker, long nowUnixMs) =>

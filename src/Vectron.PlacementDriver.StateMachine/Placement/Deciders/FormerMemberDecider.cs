@@ -36,7 +36,7 @@ internal sealed class FormerMemberDecider : IDecider
     private static MessageCode? FindObjection(in PlacementRequest request)
     {
         // At early levels a group never reuses an address: a worker at a known address counts as a former member.
-        var identifiesMembersByAddress = request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById;
+        var identifiesMembersByAddress = request.Context.State.FeatureLevel < Level2.FormerMembersById;
         if (ReturnRule.IsBarred(request.Context.State, request.Shard!, request.Worker))
         {
             return MessageCode.DeciderFormerMember;

@@ -113,7 +113,7 @@ internal sealed class PlacementContext(
     /// </summary>
     internal bool HasRoomInAssignmentList(Worker worker, Shard shard, int addedShardCount = 1)
     {
-        if (State.FeatureLevel < FeatureLevels.AssignmentListSizeLimit)
+        if (State.FeatureLevel < Level2.AssignmentListSizeLimit)
         {
             return true;
         }
@@ -124,7 +124,7 @@ internal sealed class PlacementContext(
             return true;
         }
 
-        if (State.FeatureLevel >= FeatureLevels.CountedLists)
+        if (State.FeatureLevel >= Level13.CountedLists)
         {
             var addedBytes = incomingShardCount * ListRoom.MeasureNewEntry(State, shard, worker);
             return State.GetListBytes(worker.Id) + addedBytes <= AssignmentListSize.MaxBytes;

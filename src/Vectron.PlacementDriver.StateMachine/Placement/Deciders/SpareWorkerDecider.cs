@@ -56,7 +56,7 @@ internal sealed class SpareWorkerDecider : IDecider
 
     private static bool IsReserveEnabled(IPlacementState state)
     {
-        if (state.FeatureLevel < FeatureLevels.LastSpareWorker)
+        if (state.FeatureLevel < Level3.LastSpareWorker)
         {
             // These levels have no setting to turn it off.
             return true;
@@ -67,7 +67,7 @@ internal sealed class SpareWorkerDecider : IDecider
 
     private static int CountSpareWorkers(PlacementContext context, Shard shard)
     {
-        if (context.State.FeatureLevel < FeatureLevels.LastSpareWorker)
+        if (context.State.FeatureLevel < Level3.LastSpareWorker)
         {
             // These levels also count the workers that the collection's rules exclude.
             return context.GetMatchingWorkers(CollectionPlacement.Anywhere).CountSpareWorkers(shard);

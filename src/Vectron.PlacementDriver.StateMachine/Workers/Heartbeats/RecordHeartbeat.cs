@@ -48,15 +48,15 @@ public sealed record RecordHeartbeat(
     {
         if (!Memberships.IsDefault && Memberships.Any(report => report.Learners is not null))
         {
-            return FeatureLevels.Learners;
+            return Level13.Learners;
         }
 
         if (Nodes is not null)
         {
-            return FeatureLevels.Rejoins;
+            return Level12.Rejoins;
         }
 
-        return SentUnixSeconds is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CutOffFollowers;
+        return SentUnixSeconds is null ? base.GetRequiredFeatureLevel() : Level12.CutOffFollowers;
     }
 
     /// <inheritdoc/>
@@ -185,7 +185,7 @@ public sealed record RecordHeartbeat(
         draft.CopyRules.ApplyHeartbeatToSearchCopies(draft, after);
         RecordLeaderViews(draft, after, views);
         GroupVerification.ApplyHeartbeat(draft, asSent);
-        RemovedReplicas.ApplyHeartbeat(draft, draft.FeatureLevel >= FeatureLevels.VerifiedGroups ? asSent : this);
+        RemovedReplicas.ApplyHeartbeat(draft, draft.FeatureLevel >= Level13.VerifiedGroups ? asSent : this);
         ShardBootstrap.ApplyHeartbeat(draft, after, this);
         if (draft.Freeze is null)
         {
@@ -226,7 +226,7 @@ public sealed record RecordHeartbeat(
             DiskWasFull = wasDiskFull ? true : null,
             ShardLoads = ReplicaLoads.Update(before, ShardLoads),
             Indexes = draft.CopyRules.GetIndexesToStore(indexes),
-            UnreportedIndexes = draft.FeatureLevel >= FeatureLevels.IndexedSnapshots ? unreportedIndexes : null,
+            UnreportedIndexes = draft.FeatureLevel >= Level10.IndexedSnapshots ? unreportedIndexes : null,
             StrangeShardId = StrangeShards.FindLowestId(draft, before, this),
             ShowsLaterState = showsLaterState ? true : null,
             LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),

@@ -28,7 +28,7 @@ public sealed record RecordSteadyBeats(
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.SteadyHeartbeats;
+    public override int GetRequiredFeatureLevel() => Level2.SteadyHeartbeats;
 
     /// <inheritdoc/>
     public override int EstimateBytes()

@@ -66,7 +66,7 @@ internal static class StrangeShards
         PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
         var reportsIndexes = worker.Protocol != WorkerProtocol.Basic;
-        if (draft.FeatureLevel < FeatureLevels.VerifiedGroups || draft.Freeze is not null || !reportsIndexes)
+        if (draft.FeatureLevel < Level13.VerifiedGroups || draft.Freeze is not null || !reportsIndexes)
         {
             return [];
         }

@@ -19,7 +19,7 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
     public bool? Force { get; init; }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Force is null ? FeatureLevels.First : FeatureLevels.GuardedDisks;
+    public override int GetRequiredFeatureLevel() => Force is null ? FeatureLevels.First : Level12.GuardedDisks;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 public sealed record DeclareDiskSound(ulong WorkerId) : Command
 {
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.GuardedDisks;
+    public override int GetRequiredFeatureLevel() => Level12.GuardedDisks;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

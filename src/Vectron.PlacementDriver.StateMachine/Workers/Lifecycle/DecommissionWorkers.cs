@@ -20,7 +20,7 @@ public sealed record DecommissionWorkers(ImmutableArray<ulong> WorkerIds) : Comm
     private const int MaxWorkers = 1_000;
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.Decommissions;
+    public override int GetRequiredFeatureLevel() => Level13.Decommissions;
 
     /// <inheritdoc/>
     public override string? Validate() => WorkerIds.IsDefaultOrEmpty || WorkerIds.Length > MaxWorkers

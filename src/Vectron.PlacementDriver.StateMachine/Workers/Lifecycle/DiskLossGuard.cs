@@ -14,7 +14,7 @@ internal static class DiskLossGuard
     /// <summary>Explains why a worker's disk must not be declared lost; null if it may be.</summary>
     public static CodedMessage? FindObjection(IPlacementState state, Worker worker)
     {
-        if (state.FeatureLevel < FeatureLevels.WorkingDisks)
+        if (state.FeatureLevel < Level13.WorkingDisks)
         {
             return Level12DiskLossGuard.FindObjection(state, worker);
         }

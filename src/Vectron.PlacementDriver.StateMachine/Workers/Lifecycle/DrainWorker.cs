@@ -30,7 +30,7 @@ public sealed record DrainWorker(ulong WorkerId) : Command
         if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
         {
             // A freeze alone does not prevent a drain. It only replaces the obstacle as the reason for the rejection.
-            var mayNameFreeze = draft.FeatureLevel >= FeatureLevels.CodedMessages;
+            var mayNameFreeze = draft.FeatureLevel >= Level2.CodedMessages;
             if (mayNameFreeze && draft.Freeze is { } freeze)
             {
                 return freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId));

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Upgrades;
 namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 /// <summary>
-/// What <see cref="DiskLossGuard"/> decides below <see cref="FeatureLevels.WorkingDisks"/>. It guards only a worker
+/// What <see cref="DiskLossGuard"/> decides below <see cref="Level13.WorkingDisks"/>. It guards only a worker
 /// that a shard cannot do without.
 /// </summary>
 internal static class Level12DiskLossGuard
@@ -14,7 +14,7 @@ internal static class Level12DiskLossGuard
     /// <summary>Explains why a worker's disk must not be declared lost; null if it may be.</summary>
     public static CodedMessage? FindObjection(IPlacementState state, Worker worker)
     {
-        if (state.FeatureLevel < FeatureLevels.GuardedDisks || IsRefused(worker))
+        if (state.FeatureLevel < Level12.GuardedDisks || IsRefused(worker))
         {
             return null;
         }

@@ -62,7 +62,7 @@ public sealed record RegisterWorker(
             return refusal;
         }
 
-        if (draft.FeatureLevel >= FeatureLevels.LostStates && RejectNewIdForUsedDisk() is { } rejection)
+        if (draft.FeatureLevel >= Level9.LostStates && RejectNewIdForUsedDisk() is { } rejection)
         {
             LostStateEvidence.RecordRefusedDisk(draft, RaftAddress);
             return rejection;
@@ -179,8 +179,8 @@ public sealed record RegisterWorker(
         // A worker that is still Joining has sent no heartbeat since its last registration, so it may be crash-looping.
         // If it has replicas, registering again does not reset its heartbeat timeout.
         var isJoiningWithReplicas = before.State == WorkerState.Joining && !before.Shards.IsEmpty;
-        var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
-        var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
+        var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= Level2.FailingWorkers;
+        var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= Level4.PatientPlanning;
         var hasDataIncarnation = DataIncarnation.Length > 0;
         return before with
         {

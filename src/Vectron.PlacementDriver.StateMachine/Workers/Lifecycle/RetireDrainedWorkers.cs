@@ -13,7 +13,7 @@ public sealed record RetireDrainedWorkers : Command
     public static bool IsDue(IPlacementState state) => FindWorkers(state).Any();
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.Decommissions;
+    public override int GetRequiredFeatureLevel() => Level13.Decommissions;
 
     /// <summary>Retires an empty worker, and frees its address. Its disk can never claim the id again.</summary>
     internal static void Retire(PlacementDraft draft, Worker worker) =>

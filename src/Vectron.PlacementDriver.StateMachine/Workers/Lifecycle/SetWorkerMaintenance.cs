@@ -67,7 +67,7 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
     {
         // The worker may still be offline, so it counts as possibly stopped until its next heartbeat.
         // Earlier feature levels do not have this flag, so there it stays null.
-        var awaitsHeartbeat = draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance;
+        var awaitsHeartbeat = draft.FeatureLevel >= Level3.ReturnFromMaintenance;
         draft.Put(worker with
         {
             MaintenanceUntilUnixMs = 0,

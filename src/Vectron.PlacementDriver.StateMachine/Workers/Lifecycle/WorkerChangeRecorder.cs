@@ -16,7 +16,7 @@ internal static class WorkerChangeRecorder
     /// <returns>The change, which the caller must store in the worker; null if there is none.</returns>
     public static WorkerChange? RecordNewLocationOrSize(PlacementDraft draft, Worker before, Worker after)
     {
-        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before))
+        if (draft.FeatureLevel < Level4.PatientPlanning || IsFirstDescription(draft, before))
         {
             return null;
         }
@@ -55,7 +55,7 @@ internal static class WorkerChangeRecorder
         }
 
         // An import records neither a location nor a size.
-        return draft.FeatureLevel >= FeatureLevels.ImportedWorkers && WorkerChange.IsAsImported(before);
+        return draft.FeatureLevel >= Level5.ImportedWorkers && WorkerChange.IsAsImported(before);
     }
 
     // If the worker recently went from zone A to B and now goes to C, its former location stays A. If it returns to A

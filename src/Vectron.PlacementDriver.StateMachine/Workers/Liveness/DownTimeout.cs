@@ -9,7 +9,7 @@ internal static class DownTimeout
 
     /// <summary>The timeout of a worker. Nobody waits long for one whose replicas are to leave anyway.</summary>
     public static long GetMs(IPlacementState state, Worker worker) =>
-        worker.IsDraining && state.FeatureLevel >= FeatureLevels.SilentDrains
+        worker.IsDraining && state.FeatureLevel >= Level13.SilentDrains
             ? GetShortMs(state)
             : state.Settings.EffectiveDownAfterMs;
 

@@ -20,7 +20,7 @@ public sealed record MarkWorkersSuspect(ImmutableArray<SilentWorker> Workers) : 
     public override string? Validate() => Workers.IsDefault ? "the list of workers is missing" : null;
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.SuspectWorkers;
+    public override int GetRequiredFeatureLevel() => Level4.SuspectWorkers;
 
     /// <inheritdoc/>
     public override int EstimateBytes()

@@ -31,7 +31,7 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     /// <param name="before">The worker before the registration.</param>
     internal static WorkerRestartHistory? UpdateOnRegistration(IPlacementState state, Worker before)
     {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
+        if (state.FeatureLevel < Level3.ReturningWorkers)
         {
             return before.LastReturn;
         }
@@ -58,7 +58,7 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     /// <param name="state">The state.</param>
     /// <param name="before">The worker before the heartbeat.</param>
     internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before) =>
-        state.FeatureLevel < FeatureLevels.ReturningWorkers ? before.LastReturn : WithGraceIfWasSilent(state, before);
+        state.FeatureLevel < Level3.ReturningWorkers ? before.LastReturn : WithGraceIfWasSilent(state, before);
 
     // The grace period is as long as the preceding silence, up to the down timeout. So a worker that often misses a few
     // heartbeats delays repairs only briefly.

@@ -24,7 +24,7 @@ internal static class LagTracking
     {
         var worker = draft.FindWorker(workerBefore.Id)!;
         var mayHaveRecords = worker.HasFullSnapshots || worker.Lags is not null;
-        if (draft.FeatureLevel < FeatureLevels.LaggingReplicas || !mayHaveRecords)
+        if (draft.FeatureLevel < Level8.LaggingReplicas || !mayHaveRecords)
         {
             return;
         }

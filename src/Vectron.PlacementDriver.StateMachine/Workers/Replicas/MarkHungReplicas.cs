@@ -26,7 +26,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => FeatureLevels.HungReplicas;
+    public override int GetRequiredFeatureLevel() => Level2.HungReplicas;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

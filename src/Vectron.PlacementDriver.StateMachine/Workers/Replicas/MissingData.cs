@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 /// <remarks>
 /// A worker that stops announcing <see cref="WorkerCapability.HasData"/> has an empty disk or an older build. The
 /// driver cannot tell which, and with an empty disk the worker would vote although it has forgotten its logs. Below
-/// <see cref="FeatureLevels.GuardedDisks"/>, the worker is only reported. A new <c>data_incarnation</c> shows another
+/// <see cref="Level12.GuardedDisks"/>, the worker is only reported. A new <c>data_incarnation</c> shows another
 /// disk even before the worker has announced anything, but not whether the old disk is lost or only not mounted.
 /// </remarks>
 internal static class MissingData
@@ -23,7 +23,7 @@ internal static class MissingData
     {
         var hasAnnounced = IsRefusedForHasData(known) || known.Capabilities.Contains(WorkerCapability.HasData);
         var hasStoppedAnnouncing = hasAnnounced && !registration.Capabilities.Contains(WorkerCapability.HasData);
-        if (draft.FeatureLevel < FeatureLevels.GuardedDisks
+        if (draft.FeatureLevel < Level12.GuardedDisks
             || !hasStoppedAnnouncing
             || !HasWrittenReplica(draft, known))
         {
@@ -40,7 +40,7 @@ internal static class MissingData
     /// </summary>
     public static CommandOutcome? RefuseOtherDiskAndRecord(PlacementDraft draft, RegisterWorker registration)
     {
-        if (draft.FeatureLevel < FeatureLevels.GuardedIncarnations
+        if (draft.FeatureLevel < Level13.GuardedIncarnations
             || draft.FindByRaftAddress(registration.RaftAddress) is not { HasFullSnapshots: true } owner
             || !WorkerIdentity.HasDiskChanged(owner, registration.DataIncarnation)
             || !HasWrittenReplica(draft, owner))
@@ -61,14 +61,14 @@ internal static class MissingData
     public static bool? UpdateOnRegistration(IPlacementState state, Worker before, RegisterWorker registration)
     {
         // A refused worker starts no shard, so its directory stays empty, and has_data shows that its disk is back.
-        if (state.FeatureLevel >= FeatureLevels.GuardedDisks)
+        if (state.FeatureLevel >= Level12.GuardedDisks)
         {
             return null;
         }
 
         var hasStoppedAnnouncing = before.Capabilities.Contains(WorkerCapability.HasData)
             && !registration.Capabilities.Contains(WorkerCapability.HasData);
-        if (state.FeatureLevel >= FeatureLevels.MissingData && hasStoppedAnnouncing && HasWrittenReplica(state, before))
+        if (state.FeatureLevel >= Level10.MissingData && hasStoppedAnnouncing && HasWrittenReplica(state, before))
         {
             return true;
         }

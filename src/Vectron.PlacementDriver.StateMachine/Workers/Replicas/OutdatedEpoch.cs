@@ -18,7 +18,7 @@ public sealed record OutdatedEpoch(ulong ShardId, ulong Epoch, long SinceUnixMs)
     /// <summary>Returns the worker's record after a heartbeat; null if all its epochs are current.</summary>
     internal static OutdatedEpoch? Find(PlacementDraft draft, Worker before, Worker after, RecordHeartbeat heartbeat)
     {
-        if (draft.FeatureLevel < FeatureLevels.IgnoredLists || !ListDelivery.Decide(draft, after).GetsList)
+        if (draft.FeatureLevel < Level8.IgnoredLists || !ListDelivery.Decide(draft, after).GetsList)
         {
             return null;
         }

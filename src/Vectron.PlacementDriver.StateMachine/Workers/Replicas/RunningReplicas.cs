@@ -13,7 +13,7 @@ internal static class RunningReplicas
     /// </summary>
     public static Worker ClearStoppedAfterLongSilence(PlacementDraft draft, Worker worker)
     {
-        if (draft.FeatureLevel < FeatureLevels.FailingWorkers)
+        if (draft.FeatureLevel < Level2.FailingWorkers)
         {
             return worker;
         }
@@ -28,7 +28,7 @@ internal static class RunningReplicas
     /// </summary>
     public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker)
     {
-        if (draft.FeatureLevel < FeatureLevels.FailingWorkers)
+        if (draft.FeatureLevel < Level2.FailingWorkers)
         {
             return [];
         }
