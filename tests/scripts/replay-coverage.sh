@@ -11,7 +11,7 @@ results=artifacts/replay-coverage
 # Files of StateMachine that do not count. Never add one that decides how an entry changes the state.
 exclusions=(
   # Tables of texts. They count as covered as soon as they are loaded.
-  'Messages/EnglishMessages*.cs' Messages/Level1Messages.cs Messages/ForecastMessages.cs
+  'Messages/EnglishMessages*.cs' Legacy/Level1Messages.cs Messages/ForecastMessages.cs
   # Formats, and the errors for damaged bytes. Golden files and fuzzing guard them.
   'Serialization/*.cs'
   # A general collection, which has its own property tests.

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -10,18 +11,15 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// that gets such a snapshot still reports the right index. Only an operator can clear a scrub's mark.
 /// </summary>
 /// <remarks>
-/// A proof comes from the snapshots that a move sent, from equal vector counts, from the fact that the shard was never
-/// written to, or from a scrub (<see cref="ScrubProof"/>).
+/// A proof comes from the snapshots that a move sent, from the fact that the shard was never written to, or from a
+/// scrub (<see cref="ScrubProof"/>).
 /// </remarks>
 internal static partial class CopyProof
 {
     /// <inheritdoc cref="CopyRules.IsProofRequired"/>
     public static bool IsRequired(IPlacementState state) => state.CopyRules.IsProofRequired(state);
 
-    /// <summary>
-    /// Proves a replica that has caught up, if its move sent it all vectors, or if it joined late and vector counts
-    /// show that it lacks none. Returns the updated shard.
-    /// </summary>
+    /// <summary>Proves a replica that has caught up, if its move sent it all vectors. Returns the shard.</summary>
     public static Shard ProveIfPossible(in Replica replica)
     {
         if (!IsProvable(replica))
@@ -29,7 +27,7 @@ internal static partial class CopyProof
             return replica.Shard;
         }
 
-        if (IsProvenByMove(replica) || IsProvenByCount(replica))
+        if (IsProvenByMove(replica) || Level12CountProof.Proves(replica))
         {
             // CopyFailedUnixMs tells plans that this shard's new replicas fail to get a proof. That is no longer true.
             return replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null };
@@ -57,54 +55,6 @@ internal static partial class CopyProof
 
     private static bool HasCopyWithoutReason(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.None);
-
-    // Equal vector counts prove only a copy that joined late. A copy that was away may have the right number of
-    // vectors, but with old values.
-    private static bool IsProvenByCount(Replica replica)
-    {
-        if (replica is not { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 })
-        {
-            return false;
-        }
-
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other)))
-        {
-            return true;
-        }
-
-        // The copy is also proven if all copies are late and report equal counts, because then no better copy exists.
-        foreach (var other in replicas)
-        {
-            var isEqualLateCopy = other.Reason == CopyReason.Late && HaveEqualCounts(replica, other);
-            if (!isEqualLateCopy)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Whether two replicas report the same number of vectors at the same log index, as far as their indexes are known.
-    /// The other replica's count must be current, because new writes could bring an empty copy up to an old count.
-    /// </summary>
-    public static bool HaveEqualCounts(in Replica replica, in Replica other)
-    {
-        var isCountCurrent = other is { IsLive: true, IsHung: false };
-        if (!isCountCurrent || other.VectorCount != replica.VectorCount)
-        {
-            return false;
-        }
-
-        var isEitherIndexUnknown = other.AppliedIndex == 0 || replica.AppliedIndex == 0;
-        return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
-    }
-
-    /// <summary>Whether a proven replica reports a vector count with which a new replica can be compared.</summary>
-    public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
-        state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
     /// <summary>
     /// Tries to prove a running replica that has just reported. If the report shows that the shard was never written

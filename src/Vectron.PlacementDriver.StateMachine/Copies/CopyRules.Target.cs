@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -46,8 +47,7 @@ internal partial class CopyRules
             // A clean scrub can clear a doubt.
             CopyReason.Doubt => true,
 
-            // Equal vector counts can prove a late copy.
-            CopyReason.Late => target.VectorCount is not null,
+            CopyReason.Late => Level12CountProof.FindCount(target) is not null,
             _ => false,
         };
 

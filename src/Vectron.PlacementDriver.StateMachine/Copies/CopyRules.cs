@@ -45,16 +45,7 @@ internal partial class CopyRules
     public virtual bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
         replica.Reason is CopyReason.None or CopyReason.Doubt;
 
-    /// <inheritdoc cref="Replica.VectorCount"/>
+    /// <inheritdoc cref="Legacy.Level12CountProof.FindCount"/>
     public virtual long? GetVectorCount(Worker worker, Shard shard) =>
         worker.CountVectors(shard.Id) is > 0 and var count ? count : null;
-
-    /// <summary>
-    /// Whether the heartbeats of a shard's members must go through the log, because they may prove this replica. A
-    /// late replica is proven once it reports as many vectors as a proven one, which takes current counts in the state.
-    /// </summary>
-    public virtual bool NeedsFreshReports(in Replica replica) =>
-        replica.Shard.FindReasonRecord(replica.WorkerId) is { Reason: CopyReason.Late }
-        && replica.VectorCount is not null
-        && IsProofRequired(replica.State);
 }

@@ -22,7 +22,7 @@ internal static class Level3Replacement
 
         // Equal vector counts can prove the new replica, unless such a proof has already failed for this shard.
         var hasProofFailed = shard.CopyFailedUnixMs is not null;
-        var canCountsProve = !hasProofFailed && CopyProof.HasReferenceVectorCount(state, shard);
+        var canCountsProve = !hasProofFailed && Level12CountProof.HasReferenceCount(state, shard);
         return !canCountsProve;
     }
 

@@ -45,7 +45,7 @@ internal partial class Level4CopyRules
         }
 
         // A later vector count may still prove the replica, so the move waits until it runs out of attempts.
-        var reportsVectorCount = target.VectorCount is not null;
+        var reportsVectorCount = Level12CountProof.FindCount(target) is not null;
         return reportsVectorCount && target.Shard.Move!.Attempts < MaxProofTimeouts;
     }
 

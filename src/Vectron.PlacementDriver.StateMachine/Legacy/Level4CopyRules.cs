@@ -28,17 +28,6 @@ internal partial class Level4CopyRules : CopyRules
     public override bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
         !replica.HasJustRestarted && replica.Reason == CopyReason.None;
 
-    public override bool NeedsFreshReports(in Replica replica)
-    {
-        if (replica.HasJustRestarted)
-        {
-            return true;
-        }
-
-        return !replica.State.Settings.TrustsReplicas
-            && (MayGainTrustFromReports(replica) || Level4Distrust.MayBeCutOff(replica));
-    }
-
     // The replica is unproven because no list names it.
     public override Shard WithUnprovenCopy(PlacementDraft draft, Shard shard, ulong workerId, bool isNewcomer) =>
         isNewcomer ? shard.WithNewcomer(workerId) : shard;
@@ -74,21 +63,4 @@ internal partial class Level4CopyRules : CopyRules
         Level4Distrust.DistrustHung(draft, worker, shardIds);
 
     public override Shard ProveIfPossible(in Replica replica) => Level4Proof.ProveIfPossible(replica);
-
-    private static bool MayGainTrustFromReports(in Replica replica)
-    {
-        if (replica.IsRecordedAsProven)
-        {
-            return false;
-        }
-
-        if (!replica.IsRecordedAsComplete)
-        {
-            // No move waits for such a copy, but later reports may still show that it is complete.
-            return true;
-        }
-
-        // The copy is complete, and a matching vector count may still prove it.
-        return replica.VectorCount is not null;
-    }
 }

@@ -126,7 +126,7 @@ internal static class Level4Distrust
     /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last heartbeat
     /// reported no leader. Such a replica could get a snapshot without vectors when it reconnects.
     /// </summary>
-    public static bool MayBeCutOff(in Replica replica)
+    private static bool MayBeCutOff(in Replica replica)
     {
         var hasLostLeader = replica is { Shard.Bootstrapped: true, LeaderView: 0, Worker.Healthy: true };
         if (!hasLostLeader || !replica.IsRecordedAsComplete)

@@ -58,7 +58,7 @@ internal static class Level4Guess
     // A replica probably misses nothing if it reports at least as many vectors as the others.
     private static bool HasHighestVectorCount(in Replica replica)
     {
-        if (replica.VectorCount is not { } vectorCount)
+        if (Level12CountProof.FindCount(replica) is not { } vectorCount)
         {
             return false;
         }
@@ -119,9 +119,9 @@ internal static class Level4Guess
     }
 
     private static bool HasMoreVectors(in Replica replica, long vectorCount) =>
-        replica.VectorCount is { } reportedCount && reportedCount > vectorCount;
+        Level12CountProof.FindCount(replica) is { } reportedCount && reportedCount > vectorCount;
 
     // The count of an offline or hung replica may be outdated.
     private static bool HasCurrentCount(in Replica replica) =>
-        replica is { VectorCount: not null, IsLive: true, IsHung: false };
+        Level12CountProof.FindCount(replica) is not null && replica is { IsLive: true, IsHung: false };
 }

@@ -62,7 +62,7 @@ internal static class Level4Proof
 
     private static bool IsProvenByCount(Replica replica)
     {
-        if (replica.VectorCount is null || replica.HasJustRestarted)
+        if (Level12CountProof.FindCount(replica) is null || replica.HasJustRestarted)
         {
             return false;
         }
@@ -73,11 +73,11 @@ internal static class Level4Proof
         {
             // The record alone is not enough for a comparison. IsProven also rules out a mark, a lost disk and a
             // recent restart.
-            return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
+            return replicas.Any(other => other.IsProven && Level12CountProof.HaveEqualCounts(replica, other));
         }
 
         // No better copy exists, so it is enough that all replicas report the same count.
-        bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
+        bool Disagrees(Replica other) => !Level12CountProof.HaveEqualCounts(replica, other);
         return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
     }
 

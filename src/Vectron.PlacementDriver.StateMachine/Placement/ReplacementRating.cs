@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -74,13 +75,10 @@ internal static class ReplacementRating
             return false;
         }
 
-        // Equal vector counts can prove the new replica, if a proven replica reports its count. The driver no longer
-        // expects such a proof once an earlier new replica of this shard has failed to get one.
-        var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
+        var canCountsProve = shard.CopyFailedUnixMs is null && Level12CountProof.HasReferenceCount(state, shard);
         return !canCountsProve;
     }
 
-    // Vector counts give no certainty in advance, because they can be compared only after the new replica exists.
     private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? targetIfChosen)
     {
         var getsFullSnapshot = CopyProof.CanSendAllVectors(state, shard, shard.LeaderId)

@@ -84,18 +84,6 @@ public readonly partial struct Replica
     public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
 
     /// <summary>
-    /// The number of vectors that the replica reported; null if it reports none. A count of 0 is returned as null too,
-    /// because protocol buffers send a missing count as 0.
-    /// </summary>
-    /// <remarks>
-    /// From <see cref="Level13.ComparedCounts"/> on, no count serves as a proof. The clone of a leader that has
-    /// missed only updates has the right count too.
-    /// </remarks>
-    public long? VectorCount => Worker is null || State.FeatureLevel >= Level13.ComparedCounts
-        ? null
-        : State.CopyRules.GetVectorCount(Worker, Shard);
-
-    /// <summary>
     /// Whether the worker has not registered again since the shard's collection was created. The replica itself need
     /// not have started. False after a restore or import, because it is then unknown.
     /// </summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Messages;

@@ -70,18 +70,6 @@ public sealed class EarlierLevelTests
     }
 
     [Fact]
-    public void Level4_UnprovenReplica_NeedsFreshReportsIfTheyCanChangeItsStatus()
-    {
-        var fixture = new SingleShardFixture(featureLevel: 4);
-        var shard = fixture.Shard with { CompleteCopies = [1, 2], ProvenCopies = [2] };
-        var counting = fixture.Cluster.Worker(1) with { ShardLoads = [new(1, 10, 0)] };
-
-        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, 1)).Should().BeFalse();
-        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, counting)).Should().BeTrue();
-        fixture.State.CopyRules.NeedsFreshReports(fixture.State.GetReplica(shard, 3)).Should().BeTrue();
-    }
-
-    [Fact]
     public void Level4_IsProvenComplete_TakesAProofADiskAndNoRecentRestart()
     {
         var fixture = new SingleShardFixture(featureLevel: 4);

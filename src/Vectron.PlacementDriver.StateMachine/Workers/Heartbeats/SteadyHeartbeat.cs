@@ -112,7 +112,7 @@ public static partial class SteadyHeartbeat
     {
         foreach (var replica in replicas)
         {
-            if (replica.Worker is null || rules.NeedsFreshReports(replica))
+            if (replica.Worker is null)
             {
                 return false;
             }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;

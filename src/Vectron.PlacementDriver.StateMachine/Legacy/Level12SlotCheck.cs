@@ -1,8 +1,9 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
-namespace Vectron.PlacementDriver.StateMachine.Moves;
+namespace Vectron.PlacementDriver.StateMachine.Legacy;
 
 /// <summary>
 /// Checks whether the <see cref="Level12Slots"/> have room for one new move. A move takes one slot of each limit.

@@ -1,9 +1,10 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
-namespace Vectron.PlacementDriver.StateMachine.Moves;
+namespace Vectron.PlacementDriver.StateMachine.Legacy;
 
 /// <summary>
 /// The limits below <see cref="Level13.CopyLimits"/>, where a move holds a slot of each limit in all its phases.

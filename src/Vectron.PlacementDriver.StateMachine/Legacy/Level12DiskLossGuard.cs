@@ -2,8 +2,9 @@ using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
-namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+namespace Vectron.PlacementDriver.StateMachine.Legacy;
 
 /// <summary>
 /// What <see cref="DiskLossGuard"/> decides below <see cref="Level13.WorkingDisks"/>. It guards only a worker

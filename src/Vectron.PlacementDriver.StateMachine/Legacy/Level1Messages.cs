@@ -1,12 +1,12 @@
 using System.Globalization;
 using System.Text;
+using Vectron.PlacementDriver.StateMachine.Messages;
 
-namespace Vectron.PlacementDriver.StateMachine.Messages;
+namespace Vectron.PlacementDriver.StateMachine.Legacy;
 
 /// <summary>
-/// The sentences that commit 646f625 writes into the replicated state, byte for byte. A cluster at feature level 1 may
-/// have nodes of that release, which compare hashes of them. Never change a word here. Delete this file when upgrades
-/// from 646f625 are no longer supported.
+/// The sentences that commit 646f625 writes into the replicated state, byte for byte. Its log entries must replay to
+/// the same state, so never change a word here.
 /// </summary>
 /// <remarks>
 /// The sentences predate the glossary. <see cref="EnglishMessages"/> has today's wording of each code, with the same
