@@ -55,16 +55,16 @@ internal sealed class ShardVote(IReadOnlyList<Voter> voters, VectorReading readi
             return false;
         }
 
-        // A holder votes even if it is not complete. Over time, fewer and fewer replicas count as complete, and the
+        // A holder votes even if it is not credible. Over time, fewer and fewer replicas count as credible, and the
         // last of them must not decide every vote alone.
         if (HoldsVector(voter))
         {
             return true;
         }
 
-        // A replica that is not complete may have joined after the write, or was filled from one that lost it. And a
+        // A replica that is not credible may have joined after the write, or was filled from one that lost it. And a
         // replica that lacks most of the accused's vectors has probably lost its store.
-        return voter.IsComplete && accused.IsSampleMostlyHeldBy(voter);
+        return voter.IsCredible && accused.IsSampleMostlyHeldBy(voter);
     }
 
     // A snapshot brings vectors only if both workers have full snapshots. Of equal newcomers, the first one counts.

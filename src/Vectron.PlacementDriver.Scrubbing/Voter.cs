@@ -21,7 +21,7 @@ internal sealed class Voter
     {
         Position = position;
         WorkerId = copy.WorkerId;
-        IsComplete = copy.Proven;
+        IsCredible = copy.Proven;
         IsNewcomer = copy.Newcomer;
         HasFullSnapshots = copy.FullSnapshots;
         IsEmpty = readings.All(reading => reading.Answers[position] == VectorReading.Absent);
@@ -38,7 +38,7 @@ internal sealed class Voter
     public ulong WorkerId { get; }
 
     /// <summary>Whether the driver has no evidence that the replica lacks vectors.</summary>
-    public bool IsComplete { get; }
+    public bool IsCredible { get; }
 
     /// <summary>Whether the replica joined later and was never proven. Another voter may have filled it.</summary>
     public bool IsNewcomer { get; }

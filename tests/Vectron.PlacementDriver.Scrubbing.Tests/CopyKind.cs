@@ -15,7 +15,7 @@ internal static class CopyKind
 
     public static bool Is(char kind, char lowercaseKind) => char.ToLowerInvariant(kind) == lowercaseKind;
 
-    public static bool IsComplete(char kind) => Is(kind, Proven) || Is(kind, InDoubt);
+    public static bool IsCredible(char kind) => Is(kind, Proven) || Is(kind, InDoubt);
 
     public static bool HasFullSnapshots(char kind) => char.IsUpper(kind);
 
@@ -23,7 +23,7 @@ internal static class CopyKind
     public static CopyDescription Describe(char kind, int position) => new()
     {
         WorkerId = (ulong)position + 1,
-        Proven = IsComplete(kind),
+        Proven = IsCredible(kind),
         Marked = Is(kind, Marked),
         Newcomer = Is(kind, Newcomer),
         FullSnapshots = HasFullSnapshots(kind),

@@ -105,7 +105,7 @@ internal sealed record VectorHistory(VoteView Copies, string Truth)
         }
 
         // A copy with evidence may have joined late, or may repeat another's absence after a refill.
-        if (!IsComplete(kind))
+        if (!IsCredible(kind))
         {
             yield return (kind, Absent);
         }

@@ -25,12 +25,12 @@ public sealed record StopForecast
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
     /// <summary>
-    /// Shards that would lose their last live and complete copy, sorted by id. A copy on another worker counts only if
+    /// Shards that would lose their last live and credible copy, sorted by id. A copy on another worker counts only if
     /// its replica counts for <see cref="ShardsLosingQuorum"/>.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 
-    /// <summary>Shards that would keep their quorum, but be left with one live and complete copy, sorted by id.</summary>
+    /// <summary>Shards that would keep their quorum, but be left with one live and credible copy, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsKeepingOneCopy { get; init; }
 
     /// <summary>Shards that already have no quorum, sorted by id.</summary>
@@ -62,6 +62,6 @@ public sealed record StopForecast
     /// <summary>Sentences that explain the forecast to an operator.</summary>
     public required ImmutableArray<string> Sentences { get; init; }
 
-    /// <summary>Whether no shard would lose its quorum or its last complete copy.</summary>
+    /// <summary>Whether no shard would lose its quorum or its last credible copy.</summary>
     public bool CanStop => ShardsLosingQuorum.IsEmpty && ShardsLosingLastCopy.IsEmpty;
 }

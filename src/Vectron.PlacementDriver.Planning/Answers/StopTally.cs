@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Planning.Answers;
 /// <summary>Sorts shards by what stopping some workers would do to them.</summary>
 /// <remarks>
 /// <see cref="Add"/> asks three questions about each shard on the stopping workers, and adds the shard's id to the
-/// matching lists. Does its group keep a majority? Does it keep complete copies? Could other workers replace the
+/// matching lists. Does its group keep a majority? Does it keep credible copies? Could other workers replace the
 /// stopped replicas?
 /// </remarks>
 internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext context, IdDictionary<Worker> stopping)
@@ -48,10 +48,10 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         replacements.Add(shard);
     }
 
-    // The count errs on the safe side: any live, complete copy can be lost, but not every one is relied on.
+    // The count errs on the safe side: any live, credible copy can be lost, but not every one is relied on.
     private void CheckCopies(Shard shard)
     {
-        var losesCompleteCopy = false;
+        var losesCredibleCopy = false;
         var copiesLeft = 0;
         foreach (var replica in snapshot.GetReplicas(shard))
         {
@@ -62,7 +62,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
 
             if (stopping.ContainsKey(replica.WorkerId))
             {
-                losesCompleteCopy |= replica.IsLive;
+                losesCredibleCopy |= replica.IsLive;
             }
             else if (QuorumTally.CanRelyOn(replica))
             {
@@ -70,7 +70,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
             }
         }
 
-        if (!losesCompleteCopy)
+        if (!losesCredibleCopy)
         {
             return;
         }

@@ -5,7 +5,7 @@ using Vectron.PlacementDriver.Planning.Shards;
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
 /// <summary>
-/// Reports shards that should have several complete copies, but have at most one complete copy that is live.
+/// Reports shards that should have several credible copies, but have at most one credible copy that is live.
 /// </summary>
 internal sealed class LastCopyChecker : ShardChecker
 {
@@ -13,12 +13,12 @@ internal sealed class LastCopyChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    // CompleteCount counts only live copies. MajorityChecker reports the shards that have no live replica at all.
+    // CredibleCount counts only live copies. MajorityChecker reports the shards that have no live replica at all.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally is { LiveCount: > 0, CompleteCount: <= 1, Shard.ReplicationFactor: > 1 };
+        tally is { LiveCount: > 0, CredibleCount: <= 1, Shard.ReplicationFactor: > 1 };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally.CompleteCount == 0 ? "no complete copy is live" : "only one complete copy is left";
+        tally.CredibleCount == 0 ? "no complete copy is live" : "only one complete copy is left";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
@@ -30,13 +30,13 @@ internal sealed class LastCopyChecker : ShardChecker
 
     private static string DescribeCopies(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
-        var withoutCompleteCopy = shardIds.Count(id => ShardTally.Of(snapshot, snapshot.Shards[id]).CompleteCount == 0);
-        if (withoutCompleteCopy == shardIds.Count)
+        var withoutCredibleCopy = shardIds.Count(id => ShardTally.Of(snapshot, snapshot.Shards[id]).CredibleCount == 0);
+        if (withoutCredibleCopy == shardIds.Count)
         {
             return "no complete copy on a live worker";
         }
 
-        return withoutCompleteCopy == 0
+        return withoutCredibleCopy == 0
             ? "only one complete copy left on a live worker"
             : "at most one complete copy left on a live worker";
     }

@@ -46,6 +46,6 @@ internal sealed class UnprovenCopyChecker : ShardChecker
 
     private static IEnumerable<ulong> FindWorkersInDoubt(PlacementSnapshot snapshot, Shard shard) =>
         snapshot.GetReplicas(shard)
-            .Where(replica => replica is { IsComplete: true, IsProven: false })
+            .Where(replica => replica is { IsCredible: true, IsProven: false })
             .Select(replica => replica.WorkerId);
 }

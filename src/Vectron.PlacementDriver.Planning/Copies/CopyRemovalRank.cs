@@ -9,7 +9,7 @@ internal static class CopyRemovalRank
     // The values are ordered from best to worst.
     private enum Completeness
     {
-        Complete,
+        Credible,
         NearlyComplete,
         Other,
     }
@@ -31,7 +31,7 @@ internal static class CopyRemovalRank
 
     private static Completeness GetCompleteness(Replica replica) => replica switch
     {
-        { IsComplete: true } => Completeness.Complete,
+        { IsCredible: true } => Completeness.Credible,
         { IsNearlyComplete: true } => Completeness.NearlyComplete,
         _ => Completeness.Other,
     };

@@ -70,7 +70,7 @@ public sealed class CountComparison
 
         // A copy that is known to be incomplete has a finding of its own.
         var comparable = reports.Where(report => shard.Replicas.Contains(report.WorkerId))
-            .Where(report => state.GetReplica(shard, report.WorkerId) is { IsComplete: true, IsBehind: false })
+            .Where(report => state.GetReplica(shard, report.WorkerId) is { IsCredible: true, IsBehind: false })
             .OrderBy(report => (report.Vectors, report.WorkerId))
             .GroupBy(report => report.Index)
             .ToArray();

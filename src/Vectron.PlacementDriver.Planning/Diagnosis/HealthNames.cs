@@ -39,7 +39,7 @@ public static class HealthNames
     /// <summary>The display name of a copy's health.</summary>
     public static string Of(CopyHealth health) => health switch
     {
-        CopyHealth.Complete => StatusWords.CopyComplete,
+        CopyHealth.Credible => StatusWords.CopyComplete,
         CopyHealth.Unverified => StatusWords.CopyUnverified,
         _ => StatusWords.CopyIncomplete,
     };

@@ -21,7 +21,7 @@ public static class RouteChanges
     public static ImmutableArray<EntityChange<ShardStatus>> Find(
         PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        // The feature level and the trust_replicas setting both affect which replicas count as complete. If either
+        // The feature level and the trust_replicas setting both affect which replicas count as credible. If either
         // changes, any route may change.
         var mayAllChange = before.FeatureLevel != after.FeatureLevel
             || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas;

@@ -119,7 +119,7 @@ internal static class RouteRanking
 
     private static RouteTier GetTierByHealthAndCopy(in Replica replica)
     {
-        var hasCompleteCopy = replica.Copy == CopyHealth.Complete;
+        var hasCompleteCopy = replica.Copy == CopyHealth.Credible;
 
         // ExpectedHealth assumes that a replica runs if it claims to lead, or if its shard has never had a leader.
         return replica.ExpectedHealth switch

@@ -11,22 +11,22 @@ namespace Vectron.PlacementDriver.Planning.Shards;
 /// <param name="Shard">The shard.</param>
 /// <param name="LiveCount">Replicas that run. They count towards the majority.</param>
 /// <param name="UsableCount">
-/// Live replicas that have caught up, have a complete copy, and answer calls. They count towards the replication
+/// Live replicas that have caught up, have a credible copy, and answer calls. They count towards the replication
 /// factor.
 /// </param>
-/// <param name="CompleteCount">
-/// Live replicas that have caught up and have a complete copy, whether or not they answer calls.
+/// <param name="CredibleCount">
+/// Live replicas that have caught up and have a credible copy, whether or not they answer calls.
 /// </param>
 /// <param name="UnverifiedCount">Copies that are late or have a gap, so that they may lack vectors.</param>
 /// <param name="UnprovenCount">
-/// Copies that are in doubt, but still complete. Despite the name, unverified and incomplete copies are not included.
+/// Copies that are in doubt, but still credible. Despite the name, unverified and incomplete copies are not included.
 /// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
 public readonly record struct ShardTally(
     Shard Shard,
     int LiveCount,
     int UsableCount,
-    int CompleteCount,
+    int CredibleCount,
     int UnverifiedCount,
     int UnprovenCount,
     bool HasLeader)
@@ -72,7 +72,7 @@ public readonly record struct ShardTally(
     {
         var liveCount = 0;
         var usableCount = 0;
-        var completeCount = 0;
+        var credibleCount = 0;
         var unverifiedCount = 0;
         var inDoubtCount = 0;
         var pendingMemberId = FindPendingMember(shard);
@@ -89,12 +89,12 @@ public readonly record struct ShardTally(
             var isCaughtUpAndAnswering = health.Allows(Permission.Redundancy);
 
             var copy = replica.Copy;
-            var hasCompleteCopy = copy.Allows(Permission.Redundancy);
-            var isInDoubt = replica is { IsProven: false, IsComplete: true };
+            var hasCredibleCopy = copy.Allows(Permission.Redundancy);
+            var isInDoubt = replica is { IsProven: false, IsCredible: true };
 
             liveCount += isLive ? 1 : 0;
-            usableCount += isCaughtUpAndAnswering && hasCompleteCopy ? 1 : 0;
-            completeCount += isLiveAndCaughtUp && hasCompleteCopy ? 1 : 0;
+            usableCount += isCaughtUpAndAnswering && hasCredibleCopy ? 1 : 0;
+            credibleCount += isLiveAndCaughtUp && hasCredibleCopy ? 1 : 0;
             unverifiedCount += copy == CopyHealth.Unverified ? 1 : 0;
             inDoubtCount += isInDoubt ? 1 : 0;
         }
@@ -103,7 +103,7 @@ public readonly record struct ShardTally(
             shard,
             liveCount,
             usableCount,
-            completeCount,
+            credibleCount,
             unverifiedCount,
             UnprovenCount: inDoubtCount,
             state.HasLeader(shard));

@@ -10,7 +10,7 @@ public enum CopyReason
     None,
 
     /// <summary>
-    /// The replica seemed far behind, but its report may just have been old. The copy still counts as complete,
+    /// The replica seemed far behind, but its report may just have been old. The copy still counts as credible,
     /// and a clean scrub ends the doubt.
     /// </summary>
     Doubt,

@@ -78,7 +78,7 @@ internal partial class CopyRules
 
         // A copy that is merely in doubt could be the only complete one.
         CopyReason.Doubt =>
-            added.State.GetReplicas(added.Shard).Any(other => other.IsComplete, exceptId: added.WorkerId),
+            added.State.GetReplicas(added.Shard).Any(other => other.IsCredible, exceptId: added.WorkerId),
 
         // There is evidence against the copy, and the members from before the move remain.
         _ => true,

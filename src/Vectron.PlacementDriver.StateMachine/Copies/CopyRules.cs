@@ -38,11 +38,11 @@ internal partial class CopyRules
         return isMember ? CopyReason.None : CopyReason.Late;
     }
 
-    /// <inheritdoc cref="Replica.IsComplete"/>
-    public virtual bool IsComplete(in Replica replica) => !replica.HasEvidence;
+    /// <inheritdoc cref="Replica.IsCredible"/>
+    public virtual bool IsCredible(in Replica replica) => !replica.HasEvidence;
 
-    /// <summary>Whether a copy that has its disk is complete, regardless of <c>trust_replicas</c>.</summary>
-    public virtual bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
+    /// <summary>Whether a copy that has its disk is credible, regardless of <c>trust_replicas</c>.</summary>
+    public virtual bool IsCredibleIgnoringTrustSetting(in Replica replica) =>
         replica.Reason is CopyReason.None or CopyReason.Doubt;
 
     /// <inheritdoc cref="Legacy.Level12CountProof.FindCount"/>

@@ -37,8 +37,8 @@ internal static class CutOffReplicas
 
     /// <summary>The reason that the lag of a cut-off replica justifies.</summary>
     /// <remarks>
-    /// A gap is only a guess, yet it ranks the copy with nearly empty ones, and below a dead complete one. So it takes
-    /// a majority of other complete copies, of which one runs whenever the group has a leader.
+    /// A gap is only a guess, yet it ranks the copy with nearly empty ones, and below a dead credible one. So it takes
+    /// a majority of other credible copies, of which one runs whenever the group has a leader.
     /// </remarks>
     public static CopyReason ProposeReason(in Replica replica)
     {
@@ -48,7 +48,7 @@ internal static class CutOffReplicas
         }
 
         var workerId = replica.WorkerId;
-        return replica.State.IsMajority(replica.Shard, other => other.WorkerId != workerId && other.IsComplete)
+        return replica.State.IsMajority(replica.Shard, other => other.WorkerId != workerId && other.IsCredible)
             ? CopyReason.Gap
             : CopyReason.Doubt;
     }

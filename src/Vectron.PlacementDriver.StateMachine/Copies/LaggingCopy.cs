@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// <list type="number">
 /// <item>The copy is already Late and has applied writes: Gap.</item>
 /// <item>The replica is known to have been away, and a loss is <em>likely</em>: the caller's Late or Gap.</item>
-/// <item>Otherwise: Doubt, which leaves the copy complete.</item>
+/// <item>Otherwise: Doubt, which leaves the copy credible.</item>
 /// </list>
 /// </remarks>
 internal static class LaggingCopy

@@ -61,11 +61,11 @@ public static class WorkerCopies
         return workers.Where(worker => worker.Copies.Contains(shardId));
     }
 
-    /// <summary>Whether a copy is complete, even if it is in doubt. Ignores <c>trust_replicas</c>.</summary>
-    public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
+    /// <summary>Whether a copy is credible, even if it is in doubt. Ignores <c>trust_replicas</c>.</summary>
+    public static bool IsCredibleIgnoringTrustSetting(IPlacementState state, Shard shard, Worker worker)
     {
         var replica = state.GetReplica(shard, worker);
-        return !replica.IsDiskLost && state.CopyRules.IsCompleteIgnoringTrustSetting(replica);
+        return !replica.IsDiskLost && state.CopyRules.IsCredibleIgnoringTrustSetting(replica);
     }
 
     /// <inheritdoc cref="ScrubProof.CanProveTargetWithout"/>

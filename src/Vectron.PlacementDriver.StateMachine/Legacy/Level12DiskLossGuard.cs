@@ -63,7 +63,7 @@ internal static class Level12DiskLossGuard
 
     // The survivor of a lost majority names no leader, but its index shows that it has its disk.
     private static bool IsCompleteAndAtWork(in Replica replica) =>
-        replica.IsComplete
+        replica.IsCredible
         && !IsRefused(replica.Worker)
         && (replica.TakesPart || replica is { IsLive: true, Worker.IsSuspect: false, ReportsIndex: true });
 

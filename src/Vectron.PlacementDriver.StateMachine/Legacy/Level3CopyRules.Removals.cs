@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.StateMachine.Legacy;
 // The rules ask whether the shard can do without the source's copy. If it cannot, Level3Replacement says whether the
 // new replica may be empty. If no proof is required, only a scrub's marks can keep a replica.
 //
-// A copy that is "recorded as complete" is in the shard's list of complete copies. IsComplete asks for more: it also
+// A copy that is "recorded as complete" is in the shard's list of complete copies. IsCredible asks for more: it also
 // rules out a mark, a lost disk and a recent restart.
 internal partial class Level3CopyRules
 {
@@ -116,7 +116,7 @@ internal partial class Level3CopyRules
         }
 
         // Only a marked replica may leave, and only if another replica holds all vectors.
-        return replica.IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
+        return replica.IsMarked && state.GetReplicas(shard).Any(other => other.IsCredible);
     }
 
     // Whether the shard can do without this copy, even if its replacement turns out to be empty.
@@ -128,7 +128,7 @@ internal partial class Level3CopyRules
             return true;
         }
 
-        var otherCompleteCount = state.GetReplicas(shard).Count(other => other.IsComplete, exceptId: workerId);
+        var otherCompleteCount = state.GetReplicas(shard).Count(other => other.IsCredible, exceptId: workerId);
 
         // An initial member that starts late is no longer recorded as complete, but may still have received the whole
         // log. So it does not count as worse while it is offline.
@@ -169,7 +169,7 @@ internal partial class Level3CopyRules
     // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
     private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
     {
-        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
+        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsCredible(shard, move.TargetId);
         if (hasCompleteTarget)
         {
             return null;

@@ -18,14 +18,14 @@ internal partial class Level4CopyRules : CopyRules
     public override CopyReason GetReason(in Replica replica) => replica.DerivedReason;
 
     // After a restart, the driver must first learn which writes the replica missed.
-    public override bool IsComplete(in Replica replica)
+    public override bool IsCredible(in Replica replica)
     {
         var awaitsRestartCheck = replica.HasJustRestarted && IsProofRequired(replica.State);
         return !replica.HasEvidence && !awaitsRestartCheck;
     }
 
     // These levels allow no doubt here.
-    public override bool IsCompleteIgnoringTrustSetting(in Replica replica) =>
+    public override bool IsCredibleIgnoringTrustSetting(in Replica replica) =>
         !replica.HasJustRestarted && replica.Reason == CopyReason.None;
 
     // The replica is unproven because no list names it.

@@ -79,7 +79,7 @@ internal static class Level4Guess
         var hasCurrentReference = false;
         foreach (var other in replica.State.GetReplicas(replica.Shard))
         {
-            var isReference = other.WorkerId != replica.WorkerId && other.IsComplete;
+            var isReference = other.WorkerId != replica.WorkerId && other.IsCredible;
             if (!isReference)
             {
                 continue;

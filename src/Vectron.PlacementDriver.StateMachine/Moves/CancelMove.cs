@@ -110,16 +110,16 @@ public sealed record CancelMove(ulong ShardId) : Command
     private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move)
     {
         var target = draft.GetReplica(shard, move.TargetId);
-        if (!HasCompleteCopy(target))
+        if (!HasCredibleCopy(target))
         {
             return false;
         }
 
         var source = draft.GetReplica(shard, move.SourceId);
-        var isSourceAsGood = source.IsLive && HasCompleteCopy(source);
+        var isSourceAsGood = source.IsLive && HasCredibleCopy(source);
         return !isSourceAsGood;
     }
 
-    // Only a complete copy counts for redundancy.
-    private static bool HasCompleteCopy(in Replica replica) => replica.Copy.Allows(Permission.Redundancy);
+    // Only a credible copy counts for redundancy.
+    private static bool HasCredibleCopy(in Replica replica) => replica.Copy.Allows(Permission.Redundancy);
 }

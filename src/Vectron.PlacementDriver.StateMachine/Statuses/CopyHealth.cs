@@ -7,9 +7,9 @@ public enum CopyHealth
 {
     /// <summary>
     /// Nothing stronger than a doubt is recorded against the copy. With <c>trust_replicas</c>, copies that would be
-    /// <see cref="Unverified"/> count as complete too.
+    /// <see cref="Unverified"/> have this value too.
     /// </summary>
-    Complete,
+    Credible,
 
     /// <summary>
     /// The replica joined late or missed many writes, so it may have got a Raft snapshot that contained no vectors.

@@ -37,8 +37,8 @@ public static class HealthOf
     /// <inheritdoc cref="Replica.IsDead"/>
     public static bool IsDead(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsDead;
 
-    /// <inheritdoc cref="Replica.IsComplete"/>
-    public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsComplete;
+    /// <inheritdoc cref="Replica.IsCredible"/>
+    public static bool IsCredible(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsCredible;
 
     /// <summary>Whether a shard's last leader is serving, and the members have not been without a leader for long.</summary>
     internal static bool HasLeader(this IPlacementState state, Shard shard)

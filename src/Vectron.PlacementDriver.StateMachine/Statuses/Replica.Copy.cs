@@ -22,19 +22,19 @@ public readonly partial struct Replica
             }
 
             var mayLackVectors = IsProofRequired && Reason > CopyReason.Doubt;
-            return mayLackVectors ? CopyHealth.Unverified : CopyHealth.Complete;
+            return mayLackVectors ? CopyHealth.Unverified : CopyHealth.Credible;
         }
     }
 
     /// <summary>Whether there is evidence against the copy: it is unverified or incomplete.</summary>
-    public bool HasEvidence => Copy != CopyHealth.Complete;
+    public bool HasEvidence => Copy != CopyHealth.Credible;
 
     /// <summary>Whether routes may use the copy: there is no evidence against it.</summary>
-    public bool IsComplete => State.CopyRules.IsComplete(this);
+    public bool IsCredible => State.CopyRules.IsCredible(this);
 
     /// <summary>
-    /// Whether removals may rely on the copy: it is complete, and there is not even a doubt about it. If no proof is
-    /// required, every complete copy counts as proven.
+    /// Whether removals may rely on the copy: it is credible, and there is not even a doubt about it. If no proof is
+    /// required, every credible copy counts as proven.
     /// </summary>
-    public bool IsProven => IsComplete && (Reason == CopyReason.None || !IsProofRequired);
+    public bool IsProven => IsCredible && (Reason == CopyReason.None || !IsProofRequired);
 }

@@ -32,7 +32,7 @@ public static class ReplicaPermissionTable
     {
         var granted = health switch
         {
-            CopyHealth.Complete => Vote | Redundancy | Lead | Route,
+            CopyHealth.Credible => Vote | Redundancy | Lead | Route,
             _ => Vote | Remove, // Unverified or Incomplete.
         };
         return (permission & granted) == permission;

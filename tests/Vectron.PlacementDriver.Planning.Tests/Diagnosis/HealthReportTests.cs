@@ -25,20 +25,20 @@ public sealed class HealthReportTests
     public void Worker_ThatStopsSendingHeartbeats_GoesThroughEachStatus()
     {
         var fleet = new Fleet("a a a").CreateCollection();
-        GetStatuses().Should().Be((WorkerHealth.Up, ReplicaHealth.Live, CopyHealth.Complete, ShardHealth.Full));
+        GetStatuses().Should().Be((WorkerHealth.Up, ReplicaHealth.Live, CopyHealth.Credible, ShardHealth.Full));
 
         fleet.Workers.FailingToStart.Add(3);
         fleet.Workers.Restart(3);
-        GetStatuses().Should().Be((WorkerHealth.Joining, ReplicaHealth.Silent, CopyHealth.Complete, ShardHealth.Reduced));
+        GetStatuses().Should().Be((WorkerHealth.Joining, ReplicaHealth.Silent, CopyHealth.Credible, ShardHealth.Reduced));
         fleet.Workers.RunFor(10_000);
-        GetStatuses().Should().Be((WorkerHealth.Up, ReplicaHealth.Stopped, CopyHealth.Complete, ShardHealth.Reduced));
+        GetStatuses().Should().Be((WorkerHealth.Up, ReplicaHealth.Stopped, CopyHealth.Credible, ShardHealth.Reduced));
 
         fleet.StopWorkers(3);
         fleet.Workers.RunFor(30_000);
-        GetStatuses().Should().Be((WorkerHealth.Silent, ReplicaHealth.Silent, CopyHealth.Complete, ShardHealth.Reduced));
+        GetStatuses().Should().Be((WorkerHealth.Silent, ReplicaHealth.Silent, CopyHealth.Credible, ShardHealth.Reduced));
         fleet.StopWorkers(2);
         fleet.Workers.RunFor(30_000);
-        GetStatuses().Should().Be((WorkerHealth.Down, ReplicaHealth.Dead, CopyHealth.Complete, ShardHealth.NoMajority));
+        GetStatuses().Should().Be((WorkerHealth.Down, ReplicaHealth.Dead, CopyHealth.Credible, ShardHealth.NoMajority));
 
         fleet.StopWorkers(1);
         fleet.Cluster.Apply(new DeclareDiskLost(3));

@@ -52,7 +52,7 @@ public sealed class ReturnTests(ITestOutputHelper output)
         {
             var truth = run.GetTruth(shard.Id);
             shard.Replicas.Should().HaveCount(3)
-                .And.OnlyContain(id => state.IsComplete(shard, id) && truth.IsRight(id));
+                .And.OnlyContain(id => state.IsCredible(shard, id) && truth.IsRight(id));
             shard.FormerHosts.Select(former => former.WorkerId).Should().OnlyHaveUniqueItems();
         }
     }

@@ -66,7 +66,7 @@ public sealed class SearchTests
         var incompleteReplicaCount = 0;
 
         var report = VirtualScenario.Play(
-            scenario, (_, state) => incompleteReplicaCount = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsComplete(shard, id))));
+            scenario, (_, state) => incompleteReplicaCount = state.Shards.Values.Sum(shard => shard.Replicas.Count(id => !state.IsCredible(shard, id))));
 
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
         incompleteReplicaCount.Should().Be(2, "the worker is a live member of both shards again, but lacks the entries that were compacted out of the log while it was away");

@@ -27,7 +27,7 @@ public sealed class WipedWorkerTests
         report.MissedGoals.Should().BeEmpty("{0}", ScenarioReportFormatter.FormatDiagnostics(report));
         finalState!.History.Entries.Count(entry => entry.Text.Code == MessageCode.RegistrationWithOtherDisk)
             .Should().Be(fullSnapshots ? 1 : 0);
-        var completeReplicaCounts = finalState.Shards.Values.Select(shard => shard.Replicas.Count(id => finalState.IsComplete(shard, id)));
+        var completeReplicaCounts = finalState.Shards.Values.Select(shard => shard.Replicas.Count(id => finalState.IsCredible(shard, id)));
         completeReplicaCounts.Should().OnlyContain(count => count == (fullSnapshots ? 3 : 2));
     }
 

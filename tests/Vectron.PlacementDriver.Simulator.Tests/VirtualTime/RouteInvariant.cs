@@ -25,7 +25,7 @@ internal static class RouteInvariant
 
             foreach (var address in route.ReplicaGrpcAddresses.Append(route.LeaderGrpcAddress).Where(address => address.Length > 0))
             {
-                if (!shard.Replicas.Any(workerId => state.Workers[workerId].GrpcAddress == address && IsServingAndComplete(state, shard, workerId))
+                if (!shard.Replicas.Any(workerId => state.Workers[workerId].GrpcAddress == address && IsServingAndCredible(state, shard, workerId))
                     && !state.Workers.Values.Any(worker => worker is { IsSearchOnly: true, IsServing: true } && worker.GrpcAddress == address))
                 {
                     if (IsBetterHolder(state, shard, address))
@@ -55,9 +55,9 @@ internal static class RouteInvariant
             && !workers.Any(worker => CanServeRequests(state, shard, worker.Id));
     }
 
-    private static bool IsServingAndComplete(PlacementSnapshot state, Shard shard, ulong workerId) => state.Workers[workerId].IsServing && state.IsComplete(shard, workerId);
+    private static bool IsServingAndCredible(PlacementSnapshot state, Shard shard, ulong workerId) => state.Workers[workerId].IsServing && state.IsCredible(shard, workerId);
 
-    private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndComplete(state, shard, workerId)
+    private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndCredible(state, shard, workerId)
         && shard.Move?.TargetId != workerId
         && state.GetReplica(shard, workerId) is { TakesPart: true, IsBehind: false, IsLeaving: false }
         && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;

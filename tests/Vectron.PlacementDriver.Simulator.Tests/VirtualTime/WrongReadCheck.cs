@@ -31,15 +31,15 @@ internal static class WrongReadCheck
         }
 
         var truth = run.GetTruth(shardId);
-        var isComplete = state.GetReplica(shard, workerId).IsComplete;
-        if (isComplete && !run.SeenLosses.Contains(truth.GetLoss(workerId, key)))
+        var isCredible = state.GetReplica(shard, workerId).IsCredible;
+        if (isCredible && !run.SeenLosses.Contains(truth.GetLoss(workerId, key)))
         {
             return Exemption.ReadOfUnnoticedLoss;
         }
 
         if (!shard.Replicas.Any(IsBetterChoice))
         {
-            return isComplete ? Exemption.ReadAfterTiedVote : Exemption.ReadWithoutCompleteCopy;
+            return isCredible ? Exemption.ReadAfterTiedVote : Exemption.ReadWithoutCompleteCopy;
         }
 
         var isKnownHolder = shard.Scrub?.Differences?.Any(difference => difference.HolderId == workerId) == true;
@@ -53,9 +53,9 @@ internal static class WrongReadCheck
             return Exemption.ReadOfMissedDelete;
         }
 
-        return isComplete ? Exemption.ReadAfterTiedVote : null;
+        return isCredible ? Exemption.ReadAfterTiedVote : null;
 
-        bool IsBetterChoice(ulong id) => state.GetReplica(shard, id) is { IsComplete: true, TakesPart: true }
+        bool IsBetterChoice(ulong id) => state.GetReplica(shard, id) is { IsCredible: true, TakesPart: true }
             && run.Cluster.Groups.ReadVectorExists(shardId, id, key) == true;
     }
 }

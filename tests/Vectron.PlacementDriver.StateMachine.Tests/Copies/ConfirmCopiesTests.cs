@@ -61,7 +61,7 @@ public sealed class ConfirmCopiesTests
 
         fixture.LetWorker3MissWrites(index: 900);
 
-        fixture.State.IsComplete(fixture.Shard, 3).Should().BeFalse();
+        fixture.State.IsCredible(fixture.Shard, 3).Should().BeFalse();
     }
 
     [Theory]

@@ -34,7 +34,7 @@ public sealed class ProvenRemovalTests
 
         AddReplica(sourceId: 0, targetId: 4, index: 70, configChangeId);
 
-        (Replica(4).IsComplete, Replica(4).IsProven).Should().Be((isProbablyComplete, false));
+        (Replica(4).IsCredible, Replica(4).IsProven).Should().Be((isProbablyComplete, false));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class ProvenRemovalTests
     {
         AddReplica(sourceId: 0, targetId: 4, index: 70);
 
-        (Replica(4).Reason, Replica(4).IsComplete).Should().Be((CopyReason.Late, false));
+        (Replica(4).Reason, Replica(4).IsCredible).Should().Be((CopyReason.Late, false));
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class ProvenRemovalTests
 
         Restart(3, index);
 
-        (Replica(3).IsComplete, Replica(3).IsProven).Should().Be((true, isProven));
+        (Replica(3).IsCredible, Replica(3).IsProven).Should().Be((true, isProven));
         FindingNames().Contains("copies-unproven").Should().Be(!isProven);
     }
 
@@ -150,7 +150,7 @@ public sealed class ProvenRemovalTests
         ReportVectorCount(2, index: 5_000, vectorCount: 0);
         ReportVectorCount(4, index: 5_000, vectorCount: 0);
 
-        Replica(4).IsComplete.Should().BeFalse("workers that report only a query rate send a count of 0");
+        Replica(4).IsCredible.Should().BeFalse("workers that report only a query rate send a count of 0");
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class ProvenRemovalTests
 
         cluster.Apply(new RaiseFeatureLevel(Level4.ProvenRemovals));
 
-        (Replica(1).IsProven, Replica(4).IsComplete, Replica(4).IsProven).Should().Be((true, true, isProven));
+        (Replica(1).IsProven, Replica(4).IsCredible, Replica(4).IsProven).Should().Be((true, true, isProven));
         FindingNames().Contains("copies-unproven").Should().Be(!isProven);
     }
 

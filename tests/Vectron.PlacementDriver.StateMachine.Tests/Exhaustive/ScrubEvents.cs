@@ -55,7 +55,7 @@ internal static class ScrubEvents
 
         CopyDifference[] losses = [.. from copy in copies from holder in copies where (copy.SkippedBatches & ~holder.SkippedBatches) != 0 select new CopyDifference(copy.Id, holder.Id)];
         ImmutableArray<CopyDifference> found = [.. losses.Where(loss => findsLosses || rules.Findings.Contains(loss))];
-        ImmutableArray<ulong> lackingIds = [.. found.Where(loss => marks && WorkerCopies.IsProvenComplete(state, shard, state.Workers[loss.HolderId])).Select(loss => loss.WorkerId).Distinct()];
+        ImmutableArray<ulong> lackingIds = [.. found.Where(loss => marks && WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, state.Workers[loss.HolderId])).Select(loss => loss.WorkerId).Distinct()];
         (rules.Findings, rules.HasFreshScrub, rules.HasUnseenLoss) = (found, true, found.Length < losses.Length);
         meanwhile?.Invoke();
         foreach (var id in lackingIds)

@@ -51,7 +51,7 @@ public sealed class IncompleteSnapshotSenderTests
         }
 
         cluster.Shard(1).LeaderId.Should().Be(3, "worker 3 now sends the data to worker 4, although its own replica may be empty");
-        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
+        cluster.Current.IsCredible(cluster.Shard(1), 4).Should().BeFalse();
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class IncompleteSnapshotSenderTests
         MoveScenario.SendHeartbeat(cluster, 4, epoch: 2, index: 150);
 
         cluster.Shard(1).Move.Should().BeNull("the new replica has caught up");
-        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeFalse();
+        cluster.Current.IsCredible(cluster.Shard(1), 4).Should().BeFalse();
     }
 
     private static TestCluster CreateClusterAddingAReplica(params string[] targetCapabilities)

@@ -94,7 +94,7 @@ public sealed class CopyRuleTests
         }
 
         Shard.LeaderId.Should().Be(4);
-        cluster.Current.IsComplete(Shard, 4).Should().BeTrue();
+        cluster.Current.IsCredible(Shard, 4).Should().BeTrue();
     }
 
     [Fact]

@@ -21,8 +21,8 @@ public sealed class Level4RestartTests
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 300, 1, 2, 3);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
-        cluster.Current.IsComplete(Shard, 1).Should().BeTrue();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 1).Should().BeTrue();
     }
 
     [Fact]
@@ -31,14 +31,14 @@ public sealed class Level4RestartTests
         cluster.Register(3);
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 0, 3);
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("the member missed no writes");
+        cluster.Current.IsCredible(Shard, 3).Should().BeTrue("the member missed no writes");
 
         cluster.Register(3);
         ReportAppliedIndex(index: 300, 1, 2);
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 300, 3);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -47,12 +47,12 @@ public sealed class Level4RestartTests
         cluster.Register(3);
         cluster.UnixMs += 10_000;
         cluster.SendHeartbeat(3);
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("nothing was written yet");
+        cluster.Current.IsCredible(Shard, 3).Should().BeTrue("nothing was written yet");
 
         ReportAppliedIndex(index: 300, 1, 2);
         ReportAppliedIndex(index: 300, 3);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class Level4RestartTests
         ReportAppliedIndex(index: 300, 3);
         cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [])]));
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class Level4RestartTests
         ReportAppliedIndex(index: 300, 1, 2);
         cluster.Apply(new MarkHungReplicas([new HungReplicas(3, [1])]));
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue("an error is better than a response from an empty replica");
+        cluster.Current.IsCredible(Shard, 3).Should().BeTrue("an error is better than a response from an empty replica");
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class Level4RestartTests
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 300, 1, 2, 3);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
     }
 
     [Fact]
@@ -98,11 +98,11 @@ public sealed class Level4RestartTests
     {
         cluster.Register(3);
         ReportAppliedIndex(index: 200, 1, 2);
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse("the driver does not know yet how many writes the member missed");
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse("the driver does not know yet how many writes the member missed");
         cluster.UnixMs += 10_000;
         ReportAppliedIndex(index: 200, 1, 2, 3);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
+        cluster.Current.IsCredible(Shard, 3).Should().BeTrue();
     }
 
     [Fact]
@@ -113,11 +113,11 @@ public sealed class Level4RestartTests
         cluster.UnixMs += 10_000;
         ReportVectorCount(1, 290);
         ReportVectorCount(3, 150);
-        cluster.Current.IsComplete(Shard, 3).Should().BeFalse();
+        cluster.Current.IsCredible(Shard, 3).Should().BeFalse();
 
         ReportVectorCount(3, 290);
 
-        cluster.Current.IsComplete(Shard, 3).Should().BeTrue();
+        cluster.Current.IsCredible(Shard, 3).Should().BeTrue();
     }
 
     private void ReportVectorCount(ulong worker, long vectorCount) => cluster.Apply(MoveScenario.CreateHeartbeat(worker, epoch: 1, index: 300, leader: 2) with

@@ -27,7 +27,7 @@ public sealed class MissedEntriesTests
         ReportAppliedIndex(index: 300, 2);
         cluster.Apply(new MarkHungReplicas([new HungReplicas(2, [])]));
 
-        IsComplete(2).Should().BeFalse();
+        IsCredible(2).Should().BeFalse();
     }
 
     [Theory]
@@ -48,12 +48,12 @@ public sealed class MissedEntriesTests
         }
 
         ReportAppliedIndex(index: 300, 1, 2);
-        IsComplete(3).Should().BeTrue();
+        IsCredible(3).Should().BeTrue();
 
         ReportNoLeader(3, index: 0);
         ReportAppliedIndex(index: 300, 3);
 
-        IsComplete(3).Should().BeFalse();
+        IsCredible(3).Should().BeFalse();
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class MissedEntriesTests
         ReportAppliedIndex(index, 3);
         ReportAppliedIndex(index: 300, 3);
 
-        IsComplete(3).Should().BeFalse();
+        IsCredible(3).Should().BeFalse();
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class MissedEntriesTests
 
         ReportAppliedIndex(index: 300, 3);
 
-        IsComplete(3).Should().BeTrue();
+        IsCredible(3).Should().BeTrue();
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class MissedEntriesTests
 
         ReportAppliedIndex(othersIndex, 3);
 
-        IsComplete(3).Should().Be(isComplete);
+        IsCredible(3).Should().Be(isComplete);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class MissedEntriesTests
 
         ReportAppliedIndex(index: 300, 1, 2, 3);
 
-        IsComplete(3).Should().BeTrue();
+        IsCredible(3).Should().BeTrue();
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class MissedEntriesTests
 
         ReportAppliedIndex(index: 150, 3);
 
-        IsComplete(3).Should().BeTrue();
+        IsCredible(3).Should().BeTrue();
     }
 
     [Fact]
@@ -139,10 +139,10 @@ public sealed class MissedEntriesTests
         cluster.UnixMs += 5_000;
         ReportAppliedIndex(index: 300, 1, 2, 3);
 
-        IsComplete(3).Should().BeFalse("before its upgrade, worker 2 may have sent a snapshot without vectors");
+        IsCredible(3).Should().BeFalse("before its upgrade, worker 2 may have sent a snapshot without vectors");
         cluster.UnixMs += 5_000;
         ReportAppliedIndex(index: 300, 2);
-        IsComplete(2).Should().BeTrue("worker 2 missed no entries");
+        IsCredible(2).Should().BeTrue("worker 2 missed no entries");
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class MissedEntriesTests
 
         ReportVectorCount(1, 300);
 
-        IsComplete(1).Should().BeFalse("worker 3 may have received more vectors since its last report");
+        IsCredible(1).Should().BeFalse("worker 3 may have received more vectors since its last report");
     }
 
     private void CreateShard(ulong index)
@@ -164,7 +164,7 @@ public sealed class MissedEntriesTests
         ReportAppliedIndex(index, 1, 2, 3);
     }
 
-    private bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(1), worker);
+    private bool IsCredible(ulong worker) => cluster.Current.IsCredible(cluster.Shard(1), worker);
 
     private void RestartWithFullSnapshots(int worker) => cluster.Register(worker, "", WorkerCapability.FullSnapshots);
 

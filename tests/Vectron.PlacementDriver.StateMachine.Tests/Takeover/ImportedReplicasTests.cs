@@ -32,7 +32,7 @@ public sealed class ImportedReplicasTests
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, epoch, 1, 2, 7) with { LeaderId = 7 })).IsAccepted.Should().BeTrue();
 
         var shard = cluster.Shard(5);
-        shard.Replicas.Where(id => cluster.Current.IsComplete(shard, id)).Should().Equal(expectedCompleteReplicas);
+        shard.Replicas.Where(id => cluster.Current.IsCredible(shard, id)).Should().Equal(expectedCompleteReplicas);
         ShardRouter.GetRoute(cluster.Current, shard).Shard.LeaderId.Should().Be(expectedRouteLeaderId, "the route prefers a complete replica, and names the actual leader if none is known to be complete");
     }
 
@@ -42,7 +42,7 @@ public sealed class ImportedReplicasTests
         cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", 0)]));
         cluster.Apply(ImportWithShards(Shard(5, 0, ulong.MaxValue, 3, 7)));
 
-        cluster.Current.IsComplete(cluster.Shard(5), 7).Should().BeTrue("there is no other replica that could hold more data");
+        cluster.Current.IsCredible(cluster.Shard(5), 7).Should().BeTrue("there is no other replica that could hold more data");
     }
 
     [Fact]
@@ -64,15 +64,15 @@ public sealed class ImportedReplicasTests
 
         ReportVectorCount(1, 10);
         ReportVectorCount(2, 300);
-        IsComplete(2).Should().BeFalse("worker 7 may hold more vectors");
+        IsCredible(2).Should().BeFalse("worker 7 may hold more vectors");
         ReportVectorCount(7, 300);
         ReportVectorCount(2, 300);
         ReportVectorCount(1, 10);
 
-        (IsComplete(1), IsComplete(2), IsComplete(7)).Should().Be((false, true, true));
+        (IsCredible(1), IsCredible(2), IsCredible(7)).Should().Be((false, true, true));
         ShardRouter.GetRoute(cluster.Current, cluster.Shard(5)).Shard.LeaderId.Should().Be(2, "the actual leader, worker 1, holds fewer vectors than worker 2");
 
-        bool IsComplete(ulong worker) => cluster.Current.IsComplete(cluster.Shard(5), worker);
+        bool IsCredible(ulong worker) => cluster.Current.IsCredible(cluster.Shard(5), worker);
 
         void ReportVectorCount(ulong worker, long vectors) => cluster.Apply(TestCluster.Heartbeat(worker) with
         {

@@ -23,12 +23,12 @@ public sealed class CopiesAfterUpgradeTests
         SendHeartbeats(epoch: 2, 2);
         MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 150, members: [1, 2, 3, 4]);
         cluster.Shard(1).Replicas.Should().Contain(4);
-        cluster.Current.IsComplete(cluster.Shard(1), 4).Should().BeTrue("the first feature level does not track whether copies are complete");
+        cluster.Current.IsCredible(cluster.Shard(1), 4).Should().BeTrue("the first feature level does not track whether copies are complete");
 
         cluster.Apply(new RaiseFeatureLevel(Level2.CompleteCopies)).IsAccepted.Should().BeTrue();
         SendHeartbeats(epoch: 2, 1, 2, 3, 4);
 
-        cluster.Shard(1).Replicas.Where(id => cluster.Current.IsComplete(cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
+        cluster.Shard(1).Replicas.Where(id => cluster.Current.IsCredible(cluster.Shard(1), id)).Should().BeEquivalentTo([1ul, 2ul, 3ul]);
 
         void SendHeartbeats(ulong epoch, params ulong[] workerIds)
         {
@@ -49,11 +49,11 @@ public sealed class CopiesAfterUpgradeTests
         cluster.SetReasons(1, CopyReason.Late, 1, 2, 3);
         ReportVectorCount(1);
         ReportVectorCount(2);
-        cluster.Current.IsComplete(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");
+        cluster.Current.IsCredible(cluster.Shard(1), 2).Should().BeFalse("worker 3 may hold more vectors");
 
         ReportVectorCount(3);
 
-        cluster.Current.IsComplete(cluster.Shard(1), 3).Should().BeTrue();
+        cluster.Current.IsCredible(cluster.Shard(1), 3).Should().BeTrue();
 
         void ReportVectorCount(ulong workerId) => cluster.Apply(MoveScenario.CreateHeartbeat(workerId, epoch: 1, index: 300, leader: 2) with
         {

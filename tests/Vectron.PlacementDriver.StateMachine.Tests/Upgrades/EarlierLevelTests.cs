@@ -70,15 +70,15 @@ public sealed class EarlierLevelTests
     }
 
     [Fact]
-    public void Level4_IsProvenComplete_TakesAProofADiskAndNoRecentRestart()
+    public void Level4_IsCredibleIgnoringTrustSetting_TakesAProofADiskAndNoRecentRestart()
     {
         var fixture = new SingleShardFixture(featureLevel: 4);
         var (state, shard, worker) = (fixture.State, fixture.Shard, fixture.Cluster.Worker(1));
 
-        WorkerCopies.IsProvenComplete(state, shard, worker).Should().BeTrue();
-        WorkerCopies.IsProvenComplete(state, shard with { ProvenCopies = [] }, worker).Should().BeFalse();
-        WorkerCopies.IsProvenComplete(state, shard, worker with { RetiredSinceUnixMs = 1 }).Should().BeFalse();
-        WorkerCopies.IsProvenComplete(state, shard, worker with { EarlierIndexes = [] }).Should().BeFalse();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker).Should().BeTrue();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard with { ProvenCopies = [] }, worker).Should().BeFalse();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { RetiredSinceUnixMs = 1 }).Should().BeFalse();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { EarlierIndexes = [] }).Should().BeFalse();
     }
 
     [Fact]

@@ -105,7 +105,7 @@ public sealed class BasicWorkersTests
         cluster.UnixMs += 10_000;
         cluster.SendHeartbeat(1, (1, 2));
 
-        cluster.Current.IsComplete(cluster.Shard(1), 1).Should().BeTrue();
+        cluster.Current.IsCredible(cluster.Shard(1), 1).Should().BeTrue();
     }
 
     [Fact]
