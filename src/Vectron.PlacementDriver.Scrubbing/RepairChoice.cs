@@ -10,7 +10,8 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
 {
     private readonly PlannedRepair blank = new(shard.ShardId, shard.Collection);
 
-    private CopyDescription[] Damaged => field ??= [.. shard.Copies.Where(copy => !copy.SearchOnly && IsDamaged(copy))];
+    private CopyDescription[] Damaged =>
+        field ??= [.. shard.Copies.Where(copy => !copy.SearchOnly).Select(AddFindings).Where(copy => copy.Damaged)];
 
     private bool IsUnderWay => shard.RepairState is RepairState.UnderWay or RepairState.AwaitsScrub;
 
@@ -44,7 +45,24 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
         return Choose() is { } chosen ? Plan(chosen) : blank with { Refusal = ExplainUndecidedVote() };
     }
 
-    // After a dry run, the driver does not know what this scrub has found, and may be about to erase it.
+    // A dry run records no scrub. So this adds what the driver would have recorded, and all below read only the result.
+    private CopyDescription AddFindings(CopyDescription copy)
+    {
+        if (FindResult(copy) is not { } result)
+        {
+            return copy;
+        }
+
+        return new CopyDescription(copy)
+        {
+            Damaged = copy.Damaged || result.Status is not (CopyStatus.Ok or CopyStatus.Unchecked),
+            Marked = copy.Marked || result.Status is CopyStatus.Lacking or CopyStatus.Stale,
+            Disputed = copy.Disputed || !result.IdsAtRisk.IsEmpty,
+            PoorIndex = copy.PoorIndex || result.PoorIndex,
+        };
+    }
+
+    // The driver may be about to erase what only this scrub has found.
     private PlannedRepair DescribeRunningRepair()
     {
         var repair = blank with { Progress = shard.RepairOutlook };
@@ -53,23 +71,28 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return repair;
         }
 
-        var idsAtRisk = FindResult(copy)?.IdsAtRisk ?? [];
         return repair with
         {
             WorkerId = copy.WorkerId,
             RemovesFirst = copy.RepairRemovesFirst,
-            IdsAtRisk = idsAtRisk,
-            MayLoseWrites = copy.Disputed || !idsAtRisk.IsEmpty,
+            IdsAtRisk = FindResult(copy)?.IdsAtRisk ?? [],
+            MayLoseWrites = copy.Disputed,
         };
     }
 
     // With several marked or unverified copies, the driver refuses the first, and says why.
     private CopyDescription? Choose()
     {
-        var suspect = Array.Find(Damaged, IsBlamed) ?? Array.Find(Damaged, copy => !copy.Proven);
-        var doCopiesDiffer = results.Any(result => !result.DifferingIds.IsEmpty)
-            || Damaged.Any(copy => !HasPoorIndex(copy));
-        return suspect ?? (doCopiesDiffer ? null : Damaged.FirstOrDefault());
+        var distrusted = Array.Find(Damaged, copy => copy.Marked) ?? Array.Find(Damaged, copy => !copy.Proven);
+        if (distrusted is not null)
+        {
+            return distrusted;
+        }
+
+        // Where copies differ, only the operator can say which is wrong.
+        var areOnlyIndexesPoor =
+            Damaged.All(copy => copy.PoorIndex) && results.All(result => result.DifferingIds.IsEmpty);
+        return areOnlyIndexesPoor ? Damaged.FirstOrDefault() : null;
     }
 
     private PlannedRepair Plan(CopyDescription copy)
@@ -85,19 +108,18 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return repair with { Refusal = refusal };
         }
 
-        var mayLoseWrites = copy.Disputed || !result.IdsAtRisk.IsEmpty;
         return repair with
         {
             RemovesFirst = copy.RepairRemovesFirst,
             Damage = DescribeDamage(copy, result),
             IdsAtRisk = result.IdsAtRisk,
-            MayLoseWrites = mayLoseWrites,
+            MayLoseWrites = copy.Disputed,
             Request = new CopyToRepair
             {
                 ShardId = shard.ShardId,
                 WorkerId = copy.WorkerId,
                 Epoch = scrubbedEpoch,
-                AcceptLoss = mayLoseWrites,
+                AcceptLoss = copy.Disputed,
                 AtRiskPerMille = result.AtRiskPerMille,
             },
         };
@@ -111,7 +133,7 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
         }
 
         // The driver would say so itself, had the scrub been recorded.
-        var other = Array.Find(Damaged, other => other != copy && IsBlamed(other));
+        var other = Array.Find(Damaged, other => other.WorkerId != copy.WorkerId && other.Marked);
         return other is null
             ? null
             : $"the copy on worker {other.WorkerId} is damaged too. Load the vectors into a new collection";
@@ -133,12 +155,4 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
 
     private CopyResult? FindResult(CopyDescription copy) =>
         Array.Find(results, result => result.WorkerId == copy.WorkerId);
-
-    private bool IsDamaged(CopyDescription copy) =>
-        copy.Damaged || FindResult(copy) is { Status: not (CopyStatus.Ok or CopyStatus.Unchecked) };
-
-    private bool IsBlamed(CopyDescription copy) =>
-        copy.Marked || FindResult(copy) is { Status: CopyStatus.Lacking or CopyStatus.Stale };
-
-    private bool HasPoorIndex(CopyDescription copy) => copy.PoorIndex || FindResult(copy) is { PoorIndex: true };
 }

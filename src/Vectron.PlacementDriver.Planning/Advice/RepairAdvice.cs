@@ -1,5 +1,5 @@
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Diagnosis;
-using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -21,28 +21,35 @@ internal static class RepairAdvice
     /// <summary>Gives one example of the shards that need the command, and one of those that it cannot help.</summary>
     public static AdviceText ForMarkedShards(HealthContext context, IEnumerable<Shard> shards)
     {
-        var needsByHelp = shards.Select(shard => (Shard: shard, Need: context.Repairs.FindNeedForOperator(shard)))
-            .Where(each => each.Need is not null)
-            .ToLookup(each => NamesCommand(each.Need!));
-        var advice = new List<AdviceText>();
-        if (needsByHelp[true].ToArray() is [var first, ..] asking)
+        var needs = new List<(Shard Shard, RepairNeed Need)>();
+        foreach (var shard in shards)
         {
-            var example = new AdviceText(first.Need!.ToString(), GetCommand([first.Shard]).Commands);
-            var spansCollections = asking.Any(each => each.Shard.Collection != first.Shard.Collection);
+            if (context.Repairs.FindNeedForOperator(shard) is { } need)
+            {
+                needs.Add((shard, need));
+            }
+        }
+
+        if (needs.Count == 0)
+        {
+            return "the driver repairs that by itself; run " + ShellCommand.Of("moves") + " to follow it";
+        }
+
+        var advice = new List<AdviceText>();
+        var awaitingRequest = needs.FindAll(each => each.Need.IsMetByRequest);
+        if (awaitingRequest is [var first, ..])
+        {
+            var example = new AdviceText(first.Need.Reason.ToString(), GetCommand([first.Shard]).Commands);
+            var spansCollections = awaitingRequest.Any(each => each.Shard.Collection != first.Shard.Collection);
             var forAll = ". For all collections, run " + ShellCommand.Of("repair --all");
             advice.Add(spansCollections ? example + forAll : example);
         }
 
-        advice.AddRange(needsByHelp[false].Take(1).Select(each => (AdviceText)each.Need!.ToString()));
-        return advice.Count > 0
-            ? AdviceText.Join("; ", advice)
-            : "the driver repairs that by itself; run " + ShellCommand.Of("moves") + " to follow it";
-    }
+        if (needs.FindAll(each => !each.Need.IsMetByRequest) is [var beyondHelp, ..])
+        {
+            advice.Add(beyondHelp.Need.Reason.ToString());
+        }
 
-    private static bool NamesCommand(CodedMessage need) => need.Code
-        is MessageCode.RepairMayLoseWrites
-        or MessageCode.RepairNeedsRequest
-        or MessageCode.RepairOfOldMark
-        or MessageCode.RepairOfRelapse
-        or MessageCode.RepairNeedsSpare;
+        return AdviceText.Join("; ", advice);
+    }
 }

@@ -48,7 +48,7 @@ internal static class OperatorObstacle
     {
         if (move.Phase == MovePhase.RemovalDue && RepairMoves.IsUnderWay(shard))
         {
-            return new RepairOutlook(snapshot).FindNeedForOperator(shard);
+            return new RepairOutlook(snapshot).FindNeedForOperator(shard)?.Reason;
         }
 
         var hasOnlyRemovalLeft = move is { Phase: MovePhase.RemovalDue, HasTarget: true, RemovesFirst: false };

@@ -68,7 +68,7 @@ internal static class WaitExplainer
 
     private static string ExplainRunningReplica(PlacementSnapshot snapshot, Shard shard) =>
         new RepairOutlook(snapshot).FindNeedForOperator(shard) is { } need
-            ? Wording.ToSentence(need)
+            ? Wording.ToSentence(need.Reason)
             : "A replica is hung or may lack vectors, and the driver does not replace it unasked.";
 
     private static string ExplainBusy(PlacementSnapshot snapshot, Shard shard)

@@ -13,7 +13,7 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        var isDrained = worker is { IsDraining: true, IsDecommissioning: null, IsServing: true, Shards.IsEmpty: true };
+        var isDrained = worker is { IsDrained: true, IsDecommissioning: null, IsServing: true };
         if (!isDrained)
         {
             return null;

@@ -35,5 +35,5 @@ internal sealed class SuspectWorkerChecker : ClusterChecker
 
     // A worker in maintenance, or one that has been drained, was probably stopped on purpose.
     private static bool IsMissed(Worker worker) =>
-        worker is { IsSuspect: true, IsInMaintenance: false } and not { IsDraining: true, Shards.IsEmpty: true };
+        worker is { IsSuspect: true, IsInMaintenance: false, IsDrained: false };
 }

@@ -36,7 +36,7 @@ public sealed class RepairOutlook
 
         if (FindNeedForOperator(shard) is { } need)
         {
-            return (RepairState.NeedsOperator, Wording.ToSentence(need));
+            return (RepairState.NeedsOperator, Wording.ToSentence(need.Reason));
         }
 
         var state = AwaitsScrub(snapshot, shard) ? RepairState.AwaitsScrub : RepairState.UnderWay;
@@ -90,7 +90,7 @@ public sealed class RepairOutlook
     }
 
     /// <summary>Explains why a shard's damaged copy stays until an operator acts; null if it does not.</summary>
-    internal CodedMessage? FindNeedForOperator(Shard shard)
+    internal RepairNeed? FindNeedForOperator(Shard shard)
     {
         // A repair whose copy has become sound ends as an ordinary move.
         if (FindDamaged(snapshot, shard) is not { } damaged || !CopyDamage.IsDamaged(damaged))
@@ -98,22 +98,30 @@ public sealed class RepairOutlook
             return null;
         }
 
-        var obstacle = RemainingCopies.FindLastingObstacle(damaged) ?? RepairConsent.FindObstacle(damaged);
-        if (obstacle is not null || shard.IsMoving || !RepairMoves.MustRemoveFirst(context, damaged))
+        if (RemainingCopies.FindLastingObstacle(damaged) is { } obstacle)
         {
-            return obstacle;
+            return new(obstacle, IsMetByRequest: false);
+        }
+
+        if (RepairConsent.FindObstacle(damaged) is { } missingConsent)
+        {
+            return new(missingConsent, IsMetByRequest: true);
+        }
+
+        if (shard.IsMoving || !RepairMoves.MustRemoveFirst(context, damaged))
+        {
+            return null;
         }
 
         // A silent worker is no possible target now, but may be one again.
         var areAllLive = snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
         if (areAllLive && RemovalFirst.FindLastingObstacle(context, damaged) is { } lastingObstacle)
         {
-            return lastingObstacle;
+            return new(lastingObstacle, IsMetByRequest: false);
         }
 
-        return RepairConsent.IsRequested(shard)
-            ? null
-            : MessageCode.RepairNeedsSpare.With(damaged.WorkerId, shard.Id, shard.Collection);
+        var needsSpare = MessageCode.RepairNeedsSpare.With(damaged.WorkerId, shard.Id, shard.Collection);
+        return RepairConsent.IsRequested(shard) ? null : new(needsSpare, IsMetByRequest: true);
     }
 
     // The damaged copy is no longer a replica, but its successor may be yet to come.

@@ -75,8 +75,7 @@ internal sealed class SilentGroups
     // A worker in maintenance, or one that has been drained, was probably stopped on purpose.
     private bool NeedsExplanation(Worker worker)
     {
-        var isDrained = worker is { IsDraining: true, Shards.IsEmpty: true };
-        return IsSilent(worker) && !worker.IsInMaintenance && !isDrained && !Contains(worker);
+        return IsSilent(worker) && !worker.IsInMaintenance && !worker.IsDrained && !Contains(worker);
     }
 
     private bool HaveFailedTogether(Worker[] workers) =>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.StateMachine.Moves;
 
@@ -15,36 +16,44 @@ public static class BalanceGoal
             .Where(shard => shard.IsMoving && IsBalancing(shard.Move!.Kind))
             .ToArray();
 
-        // Balancing may replace a cancelled move with one of another shard. So only a cancellation after which no move
-        // has started keeps the round from its goal.
-        var running = LostMoves.Follow(state, shards, seen: []);
-        var moves = running.Except(seen).Any() ? running : LostMoves.Follow(state, shards, seen);
-        var status = running.IsEmpty
-            ? JudgeByPlan(state, cancelled: moves, shards.Length, cancellationToken)
-            : StuckShards.Judge(state, shards.Length, shards, needingCopies: []);
-        return status with { FollowedMoves = moves };
+        var running = LostMoves.ListRunning(shards);
+        ImmutableArray<FollowedMove> cancelled = [.. seen.Where(move => move.IsCancelled(state))];
+        if (running.IsEmpty)
+        {
+            // All these shards are rolling back.
+            return JudgeByPlan(state, cancelled, shards.Length, cancellationToken) with { FollowedMoves = cancelled };
+        }
+
+        // Balancing may replace a cancelled move with one of another shard. So a new move ends the interest in those.
+        var hasNewMove = running.Except(seen).Any();
+        var status = StuckShards.Judge(state, shards.Length, shards, needingCopies: []);
+        return status with { FollowedMoves = hasNewMove ? running : running.AddRange(cancelled) };
     }
 
     // A round also starts the moves that a collection's rules need.
     private static bool IsBalancing(MoveKind kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
     private static GoalStatus JudgeByPlan(
-        PlacementSnapshot state, IReadOnlyList<FollowedMove> cancelled, int rollbacks, CancellationToken token)
+        PlacementSnapshot state, ImmutableArray<FollowedMove> cancelled, int rollbacks, CancellationToken token)
     {
+        if (LostMoves.JudgeHeld(state, cancelled, rollbacks) is { } held)
+        {
+            return held;
+        }
+
         var plan = MovePlan.CreateForAllMoves(state, token);
         var mayBePlanned = LostMoves.ListUpcoming(state, plan, token)?.Any(move => IsBalancing(move.Kind)) ?? true;
 
         // A frozen cluster plans nothing, whatever it needs, and no plan has a shard that is rolling back.
-        if (mayBePlanned || state.Freeze is not null || rollbacks > 0)
+        var isPlanInconclusive = state.Freeze is not null || rollbacks > 0;
+        if (mayBePlanned || isPlanInconclusive)
         {
-            return LostMoves.JudgeHeld(state, cancelled, rollbacks)
-                ?? new(rollbacks, GoalVerdict.Pending, "no balancing move is running yet: see 'vectron-pd moves'");
+            return new(rollbacks, GoalVerdict.Pending, "no balancing move is running yet: see 'vectron-pd moves'");
         }
 
         if (cancelled is [.., var last])
         {
-            return LostMoves.JudgeHeld(state, cancelled, remaining: 0)
-                ?? LostMoves.DescribeUnplanned(last.ShardId, remaining: 0);
+            return LostMoves.DescribeUnplanned(last.ShardId, remaining: 0);
         }
 
         if (Imbalance.Find(state, plan) is not { } imbalance)

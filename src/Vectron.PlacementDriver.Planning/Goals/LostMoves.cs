@@ -15,13 +15,11 @@ internal static class LostMoves
     // A partial plan with more moves than this has stopped for their number, and so says nothing about the others.
     private const int MaxMovesOfConclusivePlan = 1_000;
 
-    /// <summary>Returns the running moves of the shards, and the moves seen earlier that were cancelled.</summary>
-    public static ImmutableArray<FollowedMove> Follow(
-        PlacementSnapshot state, IEnumerable<Shard> shards, IEnumerable<FollowedMove> seen) =>
+    /// <summary>Returns the shards' moves, except those that are rolling back.</summary>
+    public static ImmutableArray<FollowedMove> ListRunning(IEnumerable<Shard> shards) =>
     [
         .. shards.Where(shard => shard.Move is { IsRollBack: false })
             .Select(shard => new FollowedMove(shard.Id, shard.Move!.Kind, shard.Move.SourceId, shard.Move.TargetId)),
-        .. seen.Where(move => move.IsCancelled(state)),
     ];
 
     /// <summary>Withdraws a goal if one of its moves was cancelled and will not be planned again; else null.</summary>

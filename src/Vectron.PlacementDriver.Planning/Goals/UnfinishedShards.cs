@@ -18,7 +18,8 @@ internal static class UnfinishedShards
         }
 
         var ids = needingMoves.Select(shard => shard.Id).ToImmutableSortedSet();
-        var moves = LostMoves.Follow(state, needingMoves, seen.Where(move => ids.Contains(move.ShardId)));
+        var cancelled = seen.Where(move => ids.Contains(move.ShardId) && move.IsCancelled(state));
+        var moves = LostMoves.ListRunning(needingMoves).AddRange(cancelled);
         var status = LostMoves.Judge(state, moves, remaining, cancellationToken)
             ?? StuckShards.Judge(state, remaining, needingMoves, needingCopies);
         return status with { FollowedMoves = moves };

@@ -113,9 +113,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private void LogIfDrained(Worker? previous, Worker worker)
     {
-        var isDrained = worker is { IsDraining: true, Shards.IsEmpty: true };
-        var isNews = previous is { IsRetired: false } and not { IsDraining: true, Shards.IsEmpty: true };
-        if (isDrained && isNews && quotas.TryReserveLine(DrainedStatus, new object()))
+        var isNews = previous is { IsRetired: false, IsDrained: false };
+        if (worker.IsDrained && isNews && quotas.TryReserveLine(DrainedStatus, new object()))
         {
             Log.WorkerDrained(logger, worker.Id, worker.GrpcAddress);
         }

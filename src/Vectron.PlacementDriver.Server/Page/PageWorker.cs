@@ -76,7 +76,7 @@ internal sealed record PageWorker(
             Health: HealthNames.Of(HealthOf.Worker(worker)),
             Suspect: worker.IsSuspect,
             Draining: worker.IsDraining,
-            Drained: worker.IsDraining && worker.Shards.IsEmpty,
+            Drained: worker.IsDrained,
             Maintenance: worker.IsInMaintenance,
             SearchOnly: worker.IsSearchOnly,
             Capabilities: string.Join(", ", worker.Capabilities),

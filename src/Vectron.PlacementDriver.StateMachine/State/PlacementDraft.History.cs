@@ -76,7 +76,7 @@ internal sealed partial class PlacementDraft
     /// <summary>Notes the end of a drain, if a worker that has just begun one or lost a replica holds none.</summary>
     public void NoteIfDrained(ulong workerId)
     {
-        if (FindWorker(workerId) is { IsDraining: true, IsRetired: false, Shards.IsEmpty: true }
+        if (FindWorker(workerId) is { IsDrained: true, IsRetired: false }
             && FeatureLevel >= Level13.LastingHistory)
         {
             drainedWorkerIds = drainedWorkerIds.Add(workerId);

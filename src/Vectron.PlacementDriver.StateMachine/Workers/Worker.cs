@@ -326,6 +326,10 @@ public sealed partial record Worker
     [JsonIgnore]
     public bool IsDraining => DrainingSinceUnixMs != 0;
 
+    /// <summary>Whether the worker is draining, and has no replica left.</summary>
+    [JsonIgnore]
+    public bool IsDrained => IsDraining && Shards.IsEmpty;
+
     /// <summary>
     /// Whether the worker is in maintenance: it keeps its replicas even while silent, and gets no new ones.
     /// </summary>
