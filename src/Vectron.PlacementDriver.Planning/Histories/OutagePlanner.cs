@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Planning.Histories;
 /// <summary>Compares the verdict of the check <c>shards-no-majority</c> with the outages that are on record.</summary>
 public static class OutagePlanner
 {
-    /// <summary>Returns the commands that bring the record up to date. Scans all shards.</summary>
+    /// <summary>Returns the commands that bring the record up to date.</summary>
     public static ImmutableArray<RecordOutage> Plan(PlacementSnapshot state)
     {
         var failures = FindFailures(state);
@@ -32,7 +32,8 @@ public static class OutagePlanner
     private static SortedDictionary<string, Failure> FindFailures(PlacementSnapshot state)
     {
         var failures = new SortedDictionary<string, Failure>(StringComparer.Ordinal);
-        foreach (var shard in state.Shards.Values.Where(HealthContext.ShouldCheck))
+        var endangeredIds = state.TroubledWorkerIds.SelectMany(id => state.Workers[id].ShardIds).Distinct();
+        foreach (var shard in endangeredIds.Select(id => state.Shards[id]).Where(HealthContext.ShouldCheck))
         {
             var tally = ShardTally.Of(state, shard);
             if (!MajorityChecker.FailsWrites(state, tally))

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// <summary>On the leader: proposes the entries that <see cref="OutagePlanner"/> finds missing.</summary>
 internal sealed class OutageMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    // A check scans all shards. The pause after it is this many times as long, so that it takes 1% of a core.
+    // In a wide outage a check reads many shards. The pause is this many times as long, so it takes 1% of a core.
     private const int PauseFactor = 100;
 
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(1);

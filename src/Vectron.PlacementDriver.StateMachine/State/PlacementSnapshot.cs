@@ -59,7 +59,18 @@ public sealed record PlacementSnapshot : IPlacementState
     public ImmutableSortedDictionary<ulong, Peer> Peers { get; init; } = ImmutableSortedDictionary<ulong, Peer>.Empty;
 
     /// <summary>Workers by id.</summary>
-    public IdDictionary<Worker> Workers { get; init; } = new();
+    public IdDictionary<Worker> Workers
+    {
+        get;
+        init
+        {
+            TroubledWorkerIds = TroubledWorkers.Update(TroubledWorkerIds, value.FindChangesSince(field));
+            field = value;
+        }
+    } = new();
+
+    /// <inheritdoc cref="TroubledWorkers"/>
+    internal ImmutableSortedSet<ulong> TroubledWorkerIds { get; private init; } = [];
 
     /// <summary>Forgotten, removed and retired workers, by id. They are no longer listed, but keep their ids.</summary>
     public ImmutableSortedDictionary<ulong, AbsentWorker> AbsentWorkers { get; init; } =

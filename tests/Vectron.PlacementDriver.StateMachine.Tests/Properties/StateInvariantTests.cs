@@ -31,6 +31,11 @@ public sealed class StateInvariantTests
             RequireInvariant(!worker.IsRetired || (worker.IsDown && !worker.Healthy && !worker.IsServing), "a retired worker is down, unhealthy and not serving");
             RequireInvariant(!worker.Healthy || !worker.IsDown, "no worker is both healthy and down");
             RequireInvariant(!after.AbsentWorkers.ContainsKey(worker.Id), "no worker is both listed and absent");
+            var replicas = worker.ShardIds.Select(id => after.GetReplica(after.Shards[id], worker));
+            RequireInvariant(
+                after.TroubledWorkerIds.Contains(worker.Id)
+                    || (!worker.IsSuspect && replicas.All(replica => replica is { IsLive: true, IsBehind: false })),
+                "the index has every worker with a troubled replica");
             RequireInvariant(after.SearchOnlyWorkerIds.Contains(worker.Id) == worker.IsSearchOnly, "the index of search-only workers is correct");
             RequireInvariant(!worker.IsSearchOnly || worker.Shards.IsEmpty, "search-only workers hold no replicas");
             RequireInvariant(worker.Shards.All(id => after.Shards[id].IsHost(worker.Id)), "every shard of a worker lists that worker as a host");

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 /// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
 /// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
-public static partial class SteadyHeartbeat
+public static class SteadyHeartbeat
 {
     /// <summary>Applies a heartbeat to a draft that is then discarded, and sees what it changes.</summary>
     /// <param name="state">The state that the response will be based on.</param>
@@ -75,13 +75,15 @@ public static partial class SteadyHeartbeat
             return false;
         }
 
-        _ = PrefetchShards(shards);
-        _ = PrefetchMembers(state, shards);
-        var rules = state.CopyRules;
         foreach (var shard in shards)
         {
+            if (DoAllMembersKeepUp(state, shard))
+            {
+                continue;
+            }
+
             var namedNoLeader = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
-            if (namedNoLeader || !AreReplicasSettled(state.GetReplicas(shard), rules, absentMembers))
+            if (namedNoLeader || !AreReplicasSettled(state.GetReplicas(shard), absentMembers))
             {
                 return false;
             }
@@ -90,7 +92,22 @@ public static partial class SteadyHeartbeat
         return true;
     }
 
-    // Returns null if a shard has never had a leader, or is being split or merged.
+    // Nearly every shard passes this, which looks up no worker.
+    private static bool DoAllMembersKeepUp(PlacementSnapshot state, Shard shard)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (state.TroubledWorkerIds.Contains(id))
+            {
+                return false;
+            }
+        }
+
+        return shard is { Outsiders: null, LeaderViews.IsEmpty: false } && !shard.LeaderViews.AsSpan().Contains(0UL);
+    }
+
+    // Returns null if a shard has never had a leader, or is being split or merged. The loop is short, so the processor
+    // waits for many of its cache misses at once.
     private static Shard[]? FindRunningShards(PlacementSnapshot state, Worker worker)
     {
         var ids = worker.ShardIds;
@@ -108,15 +125,10 @@ public static partial class SteadyHeartbeat
         return shards;
     }
 
-    private static bool AreReplicasSettled(ShardReplicas replicas, CopyRules rules, List<Replica> absentMembers)
+    private static bool AreReplicasSettled(ShardReplicas replicas, List<Replica> absentMembers)
     {
         foreach (var replica in replicas)
         {
-            if (replica.Worker is null)
-            {
-                return false;
-            }
-
             // Buffered indexes reach the state late. Against them, a replica would seem to have caught up too soon.
             // One that takes no part is not catching up, and may stay cut off for days.
             if (!replica.TakesPart)
