@@ -33,7 +33,7 @@ ARG SourceRevisionId
 LABEL org.opencontainers.image.title="Vectron Placement Driver" \
       org.opencontainers.image.description="The placement driver of Vectron: it knows which worker holds which shard." \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="3.0.0" \
+      org.opencontainers.image.version="4.0.0" \
       org.opencontainers.image.revision="$SourceRevisionId"
 # .NET diagnostics are off, because their socket would need a writable /tmp.
 ENV VECTRON_PD_DATA_DIR=/data \

@@ -41,7 +41,7 @@ jobs:
       # The long simulations run several times faster when they are optimized. They keep their assertions.
       - run: dotnet build -p:Optimize=true
       - run: tests/scripts/released.sh program
-      - run: tests/scripts/released.sh program 2b1111ed
+      - run: tests/scripts/released.sh program 12f62503
       - name: Choose the seeds
         env:
           SEED: ${{ inputs.seed }}

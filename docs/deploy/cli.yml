@@ -16,7 +16,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: cli
-      image: registry.example.com/vectron-placementdriver:3.0.0
+      image: registry.example.com/vectron-placementdriver:4.0.0
       command: [sleep, infinity]
       env:
         - name: VECTRON_PD_ADDRESS

@@ -87,7 +87,7 @@ spec:
                   matchLabels: {app: vectron-pd}
       containers:
         - name: pd
-          image: registry.example.com/vectron-placementdriver:3.0.0
+          image: registry.example.com/vectron-placementdriver:4.0.0
           env:
             - name: NODE
               valueFrom:
@@ -177,7 +177,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: scrub
-          image: registry.example.com/vectron-placementdriver:3.0.0
+          image: registry.example.com/vectron-placementdriver:4.0.0
           command: [vectron-pd, scrub, --all, --follow]
           env:
             - name: VECTRON_PD_ADDRESS

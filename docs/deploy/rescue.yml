@@ -15,7 +15,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: rescue
-      image: registry.example.com/vectron-placementdriver:3.0.0
+      image: registry.example.com/vectron-placementdriver:4.0.0
       command: [sleep, infinity]
       securityContext:
         allowPrivilegeEscalation: false

@@ -2,7 +2,7 @@
 # Replace the registry and the host names, and follow docs/start/containers.md.
 services:
   pd:
-    image: registry.example.com/vectron-placementdriver:3.0.0
+    image: registry.example.com/vectron-placementdriver:4.0.0
     restart: unless-stopped
     # The host's firewall does not apply to ports that Docker publishes, but it does in the host's network.
     network_mode: host
@@ -42,7 +42,7 @@ services:
 
   # Compares the copies on the workers. Run it on one host, which must reach the workers' gRPC addresses.
   scrub:
-    image: registry.example.com/vectron-placementdriver:3.0.0
+    image: registry.example.com/vectron-placementdriver:4.0.0
     profiles: [scrub]
     restart: unless-stopped
     network_mode: host
@@ -66,7 +66,7 @@ services:
 
   # Runs an operator's commands, as for a restore. Install the operator's key only for as long as it is needed.
   cli:
-    image: registry.example.com/vectron-placementdriver:3.0.0
+    image: registry.example.com/vectron-placementdriver:4.0.0
     profiles: [cli]
     network_mode: host
     entrypoint: [vectron-pd]

@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Client;
 public sealed partial class PlacementDriverAdmin
 {
     /// <summary>The newest format of a backup, which is the newest feature level that this library knows.</summary>
-    public static uint NewestBackupVersion => 13;
+    public static uint NewestBackupVersion => 14;
 
     private readonly CallRunner runner;
 

@@ -230,9 +230,9 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task Memory_AtLevel12_OutlastsAnOutageAndAScrubByHand()
+    public async Task Memory_WithoutAStoredId_OutlastsAnOutageAndAScrubByHand()
     {
-        await StartAsync(featureLevel: Level13.MissedIds - 1);
+        await StartAsync();
         SetIsolated(true);
         (await VisitAsync()).Should().Contain("was not checked");
         SetIsolated(false);
@@ -242,8 +242,7 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         await VisitAsync();
         PoorIndex.Should().NotBeNull();
 
-        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
-        PoorIndex.Should().BeNull();
+        await ScrubWithoutStoredIdAsync();
 
         await VisitAsync();
         PoorIndex.Should().NotBeNull();
@@ -345,14 +344,23 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     // A scrub by hand erases only a finding that has no missed id.
     private async Task EraseFindingAsync()
     {
-        await FindPoorIndexAsync(featureLevel: Level13.MissedIds - 1);
+        await FindPoorIndexAsync();
+        await ScrubWithoutStoredIdAsync();
+    }
+
+    // The driver stores no id that is too long, and has none for a finding that 2.0.0 recorded.
+    private async Task ScrubWithoutStoredIdAsync()
+    {
+        var state = fixture.Replication.Current;
+        var shards = state.Shards.SetItem(1, state.Shards[1] with { MissedVectors = null });
+        fixture.Replication.Restore(state with { Shards = shards });
         await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
         PoorIndex.Should().BeNull();
     }
 
-    private async Task FindPoorIndexAsync(int oldCount = 8, int featureLevel = FeatureLevels.Newest)
+    private async Task FindPoorIndexAsync(int oldCount = 8)
     {
-        await StartAsync(oldCount, featureLevel: featureLevel);
+        await StartAsync(oldCount);
         Write(1);
         await fixture.ReportWritesAsync();
         Skip(oldIds);
@@ -369,13 +377,9 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
         return VisitAsync(collection: null);
     }
 
-    private async Task StartAsync(
-        int oldCount = 8,
-        string distance = "cosine",
-        WorkerKind kind = WorkerKind.Today,
-        int featureLevel = FeatureLevels.Newest)
+    private async Task StartAsync(int oldCount = 8, string distance = "cosine", WorkerKind kind = WorkerKind.Today)
     {
-        fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel, distance, kind: kind);
+        fixture = await LiveWorkersFixture.StartInProcessAsync(distance, kind: kind);
         RestartScrubber();
         oldIds = Write(oldCount);
         await VisitAsync();

@@ -149,7 +149,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
         var report = new MemberReport(Status.NodeId, "node-1.test:7001", new string('a', 32))
         {
             Status = Status,
-            Version = "3.0.0",
+            Version = "4.0.0",
             MaxFeatureLevel = MaxFeatureLevel,
             HeapLimitBytes = HeapLimitBytes,
         };

@@ -77,9 +77,6 @@ internal sealed partial record ChangeCommand
     /// </summary>
     public bool IsLongRunning { get; init; }
 
-    /// <summary>Whether <c>--wait</c> asks the driver about a goal, which older nodes cannot judge.</summary>
-    public bool WaitsForGoal { get; init; }
-
     /// <summary>The command's own options that have no effect without <c>--wait</c>.</summary>
     public IReadOnlyList<Option> WaitOptions { get; init; } = [];
 
@@ -218,11 +215,6 @@ internal sealed partial record ChangeCommand
 
     private async Task<ExitCode> ChangeAsync(Session session, CancellationToken cancellationToken)
     {
-        if (WaitsForGoal && session.Get(ChangeWaiter.WaitOption))
-        {
-            await VersionGuard.CheckGoalsAsync(session, cancellationToken);
-        }
-
         var start = TimeProvider.System.GetTimestamp();
         if (await WaitForObstaclesAsync(session, cancellationToken) is { } obstacle)
         {

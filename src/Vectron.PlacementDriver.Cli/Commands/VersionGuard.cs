@@ -12,13 +12,9 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// </summary>
 internal static class VersionGuard
 {
-    private const int OldestFeatureLevel = 12;
+    private const int OldestFeatureLevel = 13;
 
-    private static readonly Version OldestRelease = new(2, 0, 0);
-    private static readonly Version OldestReleaseWithGoals = new(3, 0, 0);
-    private static readonly Version OldestReleaseWithRepairs = new(3, 0, 0);
-    private static readonly Version OldestReleaseWithDecommissions = new(3, 0, 0);
-    private static readonly Version OldestReleaseWithSplits = new(3, 0, 0);
+    private static readonly Version OldestRelease = new(3, 0, 0);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Checks the nodes' versions and the cluster's feature level.</summary>
@@ -49,64 +45,11 @@ internal static class VersionGuard
     /// <exception cref="RefusedException">A member that has answered is too old.</exception>
     public static void CheckNodes(GetClusterStatusResponse status)
     {
-        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestRelease)) is { } node)
+        if (status.GetAnsweringMembers().FirstOrDefault(IsTooOld) is { } node)
         {
             throw Refuse(
                 $"node {node.NodeId} runs {node.Version}, but this vectron-pd needs {OldestRelease} or later: "
                 + "use the vectron-pd of that node's release until all nodes are upgraded");
-        }
-    }
-
-    /// <summary>Checks that every node can judge a goal, because a wait may have to go on at another node.</summary>
-    /// <exception cref="RefusedException">A member that has answered cannot.</exception>
-    public static async Task CheckGoalsAsync(Session session, CancellationToken cancellationToken)
-    {
-        GetClusterStatusResponse status;
-        try
-        {
-            status = await session.FetchNodesAsync(cancellationToken);
-        }
-        catch (PlacementDriverException refusal) when (refusal.StatusCode == StatusCode.PermissionDenied)
-        {
-            // A worker may wait for its own drain, but not read the nodes. The wait itself notices an old node.
-            return;
-        }
-
-        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, OldestReleaseWithGoals)) is { } node)
-        {
-            throw RefuseWait($"nothing was changed: node {node.NodeId} runs {node.Version}");
-        }
-    }
-
-    /// <summary>Checks that every node knows repairs. An older one would call every copy sound.</summary>
-    /// <exception cref="RefusedException">A member that has answered does not.</exception>
-    public static async Task CheckRepairsAsync(Session session, CancellationToken cancellationToken)
-    {
-        await CheckClusterAsync(session, cancellationToken);
-        await RequireReleaseAsync(session, OldestReleaseWithRepairs, "repairs", cancellationToken);
-    }
-
-    /// <summary>Checks that every node knows decommissions.</summary>
-    /// <exception cref="RefusedException">A member that has answered does not.</exception>
-    public static Task CheckDecommissionsAsync(Session session, CancellationToken cancellationToken) =>
-        RequireReleaseAsync(session, OldestReleaseWithDecommissions, "decommissions", cancellationToken);
-
-    /// <summary>Refuses a cluster with a node that cannot take a request for a split.</summary>
-    public static Task CheckSplitsAsync(Session session, CancellationToken cancellationToken) =>
-        RequireReleaseAsync(session, OldestReleaseWithSplits, "requested splits", cancellationToken);
-
-    /// <summary>Refuses a wait, because of a node that cannot judge its goal.</summary>
-    public static RefusedException RefuseWait(string cause) => Refuse(
-        $"{cause}, but this --wait needs {OldestReleaseWithGoals} or later: "
-        + "use the vectron-pd of that node's release until all nodes are upgraded");
-
-    private static async Task RequireReleaseAsync(
-        Session session, Version oldest, string features, CancellationToken cancellationToken)
-    {
-        var status = await session.FetchNodesAsync(cancellationToken);
-        if (status.GetAnsweringMembers().FirstOrDefault(node => IsOlder(node, oldest)) is { } node)
-        {
-            throw Refuse($"node {node.NodeId} runs {node.Version}, but {features} need {oldest} or later");
         }
     }
 
@@ -130,7 +73,7 @@ internal static class VersionGuard
 
     private static RefusedException Refuse(string message) => new(message) { Code = FailureCodes.Unsupported };
 
-    // A version looks like 2.0.0+b4a2793847c7, or 2.0.0-rc.1+b4a2793847c7.
-    private static bool IsOlder(NodeStatus node, Version oldest) =>
-        Version.TryParse(node.Version.Split('+', '-')[0], out var release) && release < oldest;
+    // A version looks like 3.0.0+b4a2793847c7, or 3.0.0-rc.1+b4a2793847c7.
+    private static bool IsTooOld(NodeStatus node) =>
+        Version.TryParse(node.Version.Split('+', '-')[0], out var release) && release < OldestRelease;
 }

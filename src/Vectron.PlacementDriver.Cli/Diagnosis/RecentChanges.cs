@@ -57,7 +57,7 @@ internal sealed record RecentChanges(long NowUnixMs, ImmutableArray<RecentChange
     /// <summary>Merges both histories.</summary>
     public static RecentChanges Of(GetHistoryResponse history, GetSettingsHistoryResponse settings, long nowUnixMs)
     {
-        // The settings' own history has each setting apart, and older nodes have it too.
+        // The settings' own history has each setting apart.
         var changes = history.Entries.Where(entry => entry.ChangeKind.Length > 0 && entry.Subject != "settings")
             .Select(RecentChange.Of).Reverse()
             .Concat(settings.Revisions.SelectMany(revision => revision.Changes, RecentChange.Of))

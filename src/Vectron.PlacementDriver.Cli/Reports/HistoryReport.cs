@@ -32,7 +32,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
 
     /// <summary>Creates the report from a request and its response.</summary>
     public static HistoryReport Of(GetHistoryRequest request, GetHistoryResponse response) =>
-        new([.. response.Entries.Where(entry => Matches(request, entry)).Select(CreateRow)], response.More)
+        new([.. response.Entries.Select(CreateRow)], response.More)
         {
             OldestRevision = response.OldestRevision,
             OldestUnixMs = response.OldestUnixMs,
@@ -60,11 +60,6 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
             console.WriteLine(note);
         }
     }
-
-    // A node of an older release ignores these two filters.
-    private static bool Matches(GetHistoryRequest request, HistoryEntry entry) =>
-        (request.UntilUnixMs == 0 || entry.UnixMs <= request.UntilUnixMs || entry.Outages.Count > 0)
-        && entry.By.Contains(request.By, StringComparison.OrdinalIgnoreCase);
 
     private static HistoryRow CreateRow(HistoryEntry entry) => new(
         entry.Revision, entry.UnixMs, entry.Subject, entry.WorkerId, entry.ShardId, entry.Collection, entry.Text,

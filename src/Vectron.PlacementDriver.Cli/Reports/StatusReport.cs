@@ -89,9 +89,7 @@ internal sealed record StatusReport(
             })
             .ToImmutableArray();
         var problems = findings.Where(finding => finding.Degrades).Select(finding => finding.What);
-
-        // A node of an earlier version sends no sizes.
-        var sizes = status.Sizes ?? new ClusterSizes { UnreportedShards = status.Counts.Shards };
+        var sizes = status.Sizes;
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,

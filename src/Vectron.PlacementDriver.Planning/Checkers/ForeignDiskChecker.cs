@@ -88,8 +88,7 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 
     // A creation right after a reset skips the lost shards' ids, so their workers cannot freeze the cluster any more.
     private static bool MayComeFromLostCollection(PlacementSnapshot snapshot, Worker worker) =>
-        snapshot.FeatureLevel >= Level13.RestartIdSkips
-        && worker.StrangeShardId >= LostShards.Of(snapshot).FirstId
+        worker.StrangeShardId >= LostShards.Of(snapshot).FirstId
         && IdRange.Contains(snapshot.SkippedShardIds, worker.StrangeShardId);
 
     // The end of a freeze adopts each group's members, but not a replica that came and left since the backup.

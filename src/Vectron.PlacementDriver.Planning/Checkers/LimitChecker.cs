@@ -111,7 +111,7 @@ internal sealed class LimitChecker : ClusterChecker
     private static LimitUse MeasureRevocations(PlacementSnapshot state)
     {
         var count = state.Revocations?.Length ?? 0;
-        var limit = RevocationList.GetLimit(state.FeatureLevel);
+        var limit = RevocationList.MaxNames;
         var use = new LimitUse("revoked_names", (double)count / limit);
         if (!IsNear(count, limit, step: 1))
         {

@@ -97,8 +97,7 @@ internal static class ScrubDifferences
 
         // After a new reason, the other copy may have missed any number of writes.
         var hasNewReason = shard.FindReasonRecord(other.WorkerId)?.Revision > difference.Revision;
-        var requiredLead = replica.State.FeatureLevel >= Level13.ClearShares ? ClearLead : 1;
-        return otherShare >= ownShare + requiredLead
+        return otherShare >= ownShare + ClearLead
             && !hasNewReason
             && other is { KeepsUp: true, Worker.MayBeStoppedForMaintenance: false };
     }

@@ -91,7 +91,7 @@ internal sealed partial class MovePlanning
         if (result.Move is { } move)
         {
             AddMove(shard, kind, sourceId, move.Target, reason);
-            Moves[^1] = Moves[^1].WithCause(cause, Snapshot.FeatureLevel);
+            Moves[^1] = Moves[^1] with { Cause = cause };
             return null;
         }
 

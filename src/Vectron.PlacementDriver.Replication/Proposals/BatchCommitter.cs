@@ -41,7 +41,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
 
         var skip = Restarts.PlanSkip();
         var (result, applied) = await AppendAsync(proposals, skip, term, cancellationToken);
-        if (skip is not null && applied is not null)
+        if (applied is not null)
         {
             Restarts.RecordApplied(skip);
         }

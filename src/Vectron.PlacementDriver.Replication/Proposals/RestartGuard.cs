@@ -13,11 +13,6 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getState)
 {
-    private volatile bool isLevelChecked;
-
-    /// <summary>Notes that the feature level is as high as the members allow at present.</summary>
-    public void RecordLevelChecked() => isLevelChecked = true;
-
     /// <summary>Notes that this node has founded the cluster, which therefore has no older data.</summary>
     public void RecordFounding() => node.Local.HasUnusedShardIds = true;
 
@@ -29,12 +24,6 @@ internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getSta
     /// <returns>False if the proposals must be sent again later.</returns>
     public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
     {
-        // A creation must not overtake the raise to the level that allows the skip.
-        if (!isLevelChecked && PlanSkip() is null)
-        {
-            return false;
-        }
-
         try
         {
             await node.WaitForApplyAsync(node.CommitIndex, cancellationToken);
@@ -47,13 +36,8 @@ internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getSta
         }
     }
 
-    /// <summary>Returns the command to put in front; null if the feature level is too low for it.</summary>
-    public SkipIdsAfterRestart? PlanSkip()
-    {
-        var state = getState();
-        var skip = new SkipIdsAfterRestart(state.NextShardId);
-        return skip.CheckFeatureLevel(state) is null ? skip : null;
-    }
+    /// <summary>Returns the command to put in front.</summary>
+    public SkipIdsAfterRestart PlanSkip() => new(getState().NextShardId);
 
     /// <summary>Ends the guard if the applied entry has moved the counter. A refused creation has not.</summary>
     public void RecordApplied(SkipIdsAfterRestart skip)

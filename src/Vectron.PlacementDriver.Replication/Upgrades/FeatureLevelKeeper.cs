@@ -36,14 +36,11 @@ internal sealed partial class FeatureLevelKeeper(
             if (isLeading && !IsFinished)
             {
                 await RaiseOrHandOverAsync(cancellationToken);
-                committer.Restarts?.RecordLevelChecked();
             }
 
             var intervalWhileOpen = isLeading ? IntervalWhileLeading : IntervalWhileFollowing;
             await Task.Delay(IsOpen ? intervalWhileOpen : IntervalWhileClosed, time, cancellationToken);
         }
-
-        committer.Restarts?.RecordLevelChecked();
     }
 
     // Until a node has replayed its log, its cluster may look new or old.

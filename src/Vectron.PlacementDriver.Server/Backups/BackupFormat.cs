@@ -13,7 +13,7 @@ internal static class BackupFormat
     /// <summary>Returns the format in which a caller gets this state.</summary>
     /// <param name="state">The state to save.</param>
     /// <param name="maxVersion">The newest format that the caller reads; 0 if it names none.</param>
-    /// <exception cref="RpcException">The caller's format is too old, or would weaken a revocation.</exception>
+    /// <exception cref="RpcException">The caller's format is too old.</exception>
     public static int Choose(PlacementSnapshot state, uint maxVersion)
     {
         if (maxVersion == 0 || maxVersion >= state.FeatureLevel)
@@ -26,15 +26,6 @@ internal static class BackupFormat
             throw RpcStatus.InvalidArgument(
                 $"backup format {maxVersion} is no longer written: the oldest is {FeatureLevels.OldestServed}. "
                 + "Use a newer vectron-pd or client library");
-        }
-
-        var blocked = state.Revocations?.FirstOrDefault(entry => entry.IsBlocked);
-        if (blocked is not null && maxVersion < Level13.LastingRevocations)
-        {
-            throw RpcStatus.FailedPrecondition(
-                $"backup format {maxVersion} cannot say that '{blocked.Name}' stays revoked, so a renewed certificate "
-                + "would get in. Use a newer format, or run 'vectron-pd access admit' for each name that "
-                + "'vectron-pd access revocations' shows as revoked until admitted");
         }
 
         return (int)maxVersion;

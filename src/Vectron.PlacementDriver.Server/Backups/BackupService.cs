@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupService(
     StateReader reader, CommandProposer proposer, IReplicationHost replication, LargeReadMiddleware largeReads,
-    IncomingStateGuard memory, ILogger<BackupService> logger)
+    IncomingStateGuard memory)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     // A backup keeps a buffer of twice this size while it waits for its next turn.
@@ -35,12 +35,7 @@ internal sealed partial class BackupService(
         var formatLevel = BackupFormat.Choose(snapshot, request.MaxVersion);
         var read = largeReads.Begin(context.GetHttpContext())!;
         var cancellationToken = context.CancellationToken;
-        var description = CreateDescription(snapshot, formatLevel);
-        if (description.Omissions.Count > 0)
-        {
-            LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
-        }
-
+        var description = CreateDescription(snapshot);
         await read.SendAsync(responseStream, new TakeBackupResponse { Description = description }, cancellationToken);
         await read.TakeTurnAsync(cancellationToken);
         var bufferedBytes = 0;
@@ -73,12 +68,8 @@ internal sealed partial class BackupService(
         }
     }
 
-    [LoggerMessage(3509, LogLevel.Warning, "A backup was taken in the older format {Format}, which drops {Omissions}")]
-    private static partial void LogOmissions(ILogger logger, int format, string omissions);
-
-    private static BackupDescription CreateDescription(PlacementSnapshot snapshot, int formatLevel) => new()
+    private static BackupDescription CreateDescription(PlacementSnapshot snapshot) => new()
     {
-        Omissions = { BackupOmissions.Describe(snapshot, formatLevel) },
         ClusterNumber = snapshot.Identity?.Number ?? 0,
         ClusterUid = snapshot.Identity?.Uid ?? "",
         Revision = snapshot.Revision,

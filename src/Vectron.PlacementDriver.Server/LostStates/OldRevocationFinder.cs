@@ -52,11 +52,6 @@ internal sealed partial class OldRevocationFinder(
     /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
     public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
     {
-        if (state.FeatureLevel < Level13.LastingRevocations)
-        {
-            return null;
-        }
-
         lock (sync)
         {
             for (; !findings.IsEmpty; findings = findings.Dequeue())

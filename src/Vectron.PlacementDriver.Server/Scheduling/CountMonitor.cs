@@ -41,7 +41,7 @@ internal sealed class CountMonitor : IScheduledTask
 
         var round = Interlocked.Exchange(ref heartbeats, new()).Values;
         var state = replication.Current;
-        if (state.Freeze is not null || state.FeatureLevel < Level13.ComparedCounts)
+        if (state.Freeze is not null)
         {
             return null;
         }

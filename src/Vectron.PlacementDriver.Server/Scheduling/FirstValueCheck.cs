@@ -23,11 +23,10 @@ internal sealed partial class FirstValueCheck(
             return false;
         }
 
-        var definitions = SettingCatalog.AtLevel(replication.Current.FeatureLevel);
         foreach (var (name, text, setting) in options.GivenFirstValues)
         {
             var givenValue = setting.Read(options.Seed);
-            var clusterValue = definitions.Single(each => each.Name == setting.Name).Read(settings);
+            var clusterValue = setting.Read(settings);
             if (givenValue != clusterValue)
             {
                 Log.FirstValueIgnored(logger, name, text, clusterValue, setting.Name, givenValue);

@@ -23,11 +23,6 @@ internal sealed class LeaderAnnouncement(IReplicationHost replication) : ISchedu
         }
 
         announcedTerm = status.Term;
-        if (state.FeatureLevel < Level13.LastingHistory)
-        {
-            // An entry after the upgrade would have the wrong time.
-            return null;
-        }
 
         // A proposal that seemed to fail may have been applied.
         var command = new RecordLeader(status.NodeId, status.Term);

@@ -186,8 +186,7 @@ internal sealed class MoveScheduler(
         var reshapes = ReshapePlanner.Plan(snapshot, loads, allowsSplits: growth.AllowsGrowth);
         if (!reshapes.IsEmpty)
         {
-            var takesBackups = options?.BackupDirectory is not null
-                && snapshot.FeatureLevel >= Level13.GuardedSplits;
+            var takesBackups = options?.BackupDirectory is not null;
             return new StartReshapes(reshapes) { TakesBackups = takesBackups ? true : null };
         }
 

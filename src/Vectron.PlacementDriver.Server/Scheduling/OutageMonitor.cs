@@ -29,8 +29,7 @@ internal sealed class OutageMonitor(IReplicationHost replication, TimeProvider t
     public Command? GetNextCommand()
     {
         var (status, state) = (replication.Status, replication.Current);
-        var isLeading = status is { Role: RaftRole.Leader, WaitingFor: "" };
-        if (!isLeading || state.FeatureLevel < Level13.LastingHistory)
+        if (status is not { Role: RaftRole.Leader, WaitingFor: "" })
         {
             return null;
         }

@@ -32,8 +32,7 @@ internal sealed class FeedStep
     {
         Changes = changes;
         UnixMs = after.ClockUnixMs;
-        var hasNewDefaults = SettingCatalog.AtLevel(before.FeatureLevel) != SettingCatalog.AtLevel(after.FeatureLevel);
-        NewSettings = changes.Settings is not null || hasNewDefaults ? StateMessages.SettingsOf(after) : null;
+        NewSettings = changes.Settings is null ? null : StateMessages.SettingsOf(after);
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
 

@@ -135,7 +135,7 @@ internal static class StateMessages
 
     /// <summary>Converts the settings to a dictionary keyed by setting name.</summary>
     public static Dictionary<string, long> SettingsOf(PlacementSnapshot state) =>
-        SettingCatalog.AtLevel(state.FeatureLevel)
+        SettingCatalog.All
             .ToDictionary(setting => setting.Name, setting => setting.Read(state.Settings), StringComparer.Ordinal);
 
     private static ShardView CreateBaseView(Shard shard) => new()

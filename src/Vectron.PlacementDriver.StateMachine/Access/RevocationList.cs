@@ -30,7 +30,7 @@ public static class RevocationList
         Find(list, entry.Name) is not { } known || known.Join(entry) with { BackupFile = known.BackupFile } != known;
 
     /// <summary>The most names that can be revoked at a feature level.</summary>
-    public static int GetLimit(int level) => level >= Level13.LastingRevocations ? MaxNames : MaxNamesOfLevel12;
+    internal static int GetLimit(int level) => level >= Level13.LastingRevocations ? MaxNames : MaxNamesOfLevel12;
 
     /// <summary>Adds an entry, or replaces the one with its name.</summary>
     internal static ImmutableArray<Revocation> Put(ImmutableArray<Revocation>? list, Revocation entry)

@@ -19,13 +19,7 @@ public readonly record struct CopyFinding(ulong WorkerId, CopyVerdict Verdict, i
     /// <summary>How much of the sample the copy holds in a version that another lacks; null for nothing.</summary>
     public int? AtRiskPerMille { get; init; }
 
-    /// <summary>Returns the finding with what a repair would lose, if the feature level knows repairs.</summary>
-    public CopyFinding WithRisk(bool onlyLacks, int atRiskPerMille, int featureLevel) =>
-        featureLevel < Level13.CopyRepairs
-            ? this
-            : this with
-            {
-                OnlyLacks = onlyLacks ? true : null,
-                AtRiskPerMille = atRiskPerMille == 0 ? null : atRiskPerMille,
-            };
+    /// <summary>Returns the finding with what a repair would lose.</summary>
+    public CopyFinding WithRisk(bool onlyLacks, int atRiskPerMille) =>
+        this with { OnlyLacks = onlyLacks ? true : null, AtRiskPerMille = atRiskPerMille == 0 ? null : atRiskPerMille };
 }

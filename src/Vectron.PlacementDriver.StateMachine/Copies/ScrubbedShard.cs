@@ -27,21 +27,13 @@ public sealed record ScrubbedShard(
     /// </summary>
     public ImmutableArray<MissedVector>? SettledVectors { get; init; }
 
-    /// <summary>Returns the record with its missed and settled vectors, if the feature level stores them.</summary>
-    public ScrubbedShard WithMisses(
-        ImmutableArray<MissedVector> missed, ImmutableArray<MissedVector> settled, int featureLevel)
-    {
-        if (featureLevel < Level13.MissedIds)
-        {
-            return this;
-        }
-
-        return this with
+    /// <summary>Returns the record with its missed and settled vectors.</summary>
+    public ScrubbedShard WithMisses(ImmutableArray<MissedVector> missed, ImmutableArray<MissedVector> settled) =>
+        this with
         {
             MissedVectors = CopyRecords.NullIfEmpty(missed),
             SettledVectors = CopyRecords.NullIfEmpty(settled),
         };
-    }
 
     /// <summary>The id of a vector that a worker's index has missed; null if the scrub names none.</summary>
     internal string? FindMissedId(ulong workerId) =>

@@ -24,8 +24,8 @@ public static class FeatureLevels
     public const int First = 1;
 
     /// <summary>The lowest level at which a node serves. Entries of lower levels are only replayed.</summary>
-    public const int OldestServed = 12;
+    public const int OldestServed = 13;
 
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = 13;
+    public const int Newest = 14;
 }

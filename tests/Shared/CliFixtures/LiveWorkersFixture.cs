@@ -58,7 +58,6 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
 
     /// <summary>Starts the node in the test process, without Raft. That takes a fraction of the time.</summary>
     public static async Task<LiveWorkersFixture> StartInProcessAsync(
-        int featureLevel = FeatureLevels.Newest,
         string distance = "cosine",
         int dimension = 4,
         WorkerKind kind = WorkerKind.Today,
@@ -67,7 +66,7 @@ internal sealed class LiveWorkersFixture : IAsyncDisposable
         bool supportsSplits = false)
     {
         time ??= TimeProvider.System;
-        var replication = new InMemoryReplicationHost(time, featureLevel: featureLevel) { MaxFeatureLevel = featureLevel };
+        var replication = new InMemoryReplicationHost(time, featureLevel: FeatureLevels.Newest);
         var server = await RunningServer.StartAsync(replication, time);
         await Eventually.ResultAsync(() => Task.FromResult(replication.Current.Identity), identity => identity is not null);
         replication.Apply(new UpdateSettings([new SettingValue("shards_per_collection", 2)])).IsAccepted.Should().BeTrue();

@@ -22,6 +22,10 @@ public sealed class VersionGuardTests
     [InlineData("worker confirm 1 --yes")]
     [InlineData("worker drain 1 --yes")]
     [InlineData("worker drain 1 --dry-run")]
+    [InlineData("worker drain 1 --yes --wait")]
+    [InlineData("worker decommission 1 --yes")]
+    [InlineData("collections split docs --shards 2 --yes")]
+    [InlineData("repair docs --yes")]
     [InlineData("leader transfer 2")]
     [InlineData("access revoke tom")]
     [InlineData("access revoke tom --dry-run")]
@@ -29,49 +33,28 @@ public sealed class VersionGuardTests
     [InlineData("settings set max_moves=1")]
     public async Task Command_WithAnOldNode_IsRefused(string line)
     {
-        var run = await RunAsync(line, CreateStatus("1.12.0+1f2e3d4c", featureLevel: 11));
+        var run = await RunAsync(line, CreateStatus("2.0.0+1f2e3d4c", featureLevel: 12));
 
         (run.ExitCode, run.Output).Should().Be(((int)ExitCode.Refused, ""));
-        run.Errors.Should().Contain("node 1 runs 1.12.0+1f2e3d4c, but this vectron-pd needs 2.0.0 or later");
-    }
-
-    // The fake node answers every call with a status, so any further call would fail in another way.
-    [Theory]
-    [InlineData("worker drain 1 --yes")]
-    [InlineData("worker disk-lost 1 --yes")]
-    [InlineData("placement set docs --replication-factor 1 --yes")]
-    [InlineData("plan apply 0123")]
-    [InlineData("rebalance")]
-    [InlineData("moves start 1 --from 1 --to 4 --yes")]
-    [InlineData("moves cancel 1 --yes")]
-    [InlineData("freeze leave --yes")]
-    public async Task WaitForAGoal_WithOneNodeThatCannotJudgeIt_IsRefusedBeforeTheChange(string line)
-    {
-        var status = CreateStatus("3.0.0+1f2e3d4c", featureLevel: 12);
-        status.Nodes.Add(new NodeStatus(status.Nodes[0]) { NodeId = 2, Role = "follower", Version = "2.0.0+5a6b" });
-
-        var run = await RunAsync($"{line} --wait", status);
-
-        (run.ExitCode, run.Output).Should().Be(((int)ExitCode.Refused, ""), run.ToString());
-        run.Errors.Should().ContainAll("nothing was changed: node 2 runs 2.0.0", "use the vectron-pd of that node's");
+        run.Errors.Should().Contain("node 1 runs 2.0.0+1f2e3d4c, but this vectron-pd needs 3.0.0 or later");
     }
 
     [Fact]
     public async Task Change_InAClusterThatIsHeldBack_IsRefused_ButTheStatusIsShown()
     {
-        var status = CreateStatus("2.0.0+1f2e3d4c", featureLevel: 11);
+        var status = CreateStatus("3.0.0+1f2e3d4c", featureLevel: 12);
 
         var change = await RunAsync("worker drain 1 --yes", status);
 
         change.ExitCode.Should().Be((int)ExitCode.Refused);
-        change.Errors.Should().Contain("at feature level 11").And.Contain("without -max-feature-level");
-        (await RunAsync("status", status)).Output.Should().Contain("feature level 11");
+        change.Errors.Should().Contain("at feature level 12").And.Contain("without -max-feature-level");
+        (await RunAsync("status", status)).Output.Should().Contain("feature level 12");
     }
 
     [Fact]
     public async Task OldMember_ThatIsDead_IsNoObstacle()
     {
-        var status = CreateStatus("2.0.0", featureLevel: 12);
+        var status = CreateStatus("3.0.0", featureLevel: 13);
         status.Nodes.Add(new NodeStatus { NodeId = 2, Member = true, Version = "1.4.0", Problem = "no answer" });
 
         (await RunAsync("status", status)).ExitCode.Should().Be(0);
@@ -83,6 +66,7 @@ public sealed class VersionGuardTests
         LeaderNodeId = 1,
         FeatureLevel = featureLevel,
         Counts = new ClusterCounts(),
+        Sizes = new ClusterSizes(),
         Health = new ClusterHealth { Status = "healthy" },
         Nodes =
         {

@@ -29,6 +29,7 @@ public sealed class ClusterRecorder
     [InlineData("level-10", 10, 0)]
     [InlineData("level-11", 11, 0)]
     [InlineData("level-11-restored", 11, 3)]
+    [InlineData("level-12", 12, 0)]
     public async Task Cluster_KilledUnderLoad_IsRecorded(string name, int level, int backupLevel)
     {
         var program = await ReleasedProgram.GetPathAsync(Release.OfLevel(level));

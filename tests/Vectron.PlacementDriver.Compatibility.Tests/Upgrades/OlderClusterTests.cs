@@ -20,7 +20,7 @@ public sealed class OlderClusterTests : IAsyncLifetime, IAsyncDisposable
     private readonly RecordedCluster cluster = new(DriverProcess.CurrentProgram);
 
     public static TheoryData<string> Recordings =>
-        ["level-1", "level-4", "level-8", "level-10", "level-11", RestoredRecording];
+        ["level-1", "level-4", "level-8", "level-10", "level-11", RestoredRecording, "level-12"];
 
     public Task InitializeAsync() => Task.CompletedTask;
 

@@ -168,7 +168,6 @@ public sealed class UnaskedRepairTests
     {
         Cluster.Machine.Restore(scenario.State with { FeatureLevel = 12 });
         scenario.Scrub([new CopyFinding(Damaged, CopyVerdict.Lacking, 60)]);
-        scenario.Outlook.Should().Contain("need feature level 13");
         Cluster.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
         scenario.Mark(Damaged);
 

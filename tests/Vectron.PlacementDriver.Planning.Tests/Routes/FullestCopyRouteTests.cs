@@ -28,28 +28,12 @@ public sealed class FullestCopyRouteTests
         fixture.RouteTargets.Should().BeEquivalentTo(routedIds);
     }
 
-    [Theory]
-    [InlineData(2, 1, new ulong[] { 1 })]
-    [InlineData(1, 1, new ulong[] { 1, 2, 3 })]
-    public void Route_AtLevel12_FollowsALeadOfOnePoint(int heldByMarked, int heldByLate, ulong[] routedIds)
-    {
-        fixture = new(featureLevel: Level13.ClearShares - 1);
-        fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
-
-        Scrub(heldByMarked, heldByLate);
-
-        fixture.RouteTargets.Should().BeEquivalentTo(routedIds);
-    }
-
     // Worker 1 holds 3,040 vectors, the others hold 1,040, and 40 are common. Each sample has 200 vectors.
-    [Theory]
-    [InlineData(Level13.ClearShares, false)]
-    [InlineData(Level13.ClearShares - 1, true)]
-    public void SamplingNoise_TakesTheFullestCopyOutOfTheRoute_OnlyAtLevel12(int level, bool isEverLeftOut)
+    [Fact]
+    public void SamplingNoise_NeverTakesTheFullestCopyOutOfTheRoute()
     {
         const int ScrubCount = 12_000, CommonCount = 40, SampleSize = 200;
         var random = new Random(1);
-        fixture = new(featureLevel: level);
         fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
         var shares = Enumerable.Range(0, ScrubCount).Select(_ => (DrawShare(1_040), DrawShare(3_040))).Distinct();
 
@@ -63,7 +47,7 @@ public sealed class FullestCopyRouteTests
             }
         }
 
-        (wrongShares.Count > 0).Should().Be(isEverLeftOut, "the shares are {0}", string.Join(' ', wrongShares));
+        wrongShares.Should().BeEmpty();
 
         // A sample has no vector twice.
         int DrawShare(int holderCount)

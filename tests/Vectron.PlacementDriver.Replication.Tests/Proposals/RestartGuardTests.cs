@@ -52,22 +52,6 @@ public sealed class RestartGuardTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task OlderLevel_SkipsNothing_AndNoCreationOvertakesTheRaise()
-    {
-        var options = CreateSingleNode().Options;
-        var older = new HostNode(options with { MaxFeatureLevel = Level13.RestartIdSkips - 1 });
-        var firstId = await FoundAsync([older]);
-        await RestartAllAsync();
-        (await CreateAsync(nodes[0], "old")).Should().Be(firstId + 1);
-
-        await StopAllAsync();
-        nodes = [new HostNode(options)];
-        await nodes[0].StartAsync();
-
-        (await CreateAsync(nodes[0], "new")).Should().BeGreaterThan(firstId + ShortestSkip);
-    }
-
-    [Fact]
     [Trait("Category", "Long")]
     public async Task ThreeNodes_SkipAfterARestartOfAll_ButNotAfterARollingOne()
     {

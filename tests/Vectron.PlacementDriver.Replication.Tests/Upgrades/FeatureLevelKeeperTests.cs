@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Upgrades;
 /// <summary>How a new cluster gets its feature level, and how an older one reaches a level that is served.</summary>
 public sealed class FeatureLevelKeeperTests : IAsyncLifetime
 {
-    private const string TooLow = "*feature level 11*serves only from level 12*stop all nodes*";
+    private const string TooLow = "*feature level 12*serves only from level 13*stop all nodes*";
 
     private readonly string folder = Directory.CreateTempSubdirectory("vectron-replication-").FullName;
     private ImmutableArray<HostNode> nodes = [];

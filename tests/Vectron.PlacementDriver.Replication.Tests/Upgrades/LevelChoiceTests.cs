@@ -5,16 +5,16 @@ namespace Vectron.PlacementDriver.Replication.Tests.Upgrades;
 public sealed class LevelChoiceTests
 {
     [Theory]
-    [InlineData(13, 13)]
-    [InlineData(13, 13, 13, 13)]
-    [InlineData(12, 13, 13, 12)]
-    [InlineData(12, 13, 13, 0)]
-    [InlineData(12, 13, 12, 11)]
-    [InlineData(12, 13, 13, 13, 4, 0)]
-    [InlineData(0, 13, 11, 11)]
-    [InlineData(0, 13, 0, 11)]
-    [InlineData(0, 13, 13, 11, 11)]
+    [InlineData(14, 14)]
+    [InlineData(14, 14, 14, 14)]
+    [InlineData(13, 14, 14, 13)]
+    [InlineData(13, 14, 14, 0)]
+    [InlineData(13, 14, 13, 12)]
+    [InlineData(13, 14, 14, 14, 4, 0)]
+    [InlineData(0, 14, 12, 12)]
+    [InlineData(0, 14, 0, 12)]
+    [InlineData(0, 14, 14, 12, 12)]
     [InlineData(0)]
-    public void Choose_NeedsAMajorityForLevel12AndEveryMemberAboveIt(int expected, params int[] levels) =>
+    public void Choose_NeedsAMajorityForLevel13AndEveryMemberAboveIt(int expected, params int[] levels) =>
         LevelChoice.Choose([.. levels]).Should().Be(expected);
 }

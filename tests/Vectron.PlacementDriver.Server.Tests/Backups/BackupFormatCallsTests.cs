@@ -38,41 +38,23 @@ public sealed class BackupFormatCallsTests
         var take = () => TakeBackupAsync(maxVersion);
 
         await take.Should().ThrowAsync<RpcException>()
-            .WithMessage($"*InvalidArgument*backup format {maxVersion} is no longer written: the oldest is 12*");
+            .WithMessage($"*InvalidArgument*backup format {maxVersion} is no longer written: the oldest is 13*");
     }
 
     [Fact]
-    public async Task TakeBackup_InTheFormerFormat_KeepsAdmittedNamesAndNodeIds_AndIsRefusedForABlockedName()
+    public async Task TakeBackup_InTheFormerFormat_KeepsRevocationsAndNodeIds()
     {
         var state = BusyFleet.Create(workerCount: 3, shardCount: 1, cluster.NowUnixMs);
         var shard = state.Shards.Values.Single();
         shard = shard with { Nodes = [new ReplicaNode((1UL << 32) | shard.Replicas[0])] };
         cluster.Restore(state with { Shards = state.Shards.SetItem(shard.Id, shard) });
         cluster.Apply(new StateMachine.Access.RevokeName("tom", IssuedUpToUnixMs: 1)).IsAccepted.Should().BeTrue();
-        await FluentActions.Awaiting(() => TakeBackupAsync(WayBack)).Should().ThrowAsync<RpcException>()
-            .WithMessage("*FailedPrecondition*'tom' stays revoked*access admit*");
-        cluster.Apply(new StateMachine.Access.AdmitName("tom", IssuedUpToUnixMs: 2));
 
         var (_, file) = await TakeBackupAsync(WayBack);
 
         var saved = SnapshotCodec.Read(new MemoryStream(file), maxFeatureLevel: WayBack);
-        saved.Revocations!.Value.Should().ContainSingle();
+        saved.Revocations!.Value.Should().ContainSingle(entry => entry.IsBlocked);
         saved.Shards[shard.Id].Nodes.Should().NotBeNull();
-    }
-
-    [Fact]
-    public async Task TakeBackup_InTheFormerFormat_NamesWhatItDrops()
-    {
-        var state = BusyFleet.Create(workerCount: 3, shardCount: 1, cluster.NowUnixMs);
-        var shard = state.Shards.Values.Single();
-        ulong[] poor = [shard.Replicas[0]];
-        shard = shard with { PoorIndexes = [.. poor], MissedVectors = [new(poor[0], "a")], IsGroupUnverified = true };
-        cluster.Restore(state with { Shards = state.Shards.SetItem(shard.Id, shard) });
-
-        (await TakeBackupAsync(WayBack)).Description.Omissions.Should().Equal(
-            "the ids that poor indexes have missed",
-            "which shards' groups may have members that the driver does not know");
-        (await TakeBackupAsync(0)).Description.Omissions.Should().BeEmpty();
     }
 
     [Fact]

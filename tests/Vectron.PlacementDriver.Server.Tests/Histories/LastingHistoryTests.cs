@@ -23,12 +23,12 @@ namespace Vectron.PlacementDriver.Server.Tests.Histories;
 /// <summary>What the history's second list holds, and how it is read together with the first.</summary>
 public sealed class LastingHistoryTests
 {
-    private const int Level12 = Level13.LastingHistory - 1;
+    private const int LevelBefore = Level13.LastingHistory - 1;
 
     [Fact]
     public void SecondList_BeginsWithLevel13_AndEachEventIsShownOnce()
     {
-        var cluster = new TestCluster(Level12);
+        var cluster = new TestCluster(LevelBefore);
         cluster.SendHeartbeat(cluster.Register(1).Id);
         Ask(cluster, new UpdateSettings([new SettingValue("replication_factor", 1)]));
         Ask(cluster, new CreateCollection("docs", 4, Distance.Cosine));
@@ -73,7 +73,7 @@ public sealed class LastingHistoryTests
     }
 
     [Theory]
-    [InlineData(Level12, 0)]
+    [InlineData(LevelBefore, 0)]
     [InlineData(Level13.LastingHistory, 1)]
     public void EndOfADrain_IsLoggedOnce_AndRecordedFromLevel13On(int level, int entryCount)
     {

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Tests.Readiness;
 public sealed class LowLevelReadinessTests
 {
     [Theory]
-    [InlineData(11, "this node serves only from level 12 on, and the cluster is below it")]
-    [InlineData(12, "this node is not serving")]
+    [InlineData(12, "this node serves only from level 13 on, and the cluster is below it")]
+    [InlineData(13, "this node is not serving")]
     public async Task PublicReason_NamesALevelThatIsTooLow_ButNoNode(int level, string publicReason)
     {
         var host = new InMemoryReplicationHost(TimeProvider.System, featureLevel: level);

@@ -85,7 +85,7 @@ public sealed class RestoreCallsTests : ServiceFixture
         var restoreFailure = await FluentActions.Awaiting(() => client.Admin.RestoreBackupAsync(new MemoryStream(backupBytes))).Should().ThrowAsync<PlacementDriverException>();
 
         checkFailure.Which.Detail.Should().Be(restoreFailure.Which.Detail).And.StartWith(
-            $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 12. "
+            $"the backup was made at feature level {FeatureLevels.Newest}, and this cluster is at level 13. "
             + $"These nodes do not support level {FeatureLevels.Newest} or do not answer: node 1. ");
         olderCluster.Current.Should().BeSameAs(before);
     }

@@ -43,7 +43,7 @@ public sealed class ScrubCallsTests : ServiceFixture
     {
         var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Empty = true } };
 
-        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 12);
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } });
 
         command.Shards[0].Result!.IsEmpty.Should().BeTrue();
     }
@@ -54,7 +54,7 @@ public sealed class ScrubCallsTests : ServiceFixture
         Admin.CopyDifference[] differences = [new() { HeldPercent = 0 }, new()];
         var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Differences = { differences } } };
 
-        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, featureLevel: 12);
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } });
 
         command.Shards[0].Result!.Differences.Select(each => each.HeldPercent).Should().Equal(0, null);
     }

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Serialization;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -163,7 +164,7 @@ public sealed class RevocationTests : IAsyncLifetime
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         await using var node = await SecureServer.StartAsync(
             server.Authority, replication, options => options with { BackupDirectory = folder });
-        await Eventually.TrueAsync(() => replication.Current is { Identity: not null, FeatureLevel: 13 });
+        await Eventually.TrueAsync(() => replication.Current is { Identity: not null, FeatureLevel: FeatureLevels.Newest });
 
         // An adoption just after the handshake closes the connection, and so may cut off the first call.
         var failure = await Eventually.ResultAsync(

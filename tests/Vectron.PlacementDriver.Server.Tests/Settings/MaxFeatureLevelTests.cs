@@ -4,9 +4,9 @@ public sealed class MaxFeatureLevelTests
 {
     [Fact]
     public void Level_ThatIsNotServed_IsRefused() =>
-        TestSettingsReader.Read("-max-feature-level 11").Errors.Should().Contain("from 12 to");
+        TestSettingsReader.Read("-max-feature-level 12").Errors.Should().Contain("from 13 to");
 
     [Fact]
     public void OldestServedLevel_IsAccepted() =>
-        TestSettingsReader.Read("-max-feature-level 12").Options.MaxFeatureLevel.Should().Be(12);
+        TestSettingsReader.Read("-max-feature-level 13").Options.MaxFeatureLevel.Should().Be(13);
 }

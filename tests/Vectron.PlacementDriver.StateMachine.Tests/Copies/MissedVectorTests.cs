@@ -67,7 +67,7 @@ public sealed class MissedVectorTests
         var result = new ScrubResult(fixture.State.Revision, 150, [], []) { IsEmpty = true };
         var scrubbed = new ScrubbedShard(1, fixture.Shard.Epoch, [], [], result);
 
-        fixture.Cluster.Apply(new RecordScrub([scrubbed.WithMisses([new(3, "a")], [Old], Level13.MissedIds)]));
+        fixture.Cluster.Apply(new RecordScrub([scrubbed.WithMisses([new(3, "a")], [Old])]));
 
         fixture.Shard.GetPoorIndexWorkerIds().Should().Equal(3);
     }
@@ -133,7 +133,7 @@ public sealed class MissedVectorTests
     private void Record(ulong[]? poorIds = null, MissedVector[]? missed = null, MissedVector[]? settled = null)
     {
         var scrubbed = new ScrubbedShard(1, fixture.Shard.Epoch, [1, 2, 3], [.. poorIds ?? []])
-            .WithMisses([.. missed ?? []], [.. settled ?? []], fixture.State.FeatureLevel);
+            .WithMisses([.. missed ?? []], [.. settled ?? []]);
         fixture.Cluster.Apply(new RecordScrub([scrubbed])).IsAccepted.Should().BeTrue();
     }
 }

@@ -53,7 +53,7 @@ internal sealed record SampledScrub(RecordScrub Command, uint ReadWrites)
         var stale = Array.Find(votes, vote => vote.Blames(copy) && vote.HasValue(copy));
         var onlyLacks = stale is null && !votes.Any(vote => vote.Differs(copy) && vote.HasValue(copy));
         var finding = new CopyFinding(copy.WorkerId, CopyVerdict.None, HeldPercent: 95)
-            .WithRisk(onlyLacks, atRiskPerMille: 0, copy.State.FeatureLevel);
+            .WithRisk(onlyLacks, atRiskPerMille: 0);
         if (copy.IsMarked)
         {
             return finding;

@@ -96,8 +96,7 @@ internal static class RevokeCommand
 
     private static async Task<Report> RevokeAsync(Session session, string name, bool force, CancellationToken token)
     {
-        var now = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        var request = new RevokeNameRequest { Name = name, Force = force, CallerUnixMs = now };
+        var request = new RevokeNameRequest { Name = name, Force = force };
         if (session.Get(ChangeCommand.DryRun))
         {
             var dryRun = new DryRunRequest { RevokeName = request, SkipPlan = true };
@@ -106,13 +105,7 @@ internal static class RevokeCommand
 
         var response = (await session.Admin.RevokeNameAsync(request, call: null, token)).Value;
         var entry = response.Revocation;
-        List<string> warnings = response.Enforced ? [] : ["the node runs without TLS, so it lets everybody in"];
-        if (!entry.UntilAdmitted)
-        {
-            warnings.Add("below feature level 13, a later credential of this name works: revoke it again at level 13");
-            warnings.AddRange(await IssueWait.RunAsync(entry.IssuedUpToUnixMs, TimeProvider.System, token));
-        }
-
+        string[] warnings = response.Enforced ? [] : ["the node runs without TLS, so it lets everybody in"];
         return new RevocationReport(
             entry.Name, entry.IssuedUpToUnixMs, entry.UntilAdmitted, [.. response.Matches], [.. warnings]);
     }

@@ -80,11 +80,6 @@ internal static class PlacementCommand
         }
 
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
-        if (session.Get(Wait) && !session.Get(ChangeCommand.DryRun))
-        {
-            await VersionGuard.CheckGoalsAsync(session, cancellationToken);
-        }
-
         var oldRules = await GetRulesAsync(session, collection, cancellationToken);
 
         // Without a rule, --accept-loss and --wait still apply to the work that an earlier change has left.

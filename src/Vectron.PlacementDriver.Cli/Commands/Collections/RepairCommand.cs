@@ -29,7 +29,7 @@ internal static class RepairCommand
             ChangeWaiter.WarnOfIgnoredOptions(session, waitOptions: []);
         }
 
-        await VersionGuard.CheckRepairsAsync(session, cancellationToken);
+        await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var (plan, shardCount) = await scope.ScrubAndPlanAsync(session, options, cancellationToken);
         var requestedCount = plan.Requested.Count();
         var report = new RepairReport(Message: "", options.DryRun, shardCount, plan.Repairs)

@@ -35,7 +35,6 @@ internal static class SplitCommand
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeRisk = async (session, token) =>
             {
-                await VersionGuard.CheckSplitsAsync(session, token);
                 isBackupWaived = await LacksBackupFolderAsync(session, BuildRequest(session), token);
                 return isBackupWaived ? NoBackupFolder : null;
             },
@@ -43,7 +42,6 @@ internal static class SplitCommand
                 ? CancelAsync(session, request, token)
                 : SplitAsync(session, new(change.SplitCollection) { WithoutBackup = isBackupWaived }, token),
             IsLongRunning = true,
-            WaitsForGoal = true,
             WaitOptions = [ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption],
         }.AttachTo(command);
 

@@ -80,7 +80,6 @@ internal static class FreezeCommand
             },
             CreateObstacleFinder = session => token => FindObstaclesAsync(session, token),
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 

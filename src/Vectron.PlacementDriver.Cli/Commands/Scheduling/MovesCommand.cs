@@ -54,7 +54,6 @@ internal static class MovesCommand
             Execute = (session, change, cancellationToken) =>
                 StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
@@ -98,7 +97,6 @@ internal static class MovesCommand
             },
             Execute = CancelAsync,
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 

@@ -47,7 +47,6 @@ internal static class PlanCommand
             }),
             Execute = ApplyAsync,
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 

@@ -15,7 +15,6 @@ internal static class RebalanceCommand
         BuildRequests = ChangeCommand.SingleRequest(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
         Execute = ExecuteAsync,
         IsLongRunning = true,
-        WaitsForGoal = true,
     }.AttachTo(new Command("rebalance", "Starts a round of balancing that makes only safe moves"));
 
     private static async Task<ChangeCommand.Result> ExecuteAsync(

@@ -50,7 +50,7 @@ internal static class SchedulingCommand
         }.AttachTo(command);
     }
 
-    // The pause of repairs covers those of copies, which clusters below feature level 13 do not know.
+    // The pause of repairs covers those of copies.
     private static string[] Expand(string kind) => kind == AllKinds ? [.. Kinds.Except([CopyRepairKind])] : [kind];
 
     private static async Task<string?> DescribeReplacedReasonsAsync(

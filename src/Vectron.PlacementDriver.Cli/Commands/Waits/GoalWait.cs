@@ -38,13 +38,10 @@ internal sealed class GoalWait(
     public bool ShowsEstimate { get; init; }
 
     /// <summary>Asks the driver once.</summary>
-    /// <exception cref="RefusedException">The node is too old to judge a goal.</exception>
     public static async Task<GetProgressResponse> AskAsync(Session session, Goal? goal, CancellationToken token)
     {
         var answer = await session.Admin.GetProgressAsync(new GetProgressRequest { Goal = goal }, null, token);
-        return goal is not null && answer.Value.Verdict == GoalVerdict.Unspecified
-            ? throw VersionGuard.RefuseWait("a node runs a release before 3.0.0")
-            : answer.Value;
+        return answer.Value;
     }
 
     /// <summary>Adds this wait to a command's result. Without a stall reporter, it shows the driver's reason.</summary>

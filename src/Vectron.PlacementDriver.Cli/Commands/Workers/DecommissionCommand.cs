@@ -36,14 +36,12 @@ internal static class DecommissionCommand
             Execute = ExecuteAsync,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 
     // A decommission discards the same copies as a drain of each worker.
     private static async Task<string?> DescribeRiskAsync(Session session, string[] ids, CancellationToken token)
     {
-        await VersionGuard.CheckDecommissionsAsync(session, token);
         var risks = new List<string?>();
         foreach (var id in ids.Distinct())
         {

@@ -51,7 +51,6 @@ internal static class DiskLostCommand
             GetDryRunNotes = (session, cancellationToken) =>
                 StopImpactNotes.FetchAsync(session, session.GetRequired(id), cancellationToken),
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 

@@ -46,7 +46,6 @@ internal static class DrainCommand
             },
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
-            WaitsForGoal = true,
         }.AttachTo(command);
     }
 

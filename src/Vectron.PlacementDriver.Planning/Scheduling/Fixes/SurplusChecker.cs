@@ -123,7 +123,7 @@ internal sealed class SurplusChecker : ShardChecker
                 + ". Otherwise run " + scrub + " again";
         }
 
-        // Below feature level 13, the state does not record a confirmation as empty.
+        // An older release has stored this scrub, and did not record a confirmation as empty.
         var hint = shard.Scrub is { WasEmpty: true, Emptiness: null }
             ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
             : "Under writes each removal needs a new scrub, so keep " + ShellCommand.Of("scrub --all --follow")

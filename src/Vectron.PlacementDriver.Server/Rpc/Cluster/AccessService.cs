@@ -78,8 +78,7 @@ internal sealed class AccessService(
         }
 
         // A block covers all dates, so the caller's clock would only delay the admission.
-        var blocks = state.FeatureLevel >= Level13.LastingRevocations;
-        var command = new RevokeName(request.Name, ChooseTime(blocks ? 0 : request.CallerUnixMs));
+        var command = new RevokeName(request.Name, time.GetUtcNow().ToUnixTimeMilliseconds());
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);
         return new RevokeNameResponse
         {

@@ -8,15 +8,15 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 internal static class ScrubRequests
 {
     /// <summary>Converts a request. The command is not validated yet.</summary>
-    public static RecordScrub ToCommand(Wire.RecordScrubRequest request, int featureLevel) =>
-        new([.. request.Shards.Select(shard => ToShard(shard, featureLevel))]);
+    public static RecordScrub ToCommand(Wire.RecordScrubRequest request) =>
+        new([.. request.Shards.Select(ToShard)]);
 
-    private static ScrubbedShard ToShard(Wire.ScrubbedShard shard, int featureLevel)
+    private static ScrubbedShard ToShard(Wire.ScrubbedShard shard)
     {
-        var result = shard.Result is null ? null : ToResult(shard.Result, featureLevel);
+        var result = shard.Result is null ? null : ToResult(shard.Result);
         var scrubbed = new ScrubbedShard(
             shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], result);
-        return scrubbed.WithMisses(ToStorable(shard.MissedVectors), ToStorable(shard.SettledVectors), featureLevel);
+        return scrubbed.WithMisses(ToStorable(shard.MissedVectors), ToStorable(shard.SettledVectors));
     }
 
     private static ImmutableArray<MissedVector> ToStorable(IEnumerable<Wire.MissedVector> vectors) =>
@@ -26,22 +26,22 @@ internal static class ScrubRequests
             .Select(vector => new MissedVector(vector.WorkerId, vector.VectorId)),
     ];
 
-    private static ScrubResult ToResult(Wire.ScrubResult message, int featureLevel)
+    private static ScrubResult ToResult(Wire.ScrubResult message)
     {
         var start = message.Start ?? new Wire.ScrubStart();
         var result = new ScrubResult(
             start.Revision,
             start.AppliedIndex,
-            [.. message.Findings.Select(finding => ToFinding(finding, featureLevel))],
+            [.. message.Findings.Select(ToFinding)],
             [.. message.Differences.Select(ToDifference)]);
         return message.Empty ? result with { IsEmpty = true } : result;
     }
 
-    private static CopyFinding ToFinding(Wire.CopyFinding message, int featureLevel)
+    private static CopyFinding ToFinding(Wire.CopyFinding message)
     {
         var finding = new CopyFinding(
             message.WorkerId, (CopyVerdict)message.Verdict, message.HeldPercent, KeepIfStorable(message.VectorId));
-        return finding.WithRisk(message.OnlyLacks, message.AtRiskPerMille, featureLevel);
+        return finding.WithRisk(message.OnlyLacks, message.AtRiskPerMille);
     }
 
     private static CopyDifference ToDifference(Wire.CopyDifference message)

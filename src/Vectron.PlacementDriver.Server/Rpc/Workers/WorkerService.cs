@@ -115,7 +115,7 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
         var snapshot = await reader.ReadAsync(context);
-        var reported = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
+        var reported = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request));
 
         // If an operator confirmed a worker's copies after the scrub began, the scrub's readings of that worker are
         // outdated. The state machine would drop them too, but the caller must learn whose they were.

@@ -18,5 +18,5 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly backups.md
 # The flag that keeps a downgrade possible. The manual leaves out the node's other flags.
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
-as=node example upgrading.md '-max-feature-level 12' >>node.log &
-await prints 'feature level 12' vectron-pd status
+as=node example upgrading.md '-max-feature-level 13' >>node.log &
+await prints 'feature level 13' vectron-pd status
