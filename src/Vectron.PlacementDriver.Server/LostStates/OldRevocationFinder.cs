@@ -7,7 +7,6 @@ using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.State;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Server.LostStates;

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Copies;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;

@@ -1,7 +1,6 @@
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.History;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Server.Scheduling;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 

@@ -6,14 +6,14 @@ namespace Vectron.PlacementDriver.StateMachine.Legacy;
 /// <summary>The rules for copies at each of the feature levels 1 to 4.</summary>
 internal static class OldCopyRules
 {
-    private static readonly CopyRules Level1 = new Level1CopyRules();
-    private static readonly CopyRules Level3 = new Level3CopyRules();
-    private static readonly CopyRules Level4 = new Level4CopyRules();
+    private static readonly CopyRules OfLevel1 = new Level1CopyRules();
+    private static readonly CopyRules OfLevel3 = new Level3CopyRules();
+    private static readonly CopyRules OfLevel4 = new Level4CopyRules();
 
     public static CopyRules Of(int featureLevel) => featureLevel switch
     {
-        >= Level4.ProvenRemovals => Level4,
-        >= Level2.CompleteCopies => Level3,
-        _ => Level1,
+        >= Level4.ProvenRemovals => OfLevel4,
+        >= Level2.CompleteCopies => OfLevel3,
+        _ => OfLevel1,
     };
 }

@@ -46,17 +46,14 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     // rules of the draft's level, so it matters whether it comes before or after a raise.
     private void RaiseLevelAndConvertState(PlacementDraft draft)
     {
-        const int Level4 = Level4.ProvenRemovals;
-        const int Level5 = Level5.CopyReasons;
-
-        if (draft.FeatureLevel < Level4 && Level >= Level4)
+        if (draft.FeatureLevel < Level4.ProvenRemovals && Level >= Level4.ProvenRemovals)
         {
             Level3Copies.ReviewSearchCopies(draft);
-            draft.RaiseFeatureLevel(Level4);
+            draft.RaiseFeatureLevel(Level4.ProvenRemovals);
             Level3Copies.ConvertToLevel4(draft);
         }
 
-        if (draft.FeatureLevel < Level5 && Level >= Level5)
+        if (draft.FeatureLevel < Level5.CopyReasons && Level >= Level5.CopyReasons)
         {
             Level4Upgrade.ConvertToReasons(draft); // Converts the copies from level 4 to level 5.
             draft.RaiseFeatureLevel(Level);

@@ -9,11 +9,11 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Copies;
 /// <summary>The leader, worker 2, reports index 0 after a follower has reported the shard's first writes.</summary>
 public sealed class RepeatedHeartbeatTests
 {
-    private const int Level10 = Level11.RepeatedHeartbeats - 1;
+    private const int AtLevel10 = Level11.RepeatedHeartbeats - 1;
 
     [Theory]
     [InlineData(FeatureLevels.Newest, false)]
-    [InlineData(Level10, true)]
+    [InlineData(AtLevel10, true)]
     public void Leader_ThatHasRunSinceBeforeTheFirstWrite_CausesGapsOnlyAtLevel10(int featureLevel, bool hasGaps)
     {
         var fixture = StartUnwrittenAndRestarted(featureLevel);

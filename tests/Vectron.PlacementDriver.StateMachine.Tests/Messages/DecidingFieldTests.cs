@@ -15,9 +15,9 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Messages;
 /// </summary>
 public sealed class DecidingFieldTests
 {
-    private const int Level13 = Level13.DecidingFields;
+    private const int AtLevel13 = Level13.DecidingFields;
 
-    public static TheoryData<int> Levels => [Level13 - 1, Level13];
+    public static TheoryData<int> Levels => [AtLevel13 - 1, AtLevel13];
 
     [Theory]
     [MemberData(nameof(Levels))]
@@ -74,7 +74,7 @@ public sealed class DecidingFieldTests
     [Fact]
     public void Confirmation_FromBeforeTheOldestEntryAtTheRaise_IsOutdated()
     {
-        var fixture = new SingleShardFixture(featureLevel: Level13 - 1);
+        var fixture = new SingleShardFixture(featureLevel: AtLevel13 - 1);
         var confirmation = fixture.CreateConfirmation(3);
         fixture.ReportAppliedIndex(151, 3);
         fixture.Cluster.Machine.Restore(fixture.State with { History = HistoryLedger.Empty });
@@ -102,9 +102,9 @@ public sealed class DecidingFieldTests
     }
 
     [Theory]
-    [InlineData(Level13 - 1, true)]
-    [InlineData(Level13, true)]
-    [InlineData(Level13, false)]
+    [InlineData(AtLevel13 - 1, true)]
+    [InlineData(AtLevel13, true)]
+    [InlineData(AtLevel13, false)]
     public void SearchOnlyWorker_PassesAScrub_UnlessItHasRestartedSince(int level, bool restarts)
     {
         var fixture = new SingleShardFixture(featureLevel: level);
@@ -137,7 +137,7 @@ public sealed class DecidingFieldTests
     [Fact]
     public void Restore_OfAnOlderBackup_FillsTheFields()
     {
-        var fixture = new SingleShardFixture(trustsReplicas: true, featureLevel: Level13 - 1);
+        var fixture = new SingleShardFixture(trustsReplicas: true, featureLevel: AtLevel13 - 1);
         fixture.Cluster.Apply(fixture.CreateConfirmation(3)).Message.Should().BeEmpty();
         var confirmedRevision = fixture.State.Revision;
         fixture.Cluster.Apply(new MoveReplica(1, 1, 4)).Message.Should().BeEmpty();
@@ -152,7 +152,7 @@ public sealed class DecidingFieldTests
 
     private static void RaiseAndEraseTexts(TestCluster cluster)
     {
-        cluster.Apply(new RaiseFeatureLevel(Level13)).Message.Should().BeEmpty();
+        cluster.Apply(new RaiseFeatureLevel(AtLevel13)).Message.Should().BeEmpty();
         foreach (var shard in cluster.Current.Shards.Values.Where(shard => shard.IsMoving))
         {
             cluster.SetShard(shard with { Move = shard.Move! with { Reason = CodedMessage.Empty } });
