@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.Cluster.Tests;
 
 /// <summary>Kills, pauses or stops nodes of a three-process cluster while clients use all three.</summary>
+[Trait("Subject", "Consensus")]
 public sealed class FailoverTests(ITestOutputHelper output)
 {
     private const int WritesBetweenFaults = 30;

@@ -5,7 +5,6 @@ using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Workers;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Scrubbing.Tests;
 

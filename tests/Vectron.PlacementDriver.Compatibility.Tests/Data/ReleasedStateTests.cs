@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Compatibility.Tests.Data;
 
 /// <summary>Given the data that a release stored, this build returns the same responses as that release.</summary>
+[Trait("Subject", "Replay")]
 public sealed class ReleasedStateTests
 {
     /// <summary>The sources in which a collection was created with an idempotency key.</summary>

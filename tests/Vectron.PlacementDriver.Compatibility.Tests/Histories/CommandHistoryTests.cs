@@ -4,6 +4,7 @@ namespace Vectron.PlacementDriver.Compatibility.Tests.Histories;
 /// During an upgrade, nodes of two versions apply the same entries and must reach byte-identical states. These tests
 /// replay recorded entries and compare their effects with the effects that the release recorded.
 /// </summary>
+[Trait("Subject", "Replay")]
 public sealed class CommandHistoryTests
 {
     // A recording is never edited. To fill its gaps, a later release records more histories in its own folder.

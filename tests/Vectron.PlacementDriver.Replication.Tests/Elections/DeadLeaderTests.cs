@@ -6,6 +6,7 @@ using static Vectron.PlacementDriver.Replication.Tests.Elections.ElectionCluster
 namespace Vectron.PlacementDriver.Replication.Tests.Elections;
 
 /// <summary>Tests the early election after the leader's process has ended.</summary>
+[Trait("Subject", "Consensus")]
 public sealed class DeadLeaderTests
 {
     [Theory]

@@ -78,6 +78,7 @@ public sealed class LogConversionTests : IDisposable
     [Theory]
     [InlineData("metadata", 128)]
     [InlineData("data", 3)]
+    [Trait("Subject", "Consensus")]
     public async Task Open_WithATruncatedPage_IsRefused(string pageFolder, int keptBytes)
     {
         await LegacyDirectory.WriteAsync(folder.Path, CreateEntries(1, 1, 1));

@@ -51,6 +51,7 @@ public sealed class PendingBatchTests
     /// </summary>
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task Batch_WhoseEntryWasReplacedByAnotherLeader_GetsNoOutcome()
     {
         await using var cluster = await TestCluster.StartAsync(3);

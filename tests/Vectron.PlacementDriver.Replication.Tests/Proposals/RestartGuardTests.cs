@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Replication.Tests.Nodes;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;

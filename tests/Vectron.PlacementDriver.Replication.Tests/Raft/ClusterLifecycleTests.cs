@@ -112,6 +112,7 @@ public sealed class ClusterLifecycleTests
     }
 
     [Fact]
+    [Trait("Subject", "Consensus")]
     public async Task Replicate_OfAnEntryThatCannotBeApplied_FailsTheNodeAndEndsLeadership()
     {
         await using var cluster = await TestCluster.StartAsync(1);

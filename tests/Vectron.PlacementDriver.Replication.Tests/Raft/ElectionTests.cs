@@ -10,6 +10,7 @@ public sealed class ElectionTests
 {
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task Election_WhenOneNodeHasALongerLogAndTheOtherALaterTerm_ElectsTheNodeWithTheLongerLog()
     {
         await using var cluster = await TestCluster.StartAsync(3);

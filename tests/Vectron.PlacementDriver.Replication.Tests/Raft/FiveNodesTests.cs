@@ -13,6 +13,7 @@ public sealed class FiveNodesTests
 {
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task Write_OnLeaderWithOneFollower_IsNotCommitted()
     {
         await using var cluster = await TestCluster.StartAsync(5);

@@ -107,6 +107,7 @@ public sealed class MembershipTests
 
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task ProveLeadership_OfAPartitionedLeader_ReturnsNoIndex()
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -187,6 +188,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Subject", "Consensus")]
     public async Task Replicate_WithTheTermOfAnEarlierLeadership_AppendsNothing()
     {
         await using var cluster = await TestCluster.StartAsync(1);

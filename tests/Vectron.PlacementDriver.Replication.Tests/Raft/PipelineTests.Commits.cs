@@ -92,6 +92,7 @@ public sealed partial class PipelineTests
     }
 
     [Fact]
+    [Trait("Subject", "Consensus")]
     public async Task Response_ForEntriesOfEarlierTermsOnly_DoesNotCountTowardACommit()
     {
         log.Append(3, "old");

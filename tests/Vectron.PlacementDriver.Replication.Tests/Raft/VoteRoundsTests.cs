@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Raft;
 
+[Trait("Subject", "Consensus")]
 public sealed class VoteRoundsTests
 {
     private static readonly ClusterMemberId[] Members = [.. Enumerable.Range(1, 3).Select(id => PeerIdentity.ToMemberId((ulong)id, Guid.NewGuid()))];

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.Storage;
 
 /// <summary>A node refuses to start if a file is missing or damaged, and names that file.</summary>
+[Trait("Subject", "Consensus")]
 public sealed class LossAndDamageTests
 {
     [Theory]

@@ -24,6 +24,7 @@ public sealed class NodeLogTests
 
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task Commit_ByConcurrentCallers_CompletesForEveryCaller()
     {
         await using var opened = await LogFixture.OpenAsync();

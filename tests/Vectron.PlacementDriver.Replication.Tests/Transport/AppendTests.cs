@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Tests.Transport;
 public sealed class AppendTests
 {
     [Fact]
+    [Trait("Subject", "Consensus")]
     public async Task AppendEntries_WhileTheFlushStalls_IsNotAcknowledged()
     {
         var stall = new Stall();
@@ -43,6 +44,7 @@ public sealed class AppendTests
     }
 
     [Fact]
+    [Trait("Subject", "Consensus")]
     public async Task AppendEntries_DuplicateArrivingLate_KeepsNewerAcknowledgedEntries()
     {
         await using var follower = await StandaloneFollower.StartAsync();

@@ -111,6 +111,7 @@ public sealed class SnapshotTransferTests
 
     [Fact]
     [Trait("Category", "Long")]
+    [Trait("Subject", "Consensus")]
     public async Task Snapshot_SentToASlowFollower_DoesNotBlockTheLeader()
     {
         await using var cluster = await TestCluster.StartAsync(3, options => options with { SnapshotInterval = 20 });

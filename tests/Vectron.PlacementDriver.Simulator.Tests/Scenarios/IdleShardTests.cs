@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>Restarts the workers of shards whose last write is in a snapshot, and then drains one of them.</summary>
+[Trait("Subject", "Copies")]
 public sealed class IdleShardTests
 {
     private static readonly TimeSpan DrainAt = TimeSpan.FromMinutes(3);

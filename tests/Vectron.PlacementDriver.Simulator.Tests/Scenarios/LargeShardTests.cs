@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// Restarts and drains the workers of one shard that is slow to open and to copy. A gateway with the recommended caches
 /// writes and searches ten times a second.
 /// </summary>
+[Trait("Subject", "Copies")]
 public sealed class LargeShardTests(ITestOutputHelper output)
 {
     private const int ShortLog = 50;

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>Workers open their shards slowly or are cut off from their groups while a gateway calls them.</summary>
+[Trait("Subject", "Copies")]
 public sealed class ParticipationTests
 {
     private static readonly Scenario ShortCaches = new()

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>Plays the steps <c>lose_writes</c>, <c>scrub</c> and <c>repair</c> on one shard.</summary>
+[Trait("Subject", "Copies")]
 public sealed class RepairStepTests
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
 /// <summary>Scenarios with workers that announce <c>rejoin</c>.</summary>
 [Trait("Category", "Long")]
+[Trait("Subject", "Copies")]
 public sealed class ReturnTests(ITestOutputHelper output)
 {
     private const int Rounds = 20;

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// A gateway searches continuously while workers die, return and restart. Each search goes to one address from the
 /// gateway's cached routes.
 /// </summary>
+[Trait("Subject", "Copies")]
 public sealed class SearchTests
 {
     // Extra time, because old routes may still be on their way to the gateway when the driver notices the dead worker.

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 
+[Trait("Subject", "Copies")]
 public sealed class WipedWorkerTests
 {
     /// <summary>

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 /// <content>Explores shards whose last write is in a snapshot, so a restart can cost a replica its index.</content>
 public sealed partial class ExhaustiveTests
 {
-    private const int Level9 = Level10.IndexedSnapshots - 1;
+    private const int AtLevel9 = Level10.IndexedSnapshots - 1;
 
     private static readonly string[] EventsOfIdleShards =
         ["is drained", "stops", "starts", "restarts", "loses its disk", "misses 20 writes and 100 elections"];
@@ -17,7 +17,7 @@ public sealed partial class ExhaustiveTests
     [InlineData("loses its disk")]
     public void Explore_AllForgotTheirIndexAtLevel9_FindsAMoveThatCannotFillItsTarget(string cause)
     {
-        var start = StartIdle(Level9, forgetsIndex: true, restartedCount: 3);
+        var start = StartIdle(AtLevel9, forgetsIndex: true, restartedCount: 3);
 
         var counterexamples = new Explorer(depth: 1, interruptions: 0) { Filter = ConcernsIndexes }
             .FindCounterexamples(start);
@@ -29,7 +29,7 @@ public sealed partial class ExhaustiveTests
     [Fact]
     public void Drain_AllRestartBeforeTheSnapshotAtLevel9_TradesACompleteCopyForAnEmptyOne()
     {
-        var world = DrainWithRestartBeforeSnapshot(Level9);
+        var world = DrainWithRestartBeforeSnapshot(AtLevel9);
 
         world.Rules.Violation.Should().NotBeNull();
         world.Group.Members.Where(world.Group.HoldsAllVectors).Should().Equal(2, 3);
@@ -45,7 +45,7 @@ public sealed partial class ExhaustiveTests
     }
 
     [Theory]
-    [InlineData(Level9, true)]
+    [InlineData(AtLevel9, true)]
     [InlineData(FeatureLevels.Newest, false)]
     public void Return_OfAMemberThatMissedWritesToALeaderWithoutIndex_IsRoutedOnlyAtLevel9(int level, bool isRouted)
     {
@@ -61,7 +61,7 @@ public sealed partial class ExhaustiveTests
     }
 
     [Theory]
-    [InlineData(Level9)]
+    [InlineData(AtLevel9)]
     [InlineData(FeatureLevels.Newest)]
     public void Drain_AfterARestartOfWorkersThatKeepTheirIndex_EndsWithoutAWriteOrAScrub(int featureLevel)
     {

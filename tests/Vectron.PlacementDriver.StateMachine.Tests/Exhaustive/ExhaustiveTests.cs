@@ -9,10 +9,11 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 
 /// <summary>Checks <see cref="SafetyRules"/> for every short sequence of events that can happen to one shard.</summary>
+[Trait("Subject", "Copies")]
 public sealed partial class ExhaustiveTests(ITestOutputHelper output)
 {
-    private const int Level3 = Level4.ProvenRemovals - 1;
-    private const int Level4 = Level5.Participation - 1;
+    private const int AtLevel3 = Level4.ProvenRemovals - 1;
+    private const int AtLevel4 = Level5.Participation - 1;
 
     private static readonly int ExtraDepth = int.Parse(Environment.GetEnvironmentVariable("VECTRON_EXTRA_DEPTH") ?? "0", CultureInfo.InvariantCulture);
 
@@ -32,7 +33,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Explore_AfterAnUpgradeWithEmptyCopies_FindsNothing()
     {
-        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 1, writeCount: 20);
+        var start = Start(AtLevel3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 1, writeCount: 20);
         WorldEvent.HoldElections.Apply(start);
         WorldEvent.SetFactor(3).Apply(start);
         Explorer.RunUntilRest(start);
@@ -46,7 +47,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Explore_AfterAnUpgradeJustBeforeAnUnsafeRemoval_FindsNothing()
     {
-        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
+        var start = Start(AtLevel3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
         WorldEvent.HoldElections.Apply(start);
         start.Apply(new DrainWorker(1));
         for (var i = 0; i < 10 && start.Shard.Move?.Phase != MovePhase.RemovalDue; i++)
@@ -69,7 +70,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [Fact]
     public void Explore_StopsAndALowerFactorAtLevel3_FindsALostMajority()
     {
-        var start = Start(Level3, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
+        var start = Start(AtLevel3, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
 
         var counterexample = new Explorer(depth: 3, interruptions: 0) { Filter = IsStopOrFactor3 }.FindCounterexamples(start).First();
 
@@ -80,7 +81,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [Fact]
     public void Explore_AShortLogAtLevel3_FindsThatADrainLosesACopy()
     {
-        var start = Start(Level3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
+        var start = Start(AtLevel3, hasFullSnapshots: false, workerCount: 4, replicationFactor: 3, writeCount: 20);
 
         var counterexample = new Explorer(depth: 2, interruptions: 0).FindCounterexamples(start).First();
 
@@ -108,7 +109,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [InlineData("crashes and is suspected")]
     public void Explore_WithTheStopRuleOfLevel4_FindsAnUnsafeStop(string fault)
     {
-        var start = Start(Level4, hasFullSnapshots: true, workerCount: 3, replicationFactor: 3, writeCount: 20);
+        var start = Start(AtLevel4, hasFullSnapshots: true, workerCount: 3, replicationFactor: 3, writeCount: 20);
 
         // Forecasts do not depend on the feature level, so the former rule is repeated here.
         start.Rules.CanStop = (state, id) => state.Shards[ModelGroup.ShardId] is var shard
@@ -121,7 +122,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [Fact]
     public void Explore_CutOffMembersAndALowerFactorAtLevel4_FindsALostMajority()
     {
-        var start = Start(Level4, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
+        var start = Start(AtLevel4, hasFullSnapshots: true, workerCount: 5, replicationFactor: 5, writeCount: 20);
         var explorer = new Explorer(depth: 3, interruptions: 0) { Filter = next => next.Name == "factor 3" || next.Name.EndsWith("from its group", StringComparison.Ordinal) };
 
         explorer.FindCounterexamples(start).First().Kind.Should().Be(ViolationKind.MajorityLost);
@@ -138,7 +139,7 @@ public sealed partial class ExhaustiveTests(ITestOutputHelper output)
     [InlineData(nameof(ViolationKind.RemovedWithoutScrub), "factor 1 during a scrub")]
     [InlineData(nameof(ViolationKind.LeftOutOfRoute), "repeats an old report")]
     public void Explore_BlipsOldReportsAndScrubsAtLevel4_FindsViolations(string kind, string cause) =>
-        new Explorer(depth: 1, interruptions: 0) { Filter = ConcernsScrubs }.FindCounterexamples(StartWithScrubRules(Level4))
+        new Explorer(depth: 1, interruptions: 0) { Filter = ConcernsScrubs }.FindCounterexamples(StartWithScrubRules(AtLevel4))
             .Should().Contain(found => found.Kind.ToString() == kind && found.Events.Contains(cause, StringComparison.Ordinal));
 
     private static bool ConcernsScrubs(WorldEvent next) =>
