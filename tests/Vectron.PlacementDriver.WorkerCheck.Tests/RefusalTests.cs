@@ -20,7 +20,7 @@ public sealed class RefusalTests : IDisposable
 
     [LinuxTheory(Sandbox.Reason)]
     [InlineData("--help", "*vectron-worker-check <PROGRAM> [<CHANGE>...]*")]
-    [InlineData("--version", "3.*")]
+    [InlineData("--version", "4.*")]
     public async Task HelpAndVersion_NeedNoProgram(string option, string output)
     {
         var run = await sandbox.RunAsync(option);

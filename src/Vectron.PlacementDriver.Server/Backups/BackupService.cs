@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Defences.LargeReads;

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Defences.Memory;
-using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
 

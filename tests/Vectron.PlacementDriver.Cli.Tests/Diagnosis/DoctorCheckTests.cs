@@ -53,7 +53,7 @@ public sealed class DoctorCheckTests
     [InlineData("spelling", "advertised", nameof(DoctorSeverity.Error), "the same address n2:9190, also written as N2.:09190", "its own -advertise-grpc-addr")]
     [InlineData("all-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 2, although this version supports level 3", "without -max-feature-level")]
     [InlineData("one-at-lower-level", "feature-level", nameof(DoctorSeverity.Warning), "stays at feature level 1: these nodes do not support a higher level or do not answer: node 3", "upgrade each listed node")]
-    [InlineData("version", "version", nameof(DoctorSeverity.Warning), "2.0.0 on node 1, node 2; 2.1.0 on node 3",
+    [InlineData("version", "version", nameof(DoctorSeverity.Warning), "3.0.0 on node 1, node 2; 3.1.0 on node 3",
         "finish the upgrade")]
     public void NodeChecks_DriverWithAProblem_ReportTheProblemAndARemedy(
         string variant, string check, string severity, string expectedProblem, string expectedRemedy) =>

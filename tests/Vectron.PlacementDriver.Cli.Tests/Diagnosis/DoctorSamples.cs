@@ -16,6 +16,7 @@ internal static class DoctorSamples
     public static GetClusterStatusResponse CreateClusterStatus(string variant = "")
     {
         var status = new GetClusterStatusResponse { LeaderNodeId = 1, Counts = new ClusterCounts(), ClockUnixMs = Now.ToUnixTimeMilliseconds() };
+        status.Sizes = new ClusterSizes();
         status.Nodes.AddRange(Enumerable.Range(1, 4).Select(CreateNodeStatus).Take(variant is "four" or "non-member" ? 4 : 3));
         var lastNode = status.Nodes[^1];
         switch (variant)
@@ -56,7 +57,7 @@ internal static class DoctorSamples
             case "spelling": lastNode.GrpcAddress = "N2.:09190"; break;
             case "all-at-lower-level": foreach (var node in status.Nodes) { node.MaxFeatureLevel = 2; } (status.FeatureLevel, status.NewestFeatureLevel) = (2, 3); break;
             case "notice": lastNode.Notices.Add("two workers register with the same raft address w1:9191"); break;
-            case "version": lastNode.Version = "2.1.0"; break;
+            case "version": lastNode.Version = "3.1.0"; break;
             case "non-member": lastNode.Member = false; break;
             case "one-machine":
                 foreach (var node in status.Nodes)
@@ -77,7 +78,7 @@ internal static class DoctorSamples
         GrpcAddress = $"n{id}:9190",
         RaftAddress = $"n{id}:7001",
         Member = true,
-        Version = "2.0.0",
+        Version = "3.0.0",
         CommitIndex = 50_000,
         AppliedIndex = 50_000,
         DiskFreeBytes = 50 * GiB,

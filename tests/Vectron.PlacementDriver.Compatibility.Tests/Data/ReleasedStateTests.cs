@@ -59,7 +59,11 @@ public sealed class ReleasedStateTests
         // New clusters now get one shard for each collection. The stored value must still be the same.
         releasedResponses!["GetSettings { }"]!["settings"]![0]!["defaultValue"] = "1";
         RemoveRoutesToStoppedReplicas(releasedResponses, state);
-        RemoveSettingsFromHistory(releasedResponses, responses);
+        if (state.FeatureLevel < Level13.LastingHistory)
+        {
+            RemoveSettingsFromHistory(releasedResponses, responses);
+        }
+
         var differences = JsonSubset.FindDifferences(releasedResponses, responses).ToArray();
         differences.Should().BeEmpty("data written by the released program must be read without any loss");
     }

@@ -4,10 +4,8 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
-using Vectron.PlacementDriver.Testing.States;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Routes;
 

@@ -12,7 +12,7 @@ public sealed class EntryPointTests
         var (exitCode, output, error) = await RunAsync("-version");
 
         exitCode.Should().Be(ServerExitCode.Ok);
-        output.Should().StartWith("vectron-placementdriver 3.");
+        output.Should().StartWith("vectron-placementdriver 4.");
         error.Should().BeEmpty();
     }
 

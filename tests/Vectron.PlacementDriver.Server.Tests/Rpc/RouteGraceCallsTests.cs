@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Tests.Watching;
-using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -13,17 +12,12 @@ public sealed class RouteGraceCallsTests
     [Fact]
     public async Task UnsetGrace_IsShownToReadersAndWatchersAsItApplies()
     {
-        const int FormerLevel = 11;
         var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
-        var cluster = new InMemoryReplicationHost(time, featureLevel: FormerLevel) { MaxFeatureLevel = FormerLevel };
+        var cluster = new InMemoryReplicationHost(time);
         await using var server = await RunningServer.StartAsync(cluster, time);
         await Eventually.TrueAsync(() => cluster.Current.Identity is not null);
         var client = new ClusterService.ClusterServiceClient(server.Channel);
         await using var watch = new WatchStream(server.Grpc, new WatchRequest());
-        (await ReadWatchedAsync(watch)).Should().Be(2_000);
-        (await ReadAsync(client)).Should().Be((2_000, 2_000));
-
-        cluster.Apply(new RaiseFeatureLevel(FeatureLevels.Newest));
 
         (await ReadWatchedAsync(watch)).Should().Be(32_000);
         (await ReadAsync(client)).Should().Be((32_000, 32_000));

@@ -120,7 +120,7 @@ public sealed class MissedVectorTests
     public void Finding_AtLevel12_HasNoVector()
     {
         fixture = new(featureLevel: Level13.MissedIds - 1);
-        Record(poorIds: [2], missed: [Old]);
+        Record(poorIds: [2]);
         Index.Should().Be((true, null));
 
         Record();

@@ -182,7 +182,7 @@ public sealed class ReturnTests
 
         Cluster.Current.GetReplica(Shard, 1).Should().Match<Replica>(replica =>
             !replica.IsMarked && !replica.HasPoorIndex && !replica.IsInitialMember && replica.AppliedIndex == 0
-            && replica.VectorCount == null && replica.OutsideSinceUnixMs == null);
+            && replica.Worker!.CountVectors(replica.Shard.Id) == null && replica.OutsideSinceUnixMs == null);
         Shard.PlacedByHand.Should().BeNull();
         Shard.Scrub!.ComparedIds.Should().Equal(2, 3);
         Shard.Scrub.Differences.Should().BeNull();

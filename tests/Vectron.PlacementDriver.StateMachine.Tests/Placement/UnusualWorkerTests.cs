@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
@@ -40,7 +41,7 @@ public sealed class UnusualWorkerTests
 
     [Fact]
     public void UnlistedWorker_HasNoVectorCount() =>
-        cluster.Current.GetReplica(cluster.Shard(1), 9).VectorCount.Should().BeNull();
+        Level12CountProof.FindCount(cluster.Current.GetReplica(cluster.Shard(1), 9)).Should().BeNull();
 
     [Fact]
     public void WorkerInARackWithoutCandidates_StillOccupiesItsZone()
