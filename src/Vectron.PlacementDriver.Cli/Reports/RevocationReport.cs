@@ -17,8 +17,7 @@ internal sealed record RevocationReport(
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var extent = UntilAdmitted ? "until it is admitted again" : $"up to {Display.FormatTime(IssuedUpToUnixMs)}";
-        console.WriteLine($"Revoked every certificate and token of '{Name}', {extent}.");
+        console.WriteLine($"Revoked every certificate and token of '{Name}', until it is admitted again.");
         console.WriteLine(
             Matches.IsEmpty ? "It matches no credential that a node knows." : $"Matched: {string.Join(", ", Matches)}");
         foreach (var warning in Warnings)

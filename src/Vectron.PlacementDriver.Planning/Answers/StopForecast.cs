@@ -30,7 +30,9 @@ public sealed record StopForecast
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 
-    /// <summary>Shards that would keep their quorum, but be left with one live and credible copy, sorted by id.</summary>
+    /// <summary>
+    /// Shards that would keep their quorum, but be left with one live and credible copy, sorted by id.
+    /// </summary>
     public required ImmutableArray<ulong> ShardsKeepingOneCopy { get; init; }
 
     /// <summary>Shards that already have no quorum, sorted by id.</summary>

@@ -36,5 +36,6 @@ internal static class NewCopies
         ShardContents.HasJoinedUnproven(replica) && !IsProven(replica);
 
     private static bool IsProven(Replica replica) =>
-        replica.Worker is { } worker && WorkerCopies.IsCredibleIgnoringTrustSetting(replica.State, replica.Shard, worker);
+        replica.Worker is { } worker
+        && WorkerCopies.IsCredibleIgnoringTrustSetting(replica.State, replica.Shard, worker);
 }

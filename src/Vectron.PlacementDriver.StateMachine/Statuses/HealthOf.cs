@@ -38,7 +38,8 @@ public static class HealthOf
     public static bool IsDead(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsDead;
 
     /// <inheritdoc cref="Replica.IsCredible"/>
-    public static bool IsCredible(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsCredible;
+    public static bool IsCredible(this IPlacementState state, Shard shard, ulong workerId) =>
+        state.GetReplica(shard, workerId).IsCredible;
 
     /// <summary>Whether a shard's last leader is serving, and the members have not been without a leader for long.</summary>
     internal static bool HasLeader(this IPlacementState state, Shard shard)

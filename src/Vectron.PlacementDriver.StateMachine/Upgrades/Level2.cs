@@ -34,7 +34,9 @@ internal static class Level2
     /// </summary>
     public const int NonEmptyAssignmentLists = 2;
 
-    /// <summary>Routes and placement avoid replicas that are unresponsive although their workers send heartbeats.</summary>
+    /// <summary>
+    /// Routes and placement avoid replicas that are unresponsive although their workers send heartbeats.
+    /// </summary>
     public const int HungReplicas = 2;
 
     /// <summary>No worker gets so many shards that its assignment list exceeds the gRPC message size limit.</summary>

@@ -9,7 +9,9 @@ internal static class Level4
     /// </summary>
     public const int ProvenRemovals = 4;
 
-    /// <summary>A worker that has probably crashed is suspect, and ranks lower in routes until its next heartbeat.</summary>
+    /// <summary>
+    /// A worker that has probably crashed is suspect, and ranks lower in routes until its next heartbeat.
+    /// </summary>
     public const int SuspectWorkers = 4;
 
     /// <summary>Scrubs are recorded, and routes avoid replicas with a poor index.</summary>
@@ -18,7 +20,9 @@ internal static class Level4
     /// <summary>A search-only worker is in a route only while its copy can be complete.</summary>
     public const int SearchCopies = 4;
 
-    /// <summary>Each collection is spread over its workers. A worker of unknown size gets an estimated capacity.</summary>
+    /// <summary>
+    /// Each collection is spread over its workers. A worker of unknown size gets an estimated capacity.
+    /// </summary>
     public const int CollectionSpread = 4;
 
     /// <summary>

@@ -21,7 +21,9 @@ internal static class Level5
     /// </summary>
     public const int ExtraLeaderSlots = 5;
 
-    /// <summary>A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.</summary>
+    /// <summary>
+    /// A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.
+    /// </summary>
     public const int ContinuousScrubs = 5;
 
     /// <summary>

@@ -16,6 +16,7 @@ public sealed class VersionGuardTests
     [InlineData("explain 1")]
     [InlineData("plan")]
     [InlineData("moves")]
+    [InlineData("history --by tom")]
     [InlineData("haproxy-config")]
     [InlineData("scrub docs")]
     [InlineData("scrub --all --follow")]

@@ -51,6 +51,7 @@ internal static class HistoryCommand
                 throw new UsageException("--until is before --since, so no entry can match");
             }
 
+            await VersionGuard.CheckClusterAsync(session, cancellationToken);
             var response = await session.Admin.GetHistoryAsync(request, null, cancellationToken);
             return HistoryReport.Of(request, response.Value);
         });

@@ -107,7 +107,7 @@ internal static class OperationsResponses
         response.Sentences.AddRange(forecast.Sentences);
         response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
 
-        // If the workers cannot stop, older clients read the first entry of LosingQuorum, so the field needs an entry.
+        // If the workers cannot stop, clients read the first entry of LosingQuorum, so the field needs an entry.
         // If no shard loses its quorum, the field therefore lists the shards that lose their last copy.
         var endangeredShards = forecast.ShardsLosingQuorum.IsEmpty
             ? forecast.ShardsLosingLastCopy
