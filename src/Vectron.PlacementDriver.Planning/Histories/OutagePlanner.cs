@@ -32,7 +32,7 @@ public static class OutagePlanner
     private static SortedDictionary<string, Failure> FindFailures(PlacementSnapshot state)
     {
         var failures = new SortedDictionary<string, Failure>(StringComparer.Ordinal);
-        var endangeredIds = state.TroubledWorkerIds.SelectMany(id => state.Workers[id].ShardIds).Distinct();
+        var endangeredIds = state.Troubles.WorkerIds.SelectMany(id => state.Workers[id].ShardIds).Distinct();
         foreach (var shard in endangeredIds.Select(id => state.Shards[id]).Where(HealthContext.ShouldCheck))
         {
             var tally = ShardTally.Of(state, shard);

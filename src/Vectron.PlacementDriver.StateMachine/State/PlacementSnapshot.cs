@@ -64,13 +64,13 @@ public sealed record PlacementSnapshot : IPlacementState
         get;
         init
         {
-            TroubledWorkerIds = TroubledWorkers.Update(TroubledWorkerIds, value.FindChangesSince(field));
+            Troubles = Troubles.After(value.FindChangesSince(field));
             field = value;
         }
     } = new();
 
-    /// <inheritdoc cref="TroubledWorkers"/>
-    internal ImmutableSortedSet<ulong> TroubledWorkerIds { get; private init; } = [];
+    /// <inheritdoc cref="State.Troubles"/>
+    internal Troubles Troubles { get; private init; } = new(WorkerIds: [], ShardIds: []);
 
     /// <summary>Forgotten, removed and retired workers, by id. They are no longer listed, but keep their ids.</summary>
     public ImmutableSortedDictionary<ulong, AbsentWorker> AbsentWorkers { get; init; } =
@@ -91,7 +91,15 @@ public sealed record PlacementSnapshot : IPlacementState
         ImmutableSortedDictionary.Create<string, Collection>(StringComparer.Ordinal);
 
     /// <summary>Shards by id. The shards of a deleted collection stay until their workers have released them.</summary>
-    public IdDictionary<Shard> Shards { get; init; } = new();
+    public IdDictionary<Shard> Shards
+    {
+        get;
+        init
+        {
+            Troubles = Troubles.After(value.FindChangesSince(field));
+            field = value;
+        }
+    } = new();
 
     /// <summary>Rerankers by id.</summary>
     public ImmutableSortedDictionary<ulong, Reranker> Rerankers { get; init; } =

@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.StateMachine.Upgrades;
 internal static class Level5
 {
     /// <summary>
-    /// A new collection avoids suspect workers, uses workers in maintenance rather than start with too few replicas, and
-    /// never grows from one voter to two by itself.
+    /// A new collection avoids suspect workers, uses workers in maintenance rather than start with too few replicas,
+    /// and never grows from one voter to two by itself.
     /// </summary>
     public const int FirstPlacement = 5;
 
@@ -33,8 +33,8 @@ internal static class Level5
     public const int CopyReasons = 5;
 
     /// <summary>
-    /// Membership changes count only the replicas that take part in their group, and the state records since when a member
-    /// has named no leader. A move's source leaves the routes before it leaves the group.
+    /// Membership changes count only the replicas that take part in their group, and the state records since when a
+    /// member has named no leader. A move's source leaves the routes before it leaves the group.
     /// </summary>
     public const int Participation = 5;
 

@@ -164,7 +164,8 @@ public sealed class RevocationTests : IAsyncLifetime
         var replication = new InMemoryReplicationHost(TimeProvider.System);
         await using var node = await SecureServer.StartAsync(
             server.Authority, replication, options => options with { BackupDirectory = folder });
-        await Eventually.TrueAsync(() => replication.Current is { Identity: not null, FeatureLevel: FeatureLevels.Newest });
+        await Eventually.TrueAsync(
+            () => replication.Current is { Identity: not null, FeatureLevel: FeatureLevels.Newest });
 
         // An adoption just after the handshake closes the connection, and so may cut off the first call.
         var failure = await Eventually.ResultAsync(

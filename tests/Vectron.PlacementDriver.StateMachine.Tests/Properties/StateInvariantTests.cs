@@ -33,7 +33,7 @@ public sealed class StateInvariantTests
             RequireInvariant(!after.AbsentWorkers.ContainsKey(worker.Id), "no worker is both listed and absent");
             var replicas = worker.ShardIds.Select(id => after.GetReplica(after.Shards[id], worker));
             RequireInvariant(
-                after.TroubledWorkerIds.Contains(worker.Id)
+                after.Troubles.WorkerIds.Contains(worker.Id)
                     || (!worker.IsSuspect && replicas.All(replica => replica is { IsLive: true, IsBehind: false })),
                 "the index has every worker with a troubled replica");
             RequireInvariant(after.SearchOnlyWorkerIds.Contains(worker.Id) == worker.IsSearchOnly, "the index of search-only workers is correct");
@@ -46,6 +46,10 @@ public sealed class StateInvariantTests
         foreach (var shard in after.Shards.Values)
         {
             RequireInvariant(shard.Hosts.All(id => after.Workers[id].Shards.Contains(shard.Id)), "every host of a shard lists that shard");
+            RequireInvariant(
+                after.Troubles.ShardIds.Contains(shard.Id)
+                    || !after.GetReplicas(shard).Any(replica => replica.LeaderView == 0),
+                "the index has every shard with a replica that names no leader");
             RequireInvariant(shard.Replicas.Distinct().Count() == shard.Replicas.Length, "a shard has at most one replica per worker");
             RequireInvariant(shard.LeaderId == 0 || shard.IndexOfMember(shard.LeaderId) >= 0, "a shard's leader is a member of the shard");
             RequireInvariant(shard.LeaderViews.IsEmpty || shard.LeaderViews.Length == shard.MemberCount, "a shard stores one reported leader per member");

@@ -77,8 +77,10 @@ public sealed class EarlierLevelTests
 
         WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker).Should().BeTrue();
         WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard with { ProvenCopies = [] }, worker).Should().BeFalse();
-        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { RetiredSinceUnixMs = 1 }).Should().BeFalse();
-        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { EarlierIndexes = [] }).Should().BeFalse();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { RetiredSinceUnixMs = 1 })
+            .Should().BeFalse();
+        WorkerCopies.IsCredibleIgnoringTrustSetting(state, shard, worker with { EarlierIndexes = [] })
+            .Should().BeFalse();
     }
 
     [Fact]

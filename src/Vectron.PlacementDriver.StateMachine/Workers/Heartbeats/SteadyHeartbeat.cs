@@ -70,14 +70,19 @@ public static class SteadyHeartbeat
     private static bool AreShardsSettled(PlacementSnapshot state, Worker worker, out List<Replica> absentMembers)
     {
         absentMembers = [];
-        if (FindRunningShards(state, worker) is not { } shards)
+        if (state.Troubles.IsEmpty)
         {
-            return false;
+            return true;
         }
 
-        foreach (var shard in shards)
+        foreach (var id in worker.ShardIds)
         {
-            if (DoAllMembersKeepUp(state, shard))
+            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard)
+            {
+                return false;
+            }
+
+            if (!state.Troubles.Concern(shard))
             {
                 continue;
             }
@@ -90,39 +95,6 @@ public static class SteadyHeartbeat
         }
 
         return true;
-    }
-
-    // Nearly every shard passes this, which looks up no worker.
-    private static bool DoAllMembersKeepUp(PlacementSnapshot state, Shard shard)
-    {
-        foreach (var id in shard.Replicas)
-        {
-            if (state.TroubledWorkerIds.Contains(id))
-            {
-                return false;
-            }
-        }
-
-        return shard is { Outsiders: null, LeaderViews.IsEmpty: false } && !shard.LeaderViews.AsSpan().Contains(0UL);
-    }
-
-    // Returns null if a shard has never had a leader, or is being split or merged. The loop is short, so the processor
-    // waits for many of its cache misses at once.
-    private static Shard[]? FindRunningShards(PlacementSnapshot state, Worker worker)
-    {
-        var ids = worker.ShardIds;
-        var shards = new Shard[ids.Length];
-        for (var i = 0; i < ids.Length; i++)
-        {
-            if (state.FindShard(ids[i]) is not { Bootstrapped: true, ReshapeId: 0 } shard)
-            {
-                return null;
-            }
-
-            shards[i] = shard;
-        }
-
-        return shards;
     }
 
     private static bool AreReplicasSettled(ShardReplicas replicas, List<Replica> absentMembers)
