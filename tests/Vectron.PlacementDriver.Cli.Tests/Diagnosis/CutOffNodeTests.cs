@@ -87,6 +87,7 @@ public sealed class CutOffNodeTests
             AnsweringNodeId = answeringNode,
             LeaderNodeId = leader,
             Counts = new ClusterCounts(),
+            Sizes = new ClusterSizes(),
             Health = new ClusterHealth(),
         };
         for (var id = 1UL; id <= 3; id++)

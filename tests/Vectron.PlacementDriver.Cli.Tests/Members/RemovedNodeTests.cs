@@ -141,6 +141,7 @@ public sealed class RemovedNodeTests : IAsyncLifetime
             LeaderNodeId = 1,
             AppliedIndex = GetIndex(answeringNode),
             Counts = new ClusterCounts(),
+            Sizes = new ClusterSizes(),
             Health = new ClusterHealth(),
         };
         status.Nodes.AddRange(members.Select(id => new NodeStatus
