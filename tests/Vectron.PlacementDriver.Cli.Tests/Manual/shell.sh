@@ -64,7 +64,7 @@ await_ready() {
   for address; do await curl --silent --fail "$address/readyz"; done
 }
 
-await_newest_level() { await prints 'feature level 13' vectron-pd status; }
+await_newest_level() { await prints 'feature level 14' vectron-pd status; }
 
 # send SIGNAL NAME
 send() { kill "-$1" "$(cat "$2.pid")"; }
