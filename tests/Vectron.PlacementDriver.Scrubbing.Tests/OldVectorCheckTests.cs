@@ -285,10 +285,10 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, "*changed during the scrub*")]
-    [InlineData(false, "*the last scrub found a poor index*")]
+    [InlineData(true, "*changed during the scrub. 'vectron-pd history' says how")]
+    [InlineData(false, "*the last scrub found a poor index*VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0*")]
     [Trait("Category", "Long")]
-    public async Task Confirmation_ThatARestoredFindingStops_NamesTheSetting(bool beginsEarlier, string reason)
+    public async Task Confirmation_ThatARestoredFindingStops_LeadsToTheSetting(bool beginsEarlier, string reason)
     {
         await EraseFindingAsync();
         var earlierRequest = await CreateConfirmationAsync();
@@ -297,8 +297,9 @@ public sealed class OldVectorCheckTests : IAsyncLifetime
 
         var confirm = () => fixture.Client.Admin.ConfirmCopiesAsync(request, call: null, CancellationToken.None);
 
-        await confirm.Should().ThrowAsync<PlacementDriverException>()
-            .WithMessage($"{reason}VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0*");
+        await confirm.Should().ThrowAsync<PlacementDriverException>().WithMessage(reason);
+        fixture.Replication.Current.History.Entries.Last(entry => entry.WorkerId == 3).Text.ToString()
+            .Should().Contain("VECTRON_SEGMENT_SEARCH_MAX_FANOUT=0");
 
         async Task<ConfirmCopiesRequest> CreateConfirmationAsync()
         {
