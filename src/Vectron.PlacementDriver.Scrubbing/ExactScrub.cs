@@ -25,7 +25,13 @@ public sealed class ExactScrub(Func<ulong, ulong, IReadOnlyDictionary<string, in
         var comparison = new ShardComparison(shard, checks);
         var contents = comparison.Voters.Select(voter => Sample(shard.ShardId, voter)).ToArray();
         var ids = comparison.GetIdsToRead(comparison.Voters.SelectMany(voter => voter.FoundIds));
-        return comparison.CreateOutcome(comparison.Vote(ids.Select(Read)));
+        var tally = comparison.Vote(ids.Select(Read));
+        foreach (var check in checks.Where(check => check is { Copy.SearchOnly: true, Failure: null }))
+        {
+            CheckSearchOnly(shard.ShardId, check, comparison.Voters);
+        }
+
+        return comparison.CreateOutcome(tally);
 
         VectorReading Read(string id) =>
             VectorReading.Of(id, comparison.Voters, Array.ConvertAll(contents, values => FindValue(values, id)));
@@ -33,6 +39,22 @@ public sealed class ExactScrub(Func<ulong, ulong, IReadOnlyDictionary<string, in
 
     private static int? FindValue(IReadOnlyDictionary<string, int>? values, string id) =>
         values is not null && values.TryGetValue(id, out var value) ? value : null;
+
+    // Like a real scrub, this looks only for the ids that the best replica has.
+    private void CheckSearchOnly(ulong shardId, CopyCheck check, IEnumerable<CopyCheck> voters)
+    {
+        var best = voters.Where(voter => voter.Failure is null)
+            .MinBy(voter => voter.Findings.Missing.Count + voter.Findings.Stale.Count);
+        if (best is null || readCopy(shardId, check.Copy.WorkerId) is not { } values)
+        {
+            check.RecordFailure("it does not answer, or no replica does");
+            return;
+        }
+
+        var sampled = best.FoundIds.Count;
+        check.Findings = new() { Sampled = sampled, Correct = best.FoundIds.Count(values.ContainsKey) };
+        check.Findings.Missing.AddRange(best.FoundIds.Where(id => !values.ContainsKey(id)));
+    }
 
     private IReadOnlyDictionary<string, int>? Sample(ulong shardId, CopyCheck voter)
     {

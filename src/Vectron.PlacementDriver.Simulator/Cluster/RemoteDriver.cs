@@ -74,6 +74,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         DrainWorkerRequest drain => (await client.DrainWorkerAsync(drain)).Value,
         RemoveWorkerRequest remove => (await client.RemoveWorkerAsync(remove)).Value,
         Protocol.Admin.V1.SetMaintenanceRequest maintenance => (await client.Admin.SetMaintenanceAsync(maintenance)).Value,
+        Protocol.Admin.V1.DecommissionWorkersRequest ids => (await client.Admin.DecommissionWorkersAsync(ids)).Value,
         Protocol.Admin.V1.UndrainWorkerRequest undrain => (await client.Admin.UndrainWorkerAsync(undrain)).Value,
         Protocol.Admin.V1.DeclareDiskLostRequest loss => (await client.Admin.DeclareDiskLostAsync(loss)).Value,
         Protocol.Admin.V1.CanStopRequest canStop => (await client.Admin.CanStopAsync(canStop)).Value,

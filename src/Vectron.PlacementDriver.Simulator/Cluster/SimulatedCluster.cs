@@ -90,6 +90,13 @@ internal sealed class SimulatedCluster
         Gateway.Forget(name);
     }
 
+    /// <summary>What a scrub reads from a replica or a search-only copy; null if its worker does not answer.</summary>
+    public Dictionary<string, int>? ReadForScrub(ulong shardId, ulong workerId) =>
+        Processes.FirstOrDefault(process => process.Worker.Id == workerId)?.Worker.ReadAll(shardId)?.ToDictionary(
+            vector => vector.Key.ToString(CultureInfo.InvariantCulture),
+            vector => vector.Value,
+            StringComparer.Ordinal);
+
     /// <summary>Adds an event to the event log.</summary>
     public void Log(string message) => eventLog.Add(WithTimestamp(message));
 

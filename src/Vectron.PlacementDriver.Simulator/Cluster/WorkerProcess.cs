@@ -152,6 +152,12 @@ internal sealed class WorkerProcess(
 
     private void SendHeartbeat()
     {
+        if (worker.IsDiskFull)
+        {
+            Kill();
+            return;
+        }
+
         var sentAt = timeline.Elapsed;
         var request = worker.CreateHeartbeat(timeline.GetUtcNow());
         if (nextHeartbeatHangsFor is { } delay)

@@ -41,6 +41,15 @@ internal sealed class GroupReplica
     /// <summary>Whether the snapshots that the replica sends contain vectors.</summary>
     public bool SendsVectors { get; set; } = true;
 
+    /// <summary>Whether the replica skips the commands with which a split copies vectors.</summary>
+    public bool SkipsCopies { get; set; }
+
+    /// <summary>How many writes a second the replica applies as a follower; 0 for any number.</summary>
+    public int ApplyRate { get; set; }
+
+    /// <summary>When the replica will have applied the writes that it has received.</summary>
+    public DateTimeOffset BusyUntil { get; set; }
+
     /// <summary>Whether the replica forgets its applied index when it restarts.</summary>
     public bool ForgetsIndex { get; set; }
 

@@ -26,6 +26,10 @@ internal sealed partial class ShardGroup
         {
             InstallSnapshot(replica, leader);
         }
+        else
+        {
+            ApplyFromLog(replica, from: replica.AppliedWritesAtStop);
+        }
 
         replica.FollowsLog = true;
         ForgetHarmlessGaps(replica);

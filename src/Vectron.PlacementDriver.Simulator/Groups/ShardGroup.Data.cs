@@ -13,6 +13,9 @@ internal sealed partial class ShardGroup
     // For each vector key, the position of its newest write.
     private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
+    // The number of vectors in a copy that lacks nothing.
+    private int vectorCount;
+
     /// <summary>The number of writes so far.</summary>
     public int WriteCount => writes.Count;
 
@@ -40,15 +43,19 @@ internal sealed partial class ShardGroup
     /// <summary>The number of vectors that a replica holds.</summary>
     public int CountVectors(ulong nodeId)
     {
-        var wasEachKeyWrittenOnce = latestPositionByKey.Count == writes.Count;
-        if (wasEachKeyWrittenOnce && !HasDeletion)
+        var missing = GetGapsAndUnappliedWrites(nodeId);
+        if (replicas.TryGetValue(nodeId, out var replica) && GetBacklog(replica) is > 0 and var backlog)
         {
-            // A shortcut: no write replaces another, so each missing write is one missing vector.
-            var missingCount = GetGapsAndUnappliedWrites(nodeId).Sum(range => range.Length);
-            return Math.Max(0, writes.Count - missingCount);
+            var applied = new WriteRange(From: 0, To: writes.Count - backlog);
+            missing = [.. missing.Select(range => range.Intersect(applied)), new(applied.To, writes.Count)];
         }
 
-        return GetEffectiveWrites(GetGapsAndUnappliedWrites(nodeId)).Count();
+        // A shortcut: unless a write replaces another, each missing write is one missing vector.
+        var missingCount = missing.Sum(range => range.Length);
+        var wasEachKeyInsertedOnce = vectorCount == writes.Count;
+        return missingCount == 0 || wasEachKeyInsertedOnce
+            ? Math.Max(0, vectorCount - missingCount)
+            : GetEffectiveWrites(missing).Count();
     }
 
     /// <summary>Whether a replica lacks writes for good, or has no copy at all.</summary>
@@ -65,12 +72,12 @@ internal sealed partial class ShardGroup
     /// </summary>
     public bool TryWrite(VectorWrite write, int batchSize = 1)
     {
-        if (!CanCommit || IsSealed)
+        if (!CanCommit || IsSealed || clock < writesHeldUntil)
         {
             return false;
         }
 
-        directWriteCount++;
+        DirectWriteCount++;
         AppendWrite(write, batchSize);
         return true;
     }
@@ -132,9 +139,12 @@ internal sealed partial class ShardGroup
         var previousPosition = GetLatestPosition(write.Key);
         writes.Add(write with { PreviousPosition = previousPosition });
         latestPositionByKey[write.Key] = writes.Count - 1;
+        var existed = previousPosition != VectorWrite.NoPosition && !writes[previousPosition].IsDeletion;
+        vectorCount += (write.IsDeletion ? 0 : 1) - (existed ? 1 : 0);
         HasHadVectors |= !write.IsDeletion;
         HasDeletion |= write.IsDeletion;
         AssignRaftIndexToLastWrite(batchSize);
+        SendLastWriteToFollowers();
         if (previousPosition != VectorWrite.NoPosition)
         {
             foreach (var replica in replicas.Values.Where(replica => replica.FollowsLog))

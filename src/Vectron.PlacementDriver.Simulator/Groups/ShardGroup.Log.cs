@@ -47,7 +47,7 @@ internal sealed partial class ShardGroup
             return GetIndexOnDisk(nodeId);
         }
 
-        return replicas[nodeId].HungAtIndex ?? LastWriteIndex;
+        return replicas[nodeId].HungAtIndex ?? GetRaftIndexAfter(WriteCount - GetBacklog(replicas[nodeId]));
     }
 
     /// <summary>The last index on a replica's disk; 0 for a new replica. A hang does not affect it.</summary>

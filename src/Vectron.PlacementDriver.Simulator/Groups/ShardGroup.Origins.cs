@@ -32,11 +32,11 @@ internal sealed partial class ShardGroup
     // When the simulated first copy of the origins' data is finished; null until copying starts.
     private DateTimeOffset? initialCopyEndsAt;
 
-    // The number of writes that came from clients, and were not copied from an origin.
-    private int directWriteCount;
-
     // A member deleted its replica while the origins still had all of the group's data.
     private bool wasAbandoned;
+
+    /// <summary>The number of writes that came from clients, and were not copied from an origin.</summary>
+    public int DirectWriteCount { get; private set; }
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
     public ulong SealedEpoch { get; private set; }
@@ -70,7 +70,7 @@ internal sealed partial class ShardGroup
     // Whatever this group has copied is still in its origins, until one of them is deleted.
     private bool OriginsHaveAllData => HasOnlyCopiedWrites && !HasAnyOriginHandedOver;
 
-    private bool HasOnlyCopiedWrites => HasOrigins && directWriteCount == 0;
+    private bool HasOnlyCopiedWrites => HasOrigins && DirectWriteCount == 0;
 
     private bool HasAnyOriginHandedOver => origins.Any(origin => origin.hasHandedOver);
 

@@ -6,6 +6,9 @@ internal sealed partial class ShardGroup
     // When the current election ends; null while there is no election.
     private DateTimeOffset? electionEndsAt;
 
+    // The time of the last call of ApplyDueEvents, which precedes every other call.
+    private DateTimeOffset clock;
+
     // ApplyDueEvents has nothing to do before this time.
     private DateTimeOffset nextEventAt;
 
@@ -18,6 +21,7 @@ internal sealed partial class ShardGroup
     /// <summary>Applies all events that are due.</summary>
     public void ApplyDueEvents(DateTimeOffset now)
     {
+        clock = now;
         if (now < nextEventAt)
         {
             return;
@@ -144,21 +148,29 @@ internal sealed partial class ShardGroup
 
             if (HasLeader)
             {
-                FollowLeader(replica, now);
+                FollowLeader(replica, GetFirstCopyTime(nodeId), now);
             }
 
             replica.HasEverHadCopy |= replica.HasFirstCopy;
         }
     }
 
-    private void FollowLeader(GroupReplica replica, DateTimeOffset now)
+    // A founder that has missed only a few writes needs no long copy, however large other shards are.
+    private TimeSpan GetFirstCopyTime(ulong nodeId)
+    {
+        var lacksLittle = InitialMembers.ContainsKey(nodeId) && SnapshotCount == 0;
+        var shortTime = GroupTimings.Realistic.CatchUpTime;
+        return lacksLittle && shortTime < timings.CatchUpTime ? shortTime : timings.CatchUpTime;
+    }
+
+    private void FollowLeader(GroupReplica replica, TimeSpan firstCopyTime, DateTimeOffset now)
     {
         replica.KnownLeaderId = Leader;
 
         // The first copy, onto an empty disk, always takes time.
         if (!replica.HasFirstCopy)
         {
-            replica.FirstCopyEndsAt ??= now + timings.CatchUpTime;
+            replica.FirstCopyEndsAt ??= now + firstCopyTime;
             if (now < replica.FirstCopyEndsAt.Value)
             {
                 ScheduleAt(replica.FirstCopyEndsAt.Value);

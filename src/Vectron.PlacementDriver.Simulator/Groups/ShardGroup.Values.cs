@@ -12,6 +12,9 @@ internal sealed partial class ShardGroup
     /// <summary>The value of each key that a replica holds.</summary>
     public Dictionary<ulong, int> GetValues(ulong nodeId) => GetValuesExcluding(GetGapsAndUnappliedWrites(nodeId));
 
+    /// <summary>The value of each key in a copy that has missed all writes before a position.</summary>
+    public Dictionary<ulong, int> GetValuesSince(int position) => GetValuesExcluding([new WriteRange(0, position)]);
+
     /// <summary>Whether a replica got its store from another one that lacked a key's latest write.</summary>
     public bool HasInheritedLoss(ulong nodeId, ulong key) =>
         replicas.TryGetValue(nodeId, out var replica)

@@ -79,8 +79,8 @@ internal sealed partial class ShardGroup(
     // Every running voter counts, even before it has its first copy.
     private bool HasQuorum => VoterIds.Count(IsRunning) >= Majority;
 
-    // A commit needs more than a quorum: a leader, and a majority of members to confirm the entry.
-    private bool CanCommit => HasLeader && VoterIds.Count(CanConfirmEntry) >= Majority;
+    /// <summary>Whether the group has a leader, and a majority of members to confirm an entry.</summary>
+    public bool CanCommit => HasLeader && VoterIds.Count(CanConfirmEntry) >= Majority;
 
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member copies it from the others.

@@ -1,6 +1,3 @@
-using System.Globalization;
-using Vectron.PlacementDriver.Scrubbing;
-
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <content>Writes and reads the vectors that each shard's Raft group stores.</content>
@@ -42,6 +39,30 @@ internal sealed partial class ShardGroups
     public bool CanServe(ulong shardId, ulong workerId) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.CanServe(nodeId));
 
+    /// <inheritdoc cref="ShardGroup.CanCommit"/>
+    public bool CanCommit(ulong shardId) => WithGroup(shardId, (group, _) => group.CanCommit);
+
+    /// <inheritdoc cref="ShardGroup.GetCopy"/>
+    public CopyState GetCopy(ulong shardId, ulong workerId) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.GetCopy(nodeId));
+
+    /// <inheritdoc cref="ShardGroup.DirectWriteCount"/>
+    public int GetDirectWriteCount(ulong shardId) => WithGroup(shardId, (group, _) => group.DirectWriteCount);
+
+    /// <inheritdoc cref="ShardGroup.WereCopiesSkipped"/>
+    public bool WereCopiesSkipped(ulong shardId) => WithGroup(shardId, (group, _) => group.WereCopiesSkipped);
+
+    /// <inheritdoc cref="ShardGroup.SetApplyRate"/>
+    public void SetApplyRate(ulong shardId, ulong workerId, int writesPerSecond) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.SetApplyRate(nodeId, writesPerSecond));
+
+    /// <inheritdoc cref="ShardGroup.SetSkipsCopies"/>
+    public void SetSkipsCopies(ulong shardId, ulong workerId, bool skipsCopies) =>
+        WithReplica(shardId, workerId, (group, nodeId, _) => group.SetSkipsCopies(nodeId, skipsCopies));
+
+    /// <inheritdoc cref="ShardGroup.RecordFailedTransfer"/>
+    public void RecordFailedTransfer(ulong shardId) => WithGroup(shardId, (group, _) => group.RecordFailedTransfer());
+
     /// <inheritdoc cref="ShardGroup.IsInstalling"/>
     public bool IsInstalling(ulong shardId, ulong workerId) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.IsInstalling(nodeId));
@@ -73,6 +94,10 @@ internal sealed partial class ShardGroups
     public Dictionary<ulong, int> GetValues(ulong shardId, ulong workerId) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.GetValues(nodeId)) ?? [];
 
+    /// <inheritdoc cref="ShardGroup.GetValuesSince"/>
+    public Dictionary<ulong, int> GetValuesSince(ulong shardId, int position) =>
+        WithGroup(shardId, (group, _) => group.GetValuesSince(position)) ?? [];
+
     /// <inheritdoc cref="ShardGroup.GetStoredVectors"/>
     public StoredVector[] GetStoredVectors(ulong shardId, ulong workerId) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.GetStoredVectors(nodeId)) ?? [];
@@ -87,12 +112,6 @@ internal sealed partial class ShardGroups
     /// <inheritdoc cref="ShardGroup.FindVector"/>
     public StoredVector? FindVector(ulong shardId, ulong workerId, ulong key) =>
         WithReplica(shardId, workerId, (group, nodeId, _) => group.FindVector(nodeId, key));
-
-    /// <summary>What an <see cref="ExactScrub"/> reads from a replica; null if it does not answer.</summary>
-    public Dictionary<string, int>? ReadForScrub(ulong shardId, ulong workerId) => CanServe(shardId, workerId)
-        ? GetValues(shardId, workerId).ToDictionary(
-            vector => vector.Key.ToString(CultureInfo.InvariantCulture), vector => vector.Value, StringComparer.Ordinal)
-        : null;
 
     /// <inheritdoc cref="ShardGroup.WasDamaged"/>
     public bool WasDamaged(ulong shardId) => WithGroup(shardId, (group, _) => group.WasDamaged);

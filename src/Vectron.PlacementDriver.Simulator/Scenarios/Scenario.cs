@@ -47,6 +47,15 @@ internal sealed record Scenario
     /// <summary>Whether workers can split and merge shards and report shard sizes. See changes 20 and 21.</summary>
     public bool CanSplit { get; init; }
 
+    /// <summary>Whether workers report the sizes of their shards and disks. See change 20.</summary>
+    public bool Counts { get; init; }
+
+    /// <summary>How many vectors fit on the disk of a worker that reports counts; 0 for any number.</summary>
+    public int DiskVectors { get; init; }
+
+    /// <summary>The workers that differ from the others.</summary>
+    public ImmutableArray<MachineGroup> Machines { get; init; } = [];
+
     /// <summary>Whether workers with <see cref="FullSnapshots"/> can return to shards that they have left.</summary>
     public bool CanRejoin { get; init; }
 
@@ -177,11 +186,13 @@ internal sealed record Scenario
 
         // In every scenario, search-only workers are simulated as current Vectron workers.
         var workerKind = isSearchOnly ? WorkerKind.Today : Kind;
-        return new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
+        var usual = new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
         {
             Kind = workerKind,
             IsSearchOnly = isSearchOnly,
             SupportsSplits = CanSplit && !isSearchOnly,
+            ReportsCounts = Counts && !isSearchOnly,
+            DiskVectors = DiskVectors,
             SupportsRejoin = CanRejoin && !WithoutRejoin.Contains(number),
             IsPrompt = Prompt && !isSearchOnly,
             SupportsLearners = Learners && !isSearchOnly,
@@ -195,6 +206,7 @@ internal sealed record Scenario
             // Every second worker reports its groups' members one heartbeat late. The seed picks odd or even workers.
             ReportsMembershipLate = int.IsEvenInteger(number + Seed),
         };
+        return Machines.Where(group => group.Workers.Contains(number)).Aggregate(usual, (all, next) => next.Apply(all));
     }
 
     /// <summary>Returns the numbers of the workers that a step selects.</summary>

@@ -12,6 +12,7 @@ internal static class ScenarioFile
     private const int MaxStepRepetitions = 10_000;
     private const int MaxVectors = 10_000;
     private const int MaxFirstVectors = 1_000_000;
+    private const int MaxDiskVectors = 1_000_000_000;
     private const int MaxShards = 4_096;
     private const int MaxRequestRate = 1_000;
     private const int MinHeartbeatIntervalMs = 100;
@@ -96,6 +97,7 @@ internal static class ScenarioFile
         }
 
         ValidateRejoin(scenario);
+        ValidateMachines(scenario);
         foreach (var step in scenario.Steps)
         {
             ValidateStep(scenario, step);
@@ -117,6 +119,35 @@ internal static class ScenarioFile
         foreach (var number in scenario.WithoutRejoin)
         {
             EnsureInRange("a worker in without_rejoin", number, 1, scenario.Workers + scenario.Spare);
+        }
+    }
+
+    private static void ValidateMachines(Scenario scenario)
+    {
+        EnsureInRange("disk_vectors", scenario.DiskVectors, 0, MaxDiskVectors);
+        foreach (var group in scenario.Machines)
+        {
+            EnsureInRange("disk_vectors in machines", group.DiskVectors, 0, MaxDiskVectors);
+            foreach (var number in group.Workers)
+            {
+                EnsureInRange("a worker in machines", number, 1, scenario.Workers + scenario.Spare);
+            }
+        }
+
+        if (scenario is { Counts: true, SpecificationOnly: true })
+        {
+            throw new FormatException("specification_only is true, so counts must be false");
+        }
+
+        var hasDisks = scenario.DiskVectors > 0 || scenario.Machines.Any(group => group.DiskVectors > 0);
+        if (hasDisks && !scenario.Counts && !scenario.CanSplit)
+        {
+            throw new FormatException("disk_vectors is allowed only with counts or can_split");
+        }
+
+        if (!hasDisks && scenario.Steps.Any(step => step.Do == StepKind.FillDisk))
+        {
+            throw new FormatException("a fill_disk step needs disk_vectors");
         }
     }
 
@@ -156,7 +187,7 @@ internal static class ScenarioFile
         }
 
         var changesWrites = step.Do is StepKind.UpdateVectors or StepKind.DeleteVectors;
-        if (changesWrites && step.Value is < 1 or > 100)
+        if ((changesWrites || step.Do == StepKind.FillDisk) && step.Value is < 1 or > 100)
         {
             throw new FormatException($"{step}: value is {step.Value}, must be a percentage from 1 to 100");
         }
@@ -166,7 +197,7 @@ internal static class ScenarioFile
             throw new FormatException($"{step}: upgrade is not allowed with specification_only");
         }
 
-        if (step is { Do: StepKind.LoseWrites, Value: < 1 or > MaxVectors })
+        if (step is { Do: StepKind.LoseWrites or StepKind.Slow, Value: < 1 or > MaxVectors })
         {
             throw new FormatException($"{step}: value is {step.Value}, must be 1 to {MaxVectors} writes");
         }

@@ -49,7 +49,9 @@ internal sealed partial class ScenarioRun
         clusterCheck.Run(readyState, result =>
         {
             var areAllCreated = Cluster.Collections.Count >= scenario.Collections;
-            if (areAllCreated && result.Problems.IsEmpty)
+            var wouldMissWrites = scenario is { Collections: > 0, Vectors: > 0 }
+                && InitialWorkers.Any(each => each.Worker.AwaitsCopySource);
+            if (areAllCreated && result.Problems.IsEmpty && !wouldMissWrites)
             {
                 Cluster.Groups.BatchSize = scenario.BatchSize;
                 FillCollectionsThenPlay(new Queue<string>(Cluster.Collections), result);

@@ -50,14 +50,20 @@ internal sealed partial class ScenarioRun
     /// <summary>The result; null until the end.</summary>
     public ScenarioReport? Report { get; private set; }
 
+    /// <summary>Whether the initial workers and collections are ready.</summary>
+    public bool HaveStepsBegun => readyAt > TimeSpan.Zero;
+
     /// <summary>Whether the steps have begun, and the last one has ended.</summary>
-    public bool AreStepsOver => readyAt > TimeSpan.Zero && timeline.Elapsed > StepsEndAt;
+    public bool AreStepsOver => HaveStepsBegun && timeline.Elapsed > StepsEndAt;
 
     /// <summary>Whether an operator outside the scenario still has work to do, so that the run cannot end.</summary>
     public bool IsOperatorBusy { get; set; }
 
     /// <summary>Ends the run with a failure that no waiting can heal, such as a violated safety rule.</summary>
     public void Fail(string reason) => Finish([reason], lastCheck: null, isPermanentFailure: true);
+
+    /// <summary>Ends the run, for a caller that judges it by itself.</summary>
+    public void Stop() => Finish(missedGoals: [], lastCheck: null);
 
     /// <summary>Plays a step that the scenario does not have, for an operator outside the scenario.</summary>
     public void Play(ScenarioStep step) => stepPlayer.Play(step);

@@ -33,7 +33,7 @@ internal sealed class ScenarioScrub(
             return;
         }
 
-        var (scrub, record) = new ExactScrub(cluster.Groups.ReadForScrub).Run(shards);
+        var (scrub, record) = new ExactScrub(cluster.ReadForScrub).Run(shards);
         var ids = new ShardIdList { ShardIds = { shards.Select(shard => shard.ShardId) } };
         Change(record, () => List(new() { Listed = ids }, listed =>
         {

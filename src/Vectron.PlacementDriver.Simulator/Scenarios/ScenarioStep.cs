@@ -66,7 +66,8 @@ internal sealed record ScenarioStep
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
             StepKind.UpdateVectors or StepKind.DeleteVectors => FormattableString.Invariant($"{Do} ({Value} %)"),
-            StepKind.LoseWrites or StepKind.Split => FormattableString.Invariant($"{Do} ({Value})"),
+            StepKind.LoseWrites or StepKind.Split or StepKind.Slow or StepKind.FillDisk =>
+                FormattableString.Invariant($"{Do} ({Value})"),
             _ => Do.ToString(),
         };
         var target = this switch

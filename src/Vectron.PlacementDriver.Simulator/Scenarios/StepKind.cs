@@ -108,4 +108,13 @@ internal enum StepKind
 
     /// <summary>Asks for a collection to be split into a number of shards.</summary>
     Split,
+
+    /// <summary>Asks the driver to drain workers together, and to retire their ids.</summary>
+    Decommission,
+
+    /// <summary>The workers' followers apply only a few writes a second, forever or for the step's duration.</summary>
+    Slow,
+
+    /// <summary>Other files fill the workers' disks up to a percentage.</summary>
+    FillDisk,
 }

@@ -64,6 +64,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Split:
                 Split(step.Collection, (int)step.Value);
                 break;
+            case StepKind.Decommission:
+                Decommission([.. cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess)]);
+                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -207,6 +210,12 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Hang:
                 ApplyForDuration(step, process.Worker.SetHanging);
                 break;
+            case StepKind.Slow:
+                ApplyForDuration(step, isActive => process.Worker.SetApplyRate(isActive ? (int)step.Value : 0));
+                break;
+            case StepKind.FillDisk:
+                process.Worker.FillDisk((int)step.Value);
+                break;
             case StepKind.Pause:
                 process.Worker.LoseLeadership();
                 break;
@@ -298,18 +307,24 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         }
     }
 
-    // The driver may refuse the drain if too few workers would remain.
-    private void Drain(WorkerProcess process)
+    private void Drain(WorkerProcess process) =>
+        AskToLeave([process], new DrainWorkerRequest { WorkerId = FormatWorkerId(process) });
+
+    private void Decommission(WorkerProcess[] processes) => AskToLeave(
+        processes,
+        new Protocol.Admin.V1.DecommissionWorkersRequest { WorkerIds = { processes.Select(FormatWorkerId) } });
+
+    // The driver may refuse if too few workers would remain.
+    private void AskToLeave(WorkerProcess[] processes, IMessage request)
     {
-        process.IsLeaving = true;
-        var request = new DrainWorkerRequest { WorkerId = FormatWorkerId(process) };
+        Array.ForEach(processes, process => process.IsLeaving = true);
         SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, onDone: result =>
         {
             if (result.Status == StatusCode.FailedPrecondition)
             {
                 cluster.Log($"refused: {result.Detail}");
                 cluster.RefusalCount++;
-                process.IsLeaving = false;
+                Array.ForEach(processes, process => process.IsLeaving = false);
             }
         });
     }

@@ -124,6 +124,8 @@ internal sealed partial class SimulatedWorker
         }
 
         groups.SetSendsVectors(assignment.ShardId, Id, Profile.HasVectorsInSnapshots);
+        groups.SetSkipsCopies(assignment.ShardId, Id, !Profile.SupportsSplits);
+        groups.SetApplyRate(assignment.ShardId, Id, ApplyRate);
         if (Profile.Kind == WorkerKind.ForgetsIndex)
         {
             groups.OpenWithoutIndex(assignment.ShardId, Id);

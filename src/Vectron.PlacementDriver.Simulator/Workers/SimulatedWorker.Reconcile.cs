@@ -78,6 +78,11 @@ internal sealed partial class SimulatedWorker
 
             // Abort the change. The next assignment list will request the change again.
             tally.CountFailedChange();
+            if (currentChange.Kind == PendingChangeKind.Transfer)
+            {
+                groups.RecordFailedTransfer(assignment.ShardId);
+            }
+
             failedTargets.Add(currentChange.TargetId);
             if (outcome.IsRejected || currentChange.Kind == PendingChangeKind.Promote)
             {
@@ -113,9 +118,10 @@ internal sealed partial class SimulatedWorker
 
         return FindAddition(assignment, group, deadline)
             ?? FindRemoval(assignment, group, deadline)
-            ?? FindPreferredTransfer(assignment, group, deadline);
+            ?? FindPreferredTransfer(assignment, group, deadline: now);
     }
 
+    // The real worker does not wait for such a transfer, so it has no time to succeed later.
     private PendingChange? FindPreferredTransfer(Assignment assignment, GroupView group, DateTimeOffset deadline) =>
         Profile.TransfersLeadership
         && assignment.PreferredLeaderId is { } id

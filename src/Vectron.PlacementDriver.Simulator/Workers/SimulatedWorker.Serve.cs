@@ -113,7 +113,7 @@ internal sealed partial class SimulatedWorker
             return true;
         }
 
-        return !groups.HasWorseCopy(shardId, Id);
+        return !groups.HasWorseCopy(shardId, Id) && !groups.GetCopy(shardId, Id).LacksCopiedVectors;
     }
 
     /// <summary>
@@ -140,6 +140,21 @@ internal sealed partial class SimulatedWorker
         }
 
         return replica.IsOpening ? null : groups.GetStoredVectors(shardId, Id);
+    }
+
+    /// <summary>Whether this is a search-only worker that does not yet get the writes of all its shards.</summary>
+    public bool AwaitsCopySource => Profile.IsSearchOnly
+        && (runningReplicas.Count == 0 || runningReplicas.Values.Any(replica => replica.FirstCopiedPosition is null));
+
+    /// <summary>The value of each key in the worker's copy; null if a get would fail.</summary>
+    public Dictionary<ulong, int>? ReadAll(ulong shardId)
+    {
+        if (runningReplicas.GetValueOrDefault(shardId)?.FirstCopiedPosition is { } position)
+        {
+            return groups.GetValuesSince(shardId, position);
+        }
+
+        return groups.CanServe(shardId, Id) ? groups.GetValues(shardId, Id) : null;
     }
 
     /// <summary>The keys that a search by name covers. It leaves out the shards that are forming or replaced.</summary>

@@ -13,8 +13,6 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
 {
-    private const long BytesPerGibibyte = 1024 * 1024 * 1024;
-
     private readonly SortedDictionary<ulong, RunningReplica> runningReplicas = [];
 
     // The highest epoch that this process has seen for each shard, including shards that it has stopped.
@@ -55,7 +53,7 @@ internal sealed partial class SimulatedWorker(
             Timestamp = now.ToUnixTimeSeconds(),
             CpuCores = 2,
             MemoryBytes = Profile.MemoryBytes,
-            DiskBytes = 500 * BytesPerGibibyte,
+            DiskBytes = DiskBytes,
             Zone = Profile.Zone,
             DataIncarnation = Profile is { ReportsDiskId: true, IsSearchOnly: false } ? disk.Incarnation : "",
         };
@@ -94,9 +92,6 @@ internal sealed partial class SimulatedWorker(
             WorkerId = Id.ToString(CultureInfo.InvariantCulture),
             Timestamp = now.ToUnixTimeSeconds(),
             ActiveShards = runningReplicas.Count,
-            CpuUsagePercent = 50,
-            MemoryUsagePercent = 10,
-            DiskUsagePercent = 50,
         };
         AdvanceTo(now);
         ReportMembership(heartbeat, now);
@@ -107,6 +102,10 @@ internal sealed partial class SimulatedWorker(
             if (Profile.SupportsSplits)
             {
                 CopyFromOriginsAndReport(heartbeat, shardId, replica);
+            }
+
+            if (Profile.ReportsCounts)
+            {
                 ReportSize(heartbeat, shardId);
             }
 
@@ -114,6 +113,7 @@ internal sealed partial class SimulatedWorker(
             ReportNodeId(heartbeat, shardId, replica);
         }
 
+        ReportLoad(heartbeat);
         heartbeat.LeaderTransferAcks.AddRange(unsentAcks);
         // Each acknowledgement is sent only once, even if the heartbeat is lost.
         unsentAcks.Clear();

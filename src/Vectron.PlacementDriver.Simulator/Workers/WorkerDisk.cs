@@ -24,6 +24,9 @@ internal sealed class WorkerDisk
     /// <summary>The id of the worker that wrote to this disk; 0 while the disk is empty.</summary>
     public ulong OwnerId { get; set; }
 
+    /// <summary>The space that other files take, in vectors.</summary>
+    public int OtherData { get; set; }
+
     /// <summary>The number of times the disk was lost and replaced.</summary>
     public int ReplacementCount { get; private set; }
 
@@ -38,6 +41,7 @@ internal sealed class WorkerDisk
         LearnerMarks.Clear();
         SettledReplicas.Clear();
         OwnerId = 0;
+        OtherData = 0;
         ReplacementCount++;
     }
 }

@@ -43,8 +43,14 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     /// <summary>Whether the worker has change 19: it hands a shard over to its preferred leader.</summary>
     public bool TransfersLeadership { get; init; }
 
-    /// <summary>Whether the worker supports splits and merges, and reports shard sizes.</summary>
+    /// <summary>Whether the worker has change 20: it reports the vectors of each shard.</summary>
+    public bool ReportsCounts { get => field || SupportsSplits; init; }
+
+    /// <summary>Whether the worker has change 21, and so change 20 too: it splits and merges shards.</summary>
     public bool SupportsSplits { get; init; }
+
+    /// <summary>How many vectors fit on the disk; 0 for any number, as for every worker without counts.</summary>
+    public int DiskVectors { get => ReportsCounts ? field : 0; init; }
 
     /// <summary>
     /// Whether the worker's snapshots contain vectors. False for <see cref="WorkerKind.Today"/>, the current Vectron

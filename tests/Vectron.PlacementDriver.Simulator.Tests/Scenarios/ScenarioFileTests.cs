@@ -106,6 +106,8 @@ public sealed class ScenarioFileTests
     [InlineData(""" "do": "delete_vectors", "value": 101 """, "value is 101, must be a percentage")]
     [InlineData(""" "donor": 2, "do": "refill", "workers": "1" """, "removed in version 3.0.0*the step \"repair\"")]
     [InlineData(""" "do": "lose_writes", "workers": "1" """, "value is 0, must be 1 to 10000 writes")]
+    [InlineData(""" "do": "slow", "workers": "1" """, "value is 0, must be 1 to 10000 writes")]
+    [InlineData(""" "do": "fill_disk", "workers": "1", "value": 90 """, "a fill_disk step needs disk_vectors")]
     [InlineData(""" "do": "repair", "workers": "1" """, "workers is not allowed")]
     [InlineData(""" "do": "scrub", "accept_loss": true """, "allowed only for set_factor and repair steps")]
     public void Parse_InvalidStep_SaysWhatIsWrong(string fields, string expected)
@@ -140,6 +142,9 @@ public sealed class ScenarioFileTests
     [InlineData("null", "$ is null, must be an object")]
     [InlineData("""{ "workers": 3, "specification_only": true, "names_disks": true }""", "names_disks and can_split must be false")]
     [InlineData("""{ "workers": 3, "forgets_index": true, "full_snapshots": false }""", "full_snapshots must be true")]
+    [InlineData("""{ "workers": 3, "disk_vectors": 900 }""", "disk_vectors is allowed only with counts or can_split")]
+    [InlineData("""{ "workers": 3, "machines": [ { "workers": [4] } ] }""", "in machines is 4, must be 1 to 3")]
+    [InlineData("""{ "workers": 3, "machines": [ { "workers": [1], "lack": ["luck"] } ] }""", "must be one of full_")]
     [InlineData("workers: 3", "invalid start of a value")]
     public void Parse_InvalidFile_ReportsThePathAndAllowedValues(string text, string expected)
     {

@@ -64,7 +64,7 @@ internal sealed class SimulatedScrubber(VirtualScenario run)
 
     private ShardOutcome Compare(ShardCopies shard)
     {
-        var outcome = new ExactScrub(run.Cluster.Groups.ReadForScrub).Compare(shard);
+        var outcome = new ExactScrub(run.Cluster.ReadForScrub).Compare(shard);
         check.CheckMarks(outcome, run.GetTruth(shard.ShardId));
         return outcome;
     }
