@@ -1,6 +1,10 @@
 namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>The cases in which a run may break a check, because the driver or a scrub cannot know better.</summary>
+/// <remarks>
+/// Each states what they could not have known. The last four do not, so they can hide faults of the rules. The storms
+/// judge those cases without them, and they must go with the storms' known failures.
+/// </remarks>
 internal enum Exemption
 {
     /// <summary>A replica lagged while its sender was unverified, so its snapshot might have lacked vectors.</summary>
@@ -12,10 +16,10 @@ internal enum Exemption
     /// </summary>
     GapAfterRestore,
 
-    /// <summary>No repair can make all copies right, so the collection is loaded anew.</summary>
+    /// <summary>Nobody can know from the copies which values are right, so the collection is loaded anew.</summary>
     MarkedCopy,
 
-    /// <summary>The freeze could end only by force.</summary>
+    /// <summary>The backup did not know all that the workers hold, so the freeze could end only by force.</summary>
     ForcedFreezeEnd,
 
     /// <summary>An older state refused a worker that had registered or got a shard later.</summary>
@@ -24,14 +28,8 @@ internal enum Exemption
     /// <summary>A replica answered a search while it installed a snapshot, which no heartbeat had shown yet.</summary>
     SearchDuringInstall,
 
-    /// <summary>A search missed vectors in a cluster with search-only workers, which get only later writes.</summary>
-    SearchWithSearchOnlyWorkers,
-
     /// <summary>A search missed vectors in a cluster in which a worker without a disk id had lost its disk.</summary>
     SearchAfterUnreportedWipe,
-
-    /// <summary>A search missed vectors in a scenario that damages copies. Its reads are judged instead.</summary>
-    SearchOfDamagedCopy,
 
     /// <summary>A read went to a complete copy that has missed a write, and no scrub has seen that yet.</summary>
     ReadOfUnnoticedLoss,
@@ -42,7 +40,7 @@ internal enum Exemption
     /// </summary>
     ReadAfterTiedVote,
 
-    /// <summary>A read went to a wrong copy by a cached route. The driver's present route leads elsewhere.</summary>
+    /// <summary>A read went to a wrong copy by a route that was given out before the driver knew of the loss.</summary>
     ReadByCachedRoute,
 
     /// <summary>A read went to a distrusted copy, because no complete copy could serve it rightly.</summary>
@@ -75,14 +73,23 @@ internal enum Exemption
     /// <summary>A whole copy went unasked. It was rightly marked, and later writes replaced what it lacked.</summary>
     HealedAfterMark,
 
-    /// <summary>A clearly damaged copy needed an operator, because it led and could not hand over.</summary>
-    MarkedLeader,
-
     /// <summary>A clearly damaged copy needed an operator, because a restore may have hidden other findings.</summary>
     MarkBeforeRestore,
 
-    /// <summary>A clearly damaged copy needed an operator, because its shard had just been repaired.</summary>
+    /// <summary>
+    /// A damaged copy needed an operator, because its shard had just been repaired. The driver cannot know whether the
+    /// cause is still there, and would damage the next copy too.
+    /// </summary>
     DamagedAgain,
+
+    /// <summary>A search missed vectors in a cluster with search-only workers, whatever the driver knew.</summary>
+    SearchWithSearchOnlyWorkers,
+
+    /// <summary>A search missed vectors in a scenario that damages copies, whatever the driver knew.</summary>
+    SearchOfDamagedCopy,
+
+    /// <summary>A clearly damaged copy needed an operator because it led, whether or not it could hand over.</summary>
+    MarkedLeader,
 
     /// <summary>An earlier move of a damaged shard does not end, and no repair can start beside it.</summary>
     RepairBlockedByMove,
