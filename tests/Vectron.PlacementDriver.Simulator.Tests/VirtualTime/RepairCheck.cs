@@ -60,7 +60,7 @@ internal sealed class RepairCheck(VirtualScenario run)
 
             if (!IsOutvotedByUnknownClone(shard, truth, key))
             {
-                run.Fail($"{harm}. {truth.Describe(shard, key)}");
+                run.FailVote($"{harm}. {truth.Describe(shard, key)}");
                 return;
             }
 

@@ -50,11 +50,17 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     public SimulatedCluster Cluster => run.Cluster;
 
+    /// <inheritdoc cref="ScenarioRun.HaveStepsBegun"/>
+    public bool HaveStepsBegun => run.HaveStepsBegun;
+
     /// <summary>Whether the scenario's last step has ended.</summary>
     public bool AreStepsOver => run.AreStepsOver;
 
     /// <inheritdoc cref="ScenarioRun.IsOperatorBusy"/>
     public bool IsOperatorBusy { get => run.IsOperatorBusy; set => run.IsOperatorBusy = value; }
+
+    /// <summary>Whether a wrong or missing mark ends the run. A storm judges only what comes of it.</summary>
+    public bool JudgesVotes { get; set; } = true;
 
     /// <summary>The exemptions that the run's checks have needed.</summary>
     public HashSet<Exemption> Exemptions { get; } = [];
@@ -88,6 +94,18 @@ internal sealed class VirtualScenario : IDriver, IDisposable
 
     /// <summary>Ends the run with a failure.</summary>
     public void Fail(string reason) => run.Fail(reason);
+
+    /// <summary>Ends the run because of a scrub's vote, unless <see cref="JudgesVotes"/> is off.</summary>
+    public void FailVote(string reason)
+    {
+        if (JudgesVotes)
+        {
+            Fail(reason);
+        }
+    }
+
+    /// <inheritdoc cref="ScenarioRun.Stop"/>
+    public void Stop() => run.Stop();
 
     /// <inheritdoc cref="ScenarioRun.Play"/>
     public void Play(ScenarioStep step) => run.Play(step);

@@ -41,7 +41,7 @@ internal sealed class WrongCopyCheck(VirtualScenario run, ShardCopies shard)
         {
             if ((FindDoubt(key, workerId) ?? FindReasonToSpare(key, workerId)) is not { } exemption)
             {
-                run.Fail($"the wrong copy of shard {shard.ShardId} on worker {workerId} is not marked. "
+                run.FailVote($"the wrong copy of shard {shard.ShardId} on worker {workerId} is not marked. "
                     + truth.Describe(shard, key));
                 return;
             }

@@ -235,6 +235,8 @@ public sealed class VirtualDriver : IDisposable
             SetMaintenanceRequest maintenance =>
                 GetCompletedResult(CreateWorkerService().SetMaintenance(maintenance, context)),
             UndrainWorkerRequest undrain => GetCompletedResult(CreateWorkerService().UndrainWorker(undrain, context)),
+            DecommissionWorkersRequest ids =>
+                GetCompletedResult(CreateWorkerService().DecommissionWorkers(ids, context)),
             DeclareDiskLostRequest loss => GetCompletedResult(CreateWorkerService().DeclareDiskLost(loss, context)),
             DescribeCopiesRequest copies => GetCompletedResult(CreateWorkerService().DescribeCopies(copies, context)),
             RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),

@@ -1,0 +1,41 @@
+namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
+
+/// <summary>Where no driver could keep a promise. Each says what the driver could not have known or done.</summary>
+internal enum Excuse
+{
+    /// <summary>A copy had silently lost writes, and no scrub or count had shown that.</summary>
+    UnseenLoss,
+
+    /// <summary>Most copies had lost writes, so neither a scrub nor counts could tell which copy is right.</summary>
+    SharedLoss,
+
+    /// <summary>A replica lagged so little that its indexes could not tell whether it needed a snapshot.</summary>
+    UnclearLag,
+
+    /// <summary>The faults themselves destroyed the last copy of a write, which ends the storm.</summary>
+    LostToFaults,
+
+    /// <summary>A move had added its voter before the fault could be noticed, so the group needed one more.</summary>
+    VoterAddedBeforeFault,
+
+    /// <summary>A worker was replaced once it was down. The driver could not know that it would return.</summary>
+    ReplacedAfterTimeout,
+
+    /// <summary>The operator had asked for a repair that removes first, and so had accepted a smaller group.</summary>
+    RepairRemovedFirst,
+
+    /// <summary>A fault that the driver had not noticed at the seal kept it from lifting that seal in time.</summary>
+    FaultUnderSeal,
+
+    /// <summary>Clients' writes or other files filled a disk after the order, which ends the storm.</summary>
+    DiskFilledByOthers,
+
+    /// <summary>A job waits for a worker that does not exist, and <c>doctor</c> has advice.</summary>
+    MissingWorker,
+
+    /// <summary>A job waits for a change that some worker lacks, and <c>doctor</c> has advice.</summary>
+    MissingCapability,
+
+    /// <summary>A job can end only with a real loss, and <c>doctor</c> has advice.</summary>
+    MissingConsent,
+}

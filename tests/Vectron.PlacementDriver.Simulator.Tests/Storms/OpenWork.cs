@@ -1,0 +1,167 @@
+using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.Simulator.Cluster;
+using Vectron.PlacementDriver.Simulator.Groups;
+using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Statuses;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
+
+/// <summary>Finds what remains of a storm's jobs, and whether only an operator can end it.</summary>
+internal sealed class OpenWork
+{
+    private const int FullDiskPercent = 86;
+
+    // The driver may give up a move's target that is away for longer.
+    private static readonly TimeSpan RebootTime = TimeSpan.FromSeconds(100);
+
+    private readonly StormRun storm;
+    private readonly Dictionary<string, int> zonesAtStart;
+    private readonly HashSet<(ulong ShardId, ulong WorkerId)> givenUpEarly = [];
+
+    public OpenWork(StormRun storm)
+    {
+        this.storm = storm;
+        zonesAtStart = storm.ActiveShards.GroupBy(shard => shard.Collection).ToDictionary(
+            shards => shards.Key, shards => shards.Min(shard => CountZones(storm.State, shard.Replicas)));
+        storm.Run.Applied += NoteRollBacks;
+    }
+
+    private IEnumerable<WorkerProcess> Usable => storm.Processes.Where(process =>
+        Absences.IsConnected(process)
+        && storm.State.FindWorker(process.Id) is { IsDraining: false, IsSearchOnly: false, IsRetired: false });
+
+    /// <summary>Lists each shard that is not as it should be, with what is wrong.</summary>
+    public List<(Shard Shard, string Problem)> List()
+    {
+        var open = new List<(Shard, string)>();
+        var plannedIds = MovePlanner.Plan(storm.State).Select(move => move.ShardId).ToHashSet();
+        foreach (var shard in storm.ActiveShards)
+        {
+            var problem = FindProblem(shard) ?? (plannedIds.Contains(shard.Id) ? "moves are still planned" : null);
+            if (problem is not null)
+            {
+                open.Add((shard, problem));
+            }
+        }
+
+        return open;
+    }
+
+    /// <summary>Says what a shard lacks that no driver can give it; null if it lacks nothing.</summary>
+    public Excuse? FindExcuse(Shard shard)
+    {
+        if (storm.State.Freeze is not null)
+        {
+            return storm.Processes.All(Absences.IsConnected) ? null : Excuse.MissingWorker;
+        }
+
+        var members = shard.Replicas.Select(storm.FindProcess).OfType<WorkerProcess>().ToArray();
+        var isSplitting = storm.State.Collections[shard.Collection].Split is not null;
+        if (members.Union(Usable).Any(process => !CanCopy(process.Worker.Profile, isSplitting)))
+        {
+            return Excuse.MissingCapability;
+        }
+
+        var wholeCount = members.Count(process => storm.Groups.GetCopy(shard.Id, process.Id).IsWhole);
+        if (storm.Groups.WasDamaged(shard.Id) && wholeCount <= shard.Replicas.Length / 2)
+        {
+            return Excuse.MissingConsent;
+        }
+
+        // No order reaches a group without a majority, or one whose leader cannot reach the driver.
+        var leaderId = NodeIds.GetWorkerId(storm.Groups.GetView(shard.Id)?.Leader ?? 0);
+        var isOutOfReach = storm.Groups.CanCommit(shard.Id)
+            ? storm.FindProcess(leaderId) is { IsCutOff: true }
+            : storm.Absences.OutSince.Count > 0;
+        return isOutOfReach || members.Any(LeadsUnreached) || !Usable.Any(process => CanJoin(process, shard))
+            ? Excuse.MissingWorker
+            : null;
+    }
+
+    /// <summary>Whether a shard lacks a worker only because a move gave one up for good while it rebooted.</summary>
+    public bool IsNeededWorkerBarred(Shard shard)
+    {
+        var needsWorker = shard.Replicas.Length < shard.ReplicationFactor
+            || shard.Replicas.Any(id => storm.State.Workers[id].IsDraining);
+        return needsWorker
+            && shard.Move is null
+            && Usable.Any(each => givenUpEarly.Contains((shard.Id, each.Id)) && !shard.Replicas.Contains(each.Id))
+            && !Usable.Any(each => CanJoin(each, shard));
+    }
+
+    private static bool CanCopy(WorkerProfile profile, bool isSplitting) =>
+        profile.HasVectorsInSnapshots && (profile.SupportsSplits || !isSplitting);
+
+    private static int CountZones(PlacementSnapshot state, IEnumerable<ulong> workerIds) =>
+        workerIds.Select(id => state.FindWorker(id)?.Location.Zone).Distinct().Count();
+
+    private string? FindProblem(Shard shard)
+    {
+        var state = storm.State;
+        var isMarked = state.GetReplicas(shard).Any(replica => replica.IsMarked);
+        return shard switch
+        {
+            _ when state.Freeze is not null => "the freeze does not end",
+            _ when shard.Replicas.Any(id => storm.FindProcess(id) is { Worker.IsIsolated: true }) =>
+                "a replica behind a closed Raft port stays",
+            { Move: not null } when isMarked => "a move and the repair of a marked copy wait for each other",
+            { Move: { } move } => $"a move stays in the phase {move.Phase}",
+            { ReshapeId: not 0 } => "a split or merge does not end",
+            _ when shard.Replicas.Any(id => !Absences.IsConnected(storm.FindProcess(id))) => "a dead replica stays",
+            _ when isMarked => "a marked copy stays",
+            _ when shard.Replicas.Any(id => state.Workers[id].IsDraining) => "a drain does not go on",
+            _ when shard.Replicas.Length < shard.ReplicationFactor => "a shard stays short of replicas",
+            _ when shard.Replicas.Length > shard.ReplicationFactor => "a shard keeps a surplus replica",
+            _ when state.Collections[shard.Collection].Split is not null => "a requested split does not begin",
+            _ when HasWorseSpread(shard) => "a shard ends in fewer zones than it began",
+            _ when CouldRelieveDisk(shard) => "a full disk is not relieved",
+            _ => null,
+        };
+    }
+
+    // Such a worker is known to run, so only its connection is missing.
+    private bool LeadsUnreached(WorkerProcess process) => process.IsCutOff
+        && storm.ActiveShards.Any(shard =>
+            NodeIds.GetWorkerId(storm.Groups.GetView(shard.Id)?.Leader ?? 0) == process.Id);
+
+    private void NoteRollBacks(PlacementSnapshot before, PlacementSnapshot after)
+    {
+        foreach (var (old, shard) in after.Shards.FindChangesSince(before.Shards))
+        {
+            if (old?.Move is { IsRollBack: false } move && shard?.Move is { IsRollBack: true }
+                && storm.Absences.OutSince.TryGetValue(move.TargetId, out var since)
+                && storm.Now - since < RebootTime)
+            {
+                givenUpEarly.Add((shard.Id, move.TargetId));
+            }
+        }
+    }
+
+    private bool HasWorseSpread(Shard shard)
+    {
+        var reachableIds = shard.Replicas.Union(Usable.Where(each => CanJoin(each, shard)).Select(each => each.Id));
+        var possible = Math.Min(shard.ReplicationFactor, CountZones(storm.State, reachableIds));
+        var wanted = Math.Min(possible, zonesAtStart.GetValueOrDefault(shard.Collection));
+        return CountZones(storm.State, shard.Replicas) < wanted;
+    }
+
+    private bool CouldRelieveDisk(Shard shard) =>
+        Usable.Any(full => shard.Replicas.Contains(full.Id)
+            && GetDiskPercent(full, added: 0) > FullDiskPercent
+            && Usable.Any(other => CanJoin(other, shard) && other.Worker.Profile.Zone == full.Worker.Profile.Zone));
+
+    // A target must keep a wide margin, because the driver can only estimate a copy's size.
+    private bool CanJoin(WorkerProcess process, Shard shard) =>
+        !shard.Replicas.Contains(process.Id)
+        && (CanReturn(process, shard) || !shard.FormerHosts.Any(host => host.WasMember && host.WorkerId == process.Id))
+        && GetDiskPercent(process, added: 2 * storm.Groups.GetWriteCount(shard.Id)) < FullDiskPercent;
+
+    private bool CanReturn(WorkerProcess process, Shard shard) => process.Worker.Profile.Rejoins
+        && shard.Replicas.All(id => storm.FindProcess(id) is not { Worker.Profile.Rejoins: false });
+
+    private static long GetDiskPercent(WorkerProcess process, int added) => process.Worker.Profile.DiskVectors > 0
+        ? 100L * (process.Worker.CountUsedDisk() + added) / process.Worker.Profile.DiskVectors
+        : 0;
+}

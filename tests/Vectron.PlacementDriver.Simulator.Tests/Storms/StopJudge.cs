@@ -1,0 +1,132 @@
+using Vectron.PlacementDriver.Simulator.Groups;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+
+namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
+
+/// <summary>Judges that a shard commits again within 30 s while at most one worker or zone is out.</summary>
+internal sealed class StopJudge
+{
+    private const int LimitSeconds = 30;
+    private const int SmallestSafeGroup = 3;
+
+    private readonly StormRun storm;
+    private readonly Dictionary<string, bool> survivesZoneByCollection;
+    private readonly Dictionary<ulong, int> stoppedSeconds = [];
+    private readonly Dictionary<ulong, TimeSpan> voterAddedAt = [];
+
+    // Why the last removal from each shard was no mistake; null if nothing excuses it.
+    private readonly Dictionary<ulong, Excuse?> excuseOfRemoval = [];
+
+    public StopJudge(StormRun storm)
+    {
+        this.storm = storm;
+        survivesZoneByCollection = storm.ActiveShards.GroupBy(shard => shard.Collection).ToDictionary(
+            shards => shards.Key, shards => shards.All(shard => shard.Replicas.CountBy(GetZone).All(HasOneReplica)));
+        storm.Run.Applied += NoteOrders;
+
+        static bool HasOneReplica(KeyValuePair<string, int> zone) => zone.Value == 1;
+    }
+
+    public void Look()
+    {
+        foreach (var shard in storm.ActiveShards.Where(shard => shard.Bootstrapped))
+        {
+            var isStopped = !storm.Groups.CanCommit(shard.Id);
+            storm.Verdict.StoppedSeconds += isStopped ? 1 : 0;
+            var seconds = isStopped && ShouldSurvive(shard) ? stoppedSeconds.GetValueOrDefault(shard.Id) + 1 : 0;
+            stoppedSeconds[shard.Id] = seconds;
+            if (seconds > LimitSeconds)
+            {
+                Judge(shard, TimeSpan.FromSeconds(seconds));
+            }
+        }
+    }
+
+    private string GetZone(ulong workerId) => storm.State.FindWorker(workerId)?.Location.Zone ?? "";
+
+    private bool ShouldSurvive(Shard shard)
+    {
+        var outIds = storm.Absences.OutSince.Keys;
+        var isOneZoneOut = outIds.Select(GetZone).Distinct().ToArray() is [not ""]
+            && survivesZoneByCollection.GetValueOrDefault(shard.Collection);
+        return shard.ReplicationFactor >= SmallestSafeGroup && (outIds.Count() <= 1 || isOneZoneOut);
+    }
+
+    private void Judge(Shard shard, TimeSpan stopped)
+    {
+        var group = storm.Groups.GetView(shard.Id)!;
+        ulong[] voterIds = [.. group.Members.Keys.Except(group.Learners).Select(NodeIds.GetWorkerId)];
+        ulong[] outIds = [.. voterIds.Where(storm.Absences.OutSince.ContainsKey)];
+        var filledCount = voterIds.Count(id => storm.Groups.GetCopy(shard.Id, id).HasFirstCopy || outIds.Contains(id));
+        var details = $"shard {shard.Id} has the voters {string.Join(", ", voterIds)}, "
+            + $"and these are out: {string.Join(", ", outIds)}";
+        if (filledCount < SmallestSafeGroup)
+        {
+            if (excuseOfRemoval.GetValueOrDefault(shard.Id) is { } excuse)
+            {
+                storm.Allow(excuse);
+                return;
+            }
+
+            Fail("a replica was removed before its worker was down, and before its successor had a copy", details);
+            return;
+        }
+
+        var noticedAt = outIds.Select(id => storm.Absences.OutSince[id]).DefaultIfEmpty(storm.Now).Min()
+            + StormRun.NoticeTime;
+        if (voterIds.Length == SmallestSafeGroup || !voterAddedAt.TryGetValue(shard.Id, out var addedAt))
+        {
+            Fail(outIds.Length > 1 ? "moves have put a majority into one zone" : "a sound group stops", details);
+        }
+        else if (addedAt > noticedAt && outIds.Length > 0)
+        {
+            Fail("a voter was added beside a worker that was known to be out", details);
+        }
+        else if (outIds.Length <= 1 && stopped > (2 * storm.Run.Cluster.Scenario.CopyTime) + (4 * StormRun.NoticeTime))
+        {
+            Fail("a new voter stops its group for longer than its copy takes", details);
+        }
+        else
+        {
+            storm.Allow(Excuse.VoterAddedBeforeFault);
+        }
+    }
+
+    private void Fail(string cause, string details) => storm.Fail(Promise.OneFaultStopsNothing, cause, details);
+
+    private void NoteOrders(PlacementSnapshot before, PlacementSnapshot after)
+    {
+        foreach (var (old, shard) in after.Shards.FindChangesSince(before.Shards))
+        {
+            if (old is null || shard is null)
+            {
+                continue;
+            }
+
+            if (shard.VoterCount > old.VoterCount)
+            {
+                voterAddedAt[shard.Id] = storm.Now;
+            }
+
+            var removedId = old.Replicas.Except(shard.Replicas).FirstOrDefault();
+            if (removedId != 0 && shard.Move is not { IsRollBack: true })
+            {
+                excuseOfRemoval[shard.Id] = FindExcuseForRemoval(shard, removedId);
+            }
+        }
+    }
+
+    private Excuse? FindExcuseForRemoval(Shard shard, ulong removedId)
+    {
+        if (shard.Move is { Kind: MoveKind.CopyRepair, TargetId: 0 })
+        {
+            return Excuse.RepairRemovedFirst;
+        }
+
+        var awayFor = storm.Now - storm.Absences.OutSince.GetValueOrDefault(removedId, storm.Now) + StormRun.NoticeTime;
+        var isDown = awayFor.TotalMilliseconds >= storm.State.Settings.DownAfterMs;
+        return isDown || storm.FindProcess(removedId) is null ? Excuse.ReplacedAfterTimeout : null;
+    }
+}
