@@ -10,7 +10,7 @@ internal sealed record MachineGroup
     public required ImmutableArray<int> Workers { get; init; }
 
     /// <summary>The changes that these workers do not have. Without counts, they cannot split either.</summary>
-    public ImmutableArray<WorkerChange> Lack { get; init; } = [];
+    public ImmutableArray<WorkerAbility> Lack { get; init; } = [];
 
     /// <summary>Replaces <see cref="Scenario.DiskVectors"/>; 0 for no difference.</summary>
     public int DiskVectors { get; init; }
@@ -18,14 +18,14 @@ internal sealed record MachineGroup
     /// <summary>Returns the profile that one of these workers has in place of the usual one.</summary>
     public WorkerProfile Apply(WorkerProfile usual) => usual with
     {
-        Kind = usual.SupportsNewerFields && !Has(WorkerChange.FullSnapshots) ? WorkerKind.Today : usual.Kind,
-        IsPrompt = usual.IsPrompt && Has(WorkerChange.Prompt),
-        SupportsLearners = usual.SupportsLearners && Has(WorkerChange.Learners),
-        TransfersLeadership = usual.TransfersLeadership && Has(WorkerChange.LeaderTransfer),
-        ReportsCounts = usual.ReportsCounts && Has(WorkerChange.Counts),
-        SupportsSplits = usual.SupportsSplits && Has(WorkerChange.Split) && Has(WorkerChange.Counts),
+        Kind = usual.SupportsNewerFields && !Has(WorkerAbility.FullSnapshots) ? WorkerKind.Today : usual.Kind,
+        IsPrompt = usual.IsPrompt && Has(WorkerAbility.Prompt),
+        SupportsLearners = usual.SupportsLearners && Has(WorkerAbility.Learners),
+        TransfersLeadership = usual.TransfersLeadership && Has(WorkerAbility.LeaderTransfer),
+        ReportsCounts = usual.ReportsCounts && Has(WorkerAbility.Counts),
+        SupportsSplits = usual.SupportsSplits && Has(WorkerAbility.Split) && Has(WorkerAbility.Counts),
         DiskVectors = DiskVectors > 0 ? DiskVectors : usual.DiskVectors,
     };
 
-    private bool Has(WorkerChange change) => !Lack.Contains(change);
+    private bool Has(WorkerAbility change) => !Lack.Contains(change);
 }

@@ -151,7 +151,8 @@ internal sealed partial class StormGenerator
         if (Has(Feature.MixedChanges))
         {
             int[] some = OneIn(2) ? spares : [.. Enumerable.Range(1, cluster.Workers + 3).Where(_ => OneIn(2))];
-            var lack = Enum.GetValues<WorkerChange>().Where(each => OneIn(each == WorkerChange.FullSnapshots ? 6 : 3));
+            var lack = Enum.GetValues<WorkerAbility>()
+                .Where(each => OneIn(each == WorkerAbility.FullSnapshots ? 6 : 3));
             groups.Add(new() { Workers = [.. some], Lack = [.. lack] });
             cluster = cluster with { WithoutRejoin = cluster.CanRejoin && OneIn(3) ? [.. some] : [] };
         }

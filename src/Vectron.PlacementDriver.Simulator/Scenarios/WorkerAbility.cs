@@ -1,7 +1,7 @@
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>A change to Vectron's worker that some of a scenario's workers may lack.</summary>
-internal enum WorkerChange
+internal enum WorkerAbility
 {
     FullSnapshots,
     Prompt,
