@@ -164,7 +164,7 @@ public static class SettingCatalog
     public static SettingDefinition? Find(string name) => ByName.GetValueOrDefault(name);
 
     /// <summary>Like <see cref="All"/>, but with the defaults that apply at a feature level.</summary>
-    internal static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) => featureLevel switch
+    public static ImmutableArray<SettingDefinition> AtLevel(int featureLevel) => featureLevel switch
     {
         >= Level13.CopyLimits => All,
         >= Level12.LongRouteGrace => WithFirstDefaults,

@@ -42,7 +42,7 @@ internal sealed class ClusterService(
     {
         var snapshot = await reader.ReadAsync(context);
         var response = new GetSettingsResponse { Revision = snapshot.Revision };
-        response.Settings.AddRange(SettingCatalog.All
+        response.Settings.AddRange(SettingCatalog.AtLevel(snapshot.FeatureLevel)
             .Where(setting => setting.SinceFeatureLevel <= snapshot.FeatureLevel)
             .Select(setting => SettingDescription.Of(setting, snapshot.Settings)));
         return response;
