@@ -4,7 +4,9 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
 
@@ -59,6 +61,11 @@ public sealed class ReleasedStateTests
         // New clusters now get one shard for each collection. The stored value must still be the same.
         releasedResponses!["GetSettings { }"]!["settings"]![0]!["defaultValue"] = "1";
         RemoveRoutesToStoppedReplicas(releasedResponses, state);
+        if (state.FeatureLevel < Level12.CutOffFollowers)
+        {
+            RemoveRoutesOfDoubtedShards(releasedResponses, state);
+        }
+
         if (state.FeatureLevel < Level13.LastingHistory)
         {
             RemoveSettingsFromHistory(releasedResponses, responses);
@@ -137,6 +144,21 @@ public sealed class ReleasedStateTests
 
             (releasedResponses[$$"""ListWorkersForCollection { "collection": "{{name}}" }"""] as JsonObject)?["grpcAddresses"]!.AsArray()
                 .RemoveAll(address => !routedAddresses.Contains(address!.GetValue<string>()));
+        }
+    }
+
+    // The releases of these levels ignored a doubt in their routes. Routes follow today's rules at every level.
+    private static void RemoveRoutesOfDoubtedShards(JsonNode releasedResponses, PlacementSnapshot state)
+    {
+        var doubtedShards = state.Shards.Values.Where(shard =>
+            !shard.Retiring && state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.Doubt));
+        foreach (var shard in doubtedShards)
+        {
+            var status = releasedResponses[$$"""GetCollectionStatus { "name": "{{shard.Collection}}" }"""]!;
+            var route = status["shards"]!.AsArray().Single(each => (ulong)each!["shardId"]! == shard.Id)!.AsObject();
+            route.Remove("leaderId");
+            route.Remove("leaderGrpcAddress");
+            route.Remove("replicaGrpcAddresses");
         }
     }
 
