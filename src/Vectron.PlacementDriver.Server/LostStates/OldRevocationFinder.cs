@@ -12,7 +12,9 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Server.LostStates;
 
 /// <summary>
-/// On every node of an empty cluster: proposes the revocations in the newest backup of each cluster with its number.
+/// On every node: proposes the revocations that the state lacks, but a backup has. The volumes may have been reset to
+/// older ones, so a node reads its cluster's newest backup after its start, and during a freeze. An empty cluster also
+/// reads the newest backup of each other cluster with its number.
 /// </summary>
 internal sealed partial class OldRevocationFinder(
     IReplicationHost replication, PlacementDriverOptions options, TimeProvider time,
@@ -37,13 +39,22 @@ internal sealed partial class OldRevocationFinder(
         }
 
         var state = replication.Current;
-        _ = ScanIfEmptyAsync(state);
+        _ = ScanIfDueAsync(state);
         return PlanAdoption(state);
     }
 
-    /// <summary>Reads the folder if the cluster is empty, unless a scan is running or recent.</summary>
-    public Task ScanIfEmptyAsync(PlacementSnapshot state) =>
-        LostState.IsPossible(state) && state.Identity is { } cluster ? ScanAsync(cluster) : Task.CompletedTask;
+    /// <summary>Reads the folder if the state may lack revocations, unless a scan is running or recent.</summary>
+    public Task ScanIfDueAsync(PlacementSnapshot state)
+    {
+        if (state.Identity is not { } cluster)
+        {
+            return Task.CompletedTask;
+        }
+
+        var isEmpty = LostState.IsPossible(state);
+        var maxAge = isEmpty || state.Freeze is not null ? ScanInterval : TimeSpan.MaxValue;
+        return scan.RunAsync(maxAge, directory => Scan(directory, cluster, includesOtherClusters: isEmpty));
+    }
 
     /// <summary>Warns that a change could not wait for the scan.</summary>
     public void ReportSlowScan() => scan.ReportSlowScan();
@@ -65,14 +76,12 @@ internal sealed partial class OldRevocationFinder(
         }
     }
 
-    private Task ScanAsync(ClusterIdentity cluster) =>
-        scan.RunAsync(ScanInterval, directory => Scan(directory, cluster));
-
-    private void Scan(string directory, ClusterIdentity cluster)
+    private void Scan(string directory, ClusterIdentity cluster, bool includesOtherClusters)
     {
         var commands = BackupOutline.ReadAllTotals(directory)
             .Select(ReadAgainIfUnreadable)
-            .Where(backup => backup.ClusterNumber == cluster.Number && backup.ClusterUid != cluster.Uid)
+            .Where(backup => backup.ClusterNumber == cluster.Number)
+            .Where(backup => includesOtherClusters || backup.ClusterUid == cluster.Uid)
             .GroupBy(backup => backup.ClusterUid)
             .SelectMany(SortNewestFirst)
             .SelectMany(ReadNewestUsable)
@@ -127,7 +136,7 @@ internal sealed partial class OldRevocationFinder(
     {
         [LoggerMessage(
             3265, LogLevel.Warning,
-            "This new cluster cannot read the revoked names in {Path}: {Problem}. "
+            "This node cannot read the revoked names in {Path}: {Problem}. "
             + "Check 'vectron-pd access revocations'")]
         public static partial void Unreadable(ILogger logger, string path, string problem);
     }

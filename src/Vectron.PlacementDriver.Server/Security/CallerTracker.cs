@@ -73,7 +73,7 @@ internal sealed class CallerTracker
     private CallerCredential ToMessage(Row row)
     {
         var use = row.Token is { } hash ? tokenUses.GetValueOrDefault(hash) : row.Use;
-        return new CallerCredential
+        var message = new CallerCredential
         {
             Role = Identity.FormatRoles(row.Holder.Role),
             Name = row.Holder.Name,
@@ -81,13 +81,19 @@ internal sealed class CallerTracker
             Id = row.Token?.Prefix ?? row.SerialNumber,
             LastUsedUnixMs = use is { IsOpen: true } ? NowUnixMs : use?.LastUnixMs ?? 0,
         };
+        if (use is not null)
+        {
+            message.IssuedUnixMs = use.IssuedUnixMs;
+        }
+
+        return message;
     }
 
     private Use FindUse(Credential credential)
     {
         if (credential.Token is { } hash)
         {
-            return tokenUses.GetOrAdd(hash, static _ => new Use());
+            return tokenUses.GetOrAdd(hash, static (_, issued) => new Use(issued), credential.IssuedUnixMs);
         }
 
         if (certificateUses.TryGetValue(credential, out var use))
@@ -96,7 +102,7 @@ internal sealed class CallerTracker
         }
 
         MakeRoomForCertificate();
-        return certificateUses.GetOrAdd(credential, static _ => new Use());
+        return certificateUses.GetOrAdd(credential, static key => new Use(key.IssuedUnixMs));
     }
 
     private void MakeRoomForCertificate()
@@ -130,9 +136,11 @@ internal sealed class CallerTracker
         public Use? Use { get; init; }
     }
 
-    private sealed class Use
+    private sealed class Use(long issuedUnixMs)
     {
         private int openCalls;
+
+        public long IssuedUnixMs => issuedUnixMs;
 
         public long LastUnixMs { get; set; }
 

@@ -50,7 +50,7 @@ internal sealed record Credential(Identity Holder, long IssuedUnixMs)
 
     private string? Explain(Revocation? entry)
     {
-        if (entry is null || (!entry.IsBlocked && entry.IssuedUpToUnixMs < Math.Max(IssuedUnixMs, 0)))
+        if (entry is null || !entry.Refuses(IssuedUnixMs))
         {
             return null;
         }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
 /// Checks the caller of a change against the cluster's newest revocations. The leader trusts what a follower forwards,
-/// and a follower that has just returned may not know of a revocation yet. Nor may a new cluster.
+/// and a follower that has just returned may not know of a revocation yet. Nor may a new or reset cluster.
 /// </summary>
 internal sealed class RevocationInterceptor(
     IReplicationHost replication, OldRevocationFinder oldRevocations, DeadlineTokens deadlines)
@@ -33,7 +33,7 @@ internal sealed class RevocationInterceptor(
     private async Task<PlacementSnapshot> AdoptOldRevocationsAsync(PlacementSnapshot state, ServerCallContext call)
     {
         // A folder that hangs must not stop all changes. What it holds is then adopted later.
-        if (!await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfEmptyAsync(state), call))
+        if (!await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfDueAsync(state), call))
         {
             oldRevocations.ReportSlowScan();
         }

@@ -7,8 +7,8 @@ using Vectron.PlacementDriver.StateMachine.Validation;
 namespace Vectron.PlacementDriver.StateMachine.Access;
 
 /// <summary>
-/// Takes over revocations and admissions that a node of an empty cluster has found in a backup. Otherwise a revoked
-/// operator would have all rights while the cluster waits for its restore.
+/// Takes over revocations and admissions that a node has found in a backup. Otherwise a revoked operator would have
+/// all rights after the state was lost, or was reset to an older one.
 /// </summary>
 /// <param name="BackupFile">The name of the file.</param>
 /// <param name="Revocations">At most <see cref="MaxCount"/> of its entries.</param>

@@ -17,7 +17,7 @@ public sealed record Revocation(string Name, long IssuedUpToUnixMs, long Revoked
     [SinceLevel(Level13.LastingRevocations)]
     public long? AdmittedUnixMs { get; init; }
 
-    /// <summary>The backup in which an empty cluster has found the last decision; null for any other source.</summary>
+    /// <summary>The backup in which a node has found the last decision; null for any other source.</summary>
     [SinceLevel(Level13.LastingRevocations)]
     public string? BackupFile { get; init; }
 
@@ -28,6 +28,9 @@ public sealed record Revocation(string Name, long IssuedUpToUnixMs, long Revoked
     /// <summary>When the name was last revoked or admitted.</summary>
     [JsonIgnore]
     public long DecidedUnixMs => Math.Max(RevokedUnixMs, Math.Max(BlockedUnixMs ?? 0, AdmittedUnixMs ?? 0));
+
+    /// <summary>Whether a credential of this name with a time of issue is refused.</summary>
+    public bool Refuses(long issuedUnixMs) => IsBlocked || Math.Max(issuedUnixMs, 0) <= IssuedUpToUnixMs;
 
     /// <summary>
     /// Combines two records of one name. The later of revocation and admission wins, and no refused credential returns.

@@ -6,9 +6,11 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.StateMachine.Access;
+using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
+using Vectron.PlacementDriver.Testing.States;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Security;
@@ -191,6 +193,42 @@ public sealed class RevocationTests : IAsyncLifetime
             var parts = SnapshotCodec.Encode(state, format, partBytes: 1024).SelectMany(part => part.ToArray());
             File.WriteAllBytes(Path.Combine(folder, file), [.. parts]);
         }
+    }
+
+    [Fact]
+    public async Task ResetCluster_RefusesTheFirstChangeOfANameThatItsOwnBackupRevokes()
+    {
+        var folder = Path.GetDirectoryName(server.Authority.CertificatePath)!;
+        var replication = server.Replication;
+        replication.Apply(TestCluster.Registration(1));
+        replication.Apply(TestCluster.Heartbeat(1));
+        replication.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+        var lostState = replication.Current with { Revocations = [new("anna", 1, 1) { BlockedUnixMs = 1 }] };
+        var parts = SnapshotCodec.Encode(lostState, FeatureLevels.Newest, partBytes: 1024);
+        await File.WriteAllBytesAsync(Path.Combine(folder, "own.jsonl"), [.. parts.SelectMany(part => part.ToArray())]);
+
+        await using var node = await SecureServer.StartAsync(
+            server.Authority, replication, options => options with { BackupDirectory = folder });
+
+        await Eventually.ResultAsync(
+            () => Assert.ThrowsAsync<RpcException>(() =>
+                new Admin.OperationsService.OperationsServiceClient(server.GetChannel("operator", node.Grpc))
+                    .PauseSchedulingAsync(new() { Kind = "repair" }).ResponseAsync),
+            refusal => refusal.StatusCode == StatusCode.Unauthenticated);
+        replication.Current.Pauses.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Callers_CallAnOldCredentialOfAnAdmittedNameRevoked()
+    {
+        await ListCollectionsAsync("gateway token");
+        var name = $"gateway/{TokenName}";
+
+        await Connect("operator").RevokeNameAsync(new() { Name = name });
+        await Connect("operator").AdmitNameAsync(new() { Name = name });
+
+        var callers = await Connect("operator").ListCallersAsync(new() { Name = TokenName });
+        callers.Credentials.Where(each => each.Revoked).Select(each => each.Role).Should().Equal("gateway");
     }
 
     [Fact]

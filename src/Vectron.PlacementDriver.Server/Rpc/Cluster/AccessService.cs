@@ -50,8 +50,9 @@ internal sealed class AccessService(
         var callers = await AskNodesAsync(request.Name, limit, context);
         foreach (var credential in callers.Credentials)
         {
-            credential.Revoked = IsBlocked(state, credential.Name)
-                || IsBlocked(state, $"{credential.Role}/{credential.Name}");
+            var issuedUnixMs = credential.HasIssuedUnixMs ? credential.IssuedUnixMs : long.MaxValue;
+            credential.Revoked = IsRefused(state, credential.Name, issuedUnixMs)
+                || IsRefused(state, $"{credential.Role}/{credential.Name}", issuedUnixMs);
         }
 
         return callers;
@@ -131,8 +132,8 @@ internal sealed class AccessService(
             + "Look it up with 'vectron-pd access callers'. For a certificate that is not listed there, add --force");
     }
 
-    private static bool IsBlocked(PlacementSnapshot state, string name) =>
-        RevocationList.Find(state.Revocations, name) is { IsBlocked: true };
+    private static bool IsRefused(PlacementSnapshot state, string name, long issuedUnixMs) =>
+        RevocationList.Find(state.Revocations, name)?.Refuses(issuedUnixMs) == true;
 
     // "tom" and "viewer/tom" both cover the viewer.
     private static bool Overlap(string first, string second) =>
